@@ -88,7 +88,8 @@ sleeve.fields = list_of(s)
 fastdp.fields = list_of(f)
 echo.fields = list_of(e)
 
-local unreadable = ProtoExpert.new("weave.unreadable", "Not readable as Weave's protocol", expert.group.UNDECODED, expert.severity.NOTE)
+local unreadable = ProtoExpert.new("weave.unreadable", "Not readable as Weave's protocol",
+    expert.group.UNDECODED, expert.severity.NOTE)
 mesh.experts = { unreadable }
 
 local tcp_stream = Field.new("tcp.stream")
@@ -102,7 +103,8 @@ local directions, found = {}, {}
 local seal_of = {}
 
 mesh.prefs.port = Pref.uint("Port", PORT, "The mesh's port, of TCP and UDP; the fast datapath's is the next one")
-mesh.prefs.key_log = Pref.string("Key log", "", "The file that weaved writes with --key-log: what is encrypted with its keys is shown")
+mesh.prefs.key_log = Pref.string("Key log", "",
+    "The file that weaved writes with --key-log: what is encrypted with its keys is shown")
 
 -- Peers -----------------------------------------------------------------------------------------
 
@@ -230,10 +232,10 @@ do
     for i = 0, 255 do
         local inverse = i == 0 and 0 or power[(255 - exponent[i]) % 255]
         local two = inverse * 0x101
-        local s = bxor(inverse, rshift(two, 7), rshift(two, 6), rshift(two, 5), rshift(two, 4))
-        s = bxor(band(s, 0xff), 0x63)
-        SUBSTITUTE[i] = s
-        MIX_1[i] = bit.tobit(twice(s) * 0x1000000 + s * 0x10100 + bxor(s, twice(s)))
+        local sbox = bxor(inverse, rshift(two, 7), rshift(two, 6), rshift(two, 5), rshift(two, 4))
+        sbox = bxor(band(sbox, 0xff), 0x63)
+        SUBSTITUTE[i] = sbox
+        MIX_1[i] = bit.tobit(twice(sbox) * 0x1000000 + sbox * 0x10100 + bxor(sbox, twice(sbox)))
         MIX_2[i], MIX_3[i], MIX_4[i] = ror(MIX_1[i], 8), ror(MIX_1[i], 16), ror(MIX_1[i], 24)
     end
 end
@@ -263,13 +265,15 @@ local function aes_schedule(key)
 end
 
 local function mixed(a, b, c, d, k)
-    return bxor(MIX_1[rshift(a, 24)], MIX_2[band(rshift(b, 16), 0xff)], MIX_3[band(rshift(c, 8), 0xff)], MIX_4[band(d, 0xff)], k)
+    return bxor(MIX_1[rshift(a, 24)], MIX_2[band(rshift(b, 16), 0xff)],
+        MIX_3[band(rshift(c, 8), 0xff)], MIX_4[band(d, 0xff)], k)
 end
 
 local function aes_block(w, a, b, c, d)
     a, b, c, d = bxor(a, w[1]), bxor(b, w[2]), bxor(c, w[3]), bxor(d, w[4])
     for i = 5, 53, 4 do
-        a, b, c, d = mixed(a, b, c, d, w[i]), mixed(b, c, d, a, w[i + 1]), mixed(c, d, a, b, w[i + 2]), mixed(d, a, b, c, w[i + 3])
+        a, b, c, d = mixed(a, b, c, d, w[i]), mixed(b, c, d, a, w[i + 1]),
+            mixed(c, d, a, b, w[i + 2]), mixed(d, a, b, c, w[i + 3])
     end
     return bxor(substituted(a, b, c, d), w[57]), bxor(substituted(b, c, d, a), w[58]),
         bxor(substituted(c, d, a, b), w[59]), bxor(substituted(d, a, b, c), w[60])
@@ -314,17 +318,20 @@ local function sha256(text)
         local w = { Struct.unpack(BIG_16, padded:sub(at, at + 63)) }
         for i = 17, 64 do
             local x, y = w[i - 15], w[i - 2]
-            w[i] = bit.tobit(w[i - 16] + bxor(ror(x, 7), ror(x, 18), rshift(x, 3)) + w[i - 7] + bxor(ror(y, 17), ror(y, 19), rshift(y, 10)))
+            w[i] = bit.tobit(w[i - 16] + bxor(ror(x, 7), ror(x, 18), rshift(x, 3))
+                + w[i - 7] + bxor(ror(y, 17), ror(y, 19), rshift(y, 10)))
         end
-        local s = { unpack_words(h) }
+        local v = { unpack_words(h) }
         for i = 1, 64 do
-            local a, e = s[1], s[5]
-            local one = s[8] + bxor(ror(e, 6), ror(e, 11), ror(e, 25)) + bxor(band(e, s[6]), band(bnot(e), s[7])) + SHA_ROUND[i] + w[i]
-            local two = bxor(ror(a, 2), ror(a, 13), ror(a, 22)) + bxor(band(a, s[2]), band(a, s[3]), band(s[2], s[3]))
-            s = { bit.tobit(one + two), a, s[2], s[3], bit.tobit(s[4] + one), e, s[6], s[7] }
+            local v1, v5 = v[1], v[5]
+            local one = v[8] + bxor(ror(v5, 6), ror(v5, 11), ror(v5, 25))
+                + bxor(band(v5, v[6]), band(bnot(v5), v[7])) + SHA_ROUND[i] + w[i]
+            local two = bxor(ror(v1, 2), ror(v1, 13), ror(v1, 22))
+                + bxor(band(v1, v[2]), band(v1, v[3]), band(v[2], v[3]))
+            v = { bit.tobit(one + two), v1, v[2], v[3], bit.tobit(v[4] + one), v5, v[6], v[7] }
         end
         for i = 1, 8 do
-            h[i] = bit.tobit(h[i] + s[i])
+            h[i] = bit.tobit(h[i] + v[i])
         end
     end
     return Struct.pack(BIG_8, unpack_words(h))
@@ -370,9 +377,9 @@ local function read_key(line)
         sessions_by_key[from_hex(public)] = session
         return
     end
-    local spi, esp = line:match('^"IPv4","[^"]*","[^"]*","0x(%x+)","AES%-GCM[^"]*","0x(%x+)"')
-    if spi and #esp == 72 then
-        local bytes = from_hex(esp)
+    local spi, key_hex = line:match('^"IPv4","[^"]*","[^"]*","0x(%x+)","AES%-GCM[^"]*","0x(%x+)"')
+    if spi and #key_hex == 72 then
+        local bytes = from_hex(key_hex)
         esp_keys[tonumber(spi, 16)] = { schedule = aes_schedule(bytes:sub(1, 32)), salt = bytes:sub(33) }
     end
 end
@@ -460,7 +467,8 @@ local function find_seal(sender, sequence, text)
     local start = text:sub(1, 2 * NAME_LENGTH)
     for i = #sessions, 1, -1 do
         local session = sessions[i]
-        local receiver = sender == session.dialler and session.acceptor or sender == session.acceptor and session.dialler
+        local receiver = sender == session.dialler and session.acceptor
+            or sender == session.acceptor and session.dialler
         if receiver then
             for _, seal in pairs(seals) do
                 if is_between(seal(session, sender, receiver, sequence, start), sender, receiver) then
@@ -1193,13 +1201,13 @@ local function add_frame(range, length, pinfo, tree, way)
     if range:len() >= length then
         ethernet:call(range:tvb(), pinfo, tree)
     elseif range:len() >= ETHERNET_LENGTH then
-        local filled = range:bytes()
-        filled:set_size(length)
+        local padded = range:bytes()
+        padded:set_size(length)
         for i = range:len(), length - 1 do
             -- As an option or a length, 1 does less harm than 0.
-            filled:set_index(i, 1)
+            padded:set_index(i, 1)
         end
-        ethernet:call(filled:tvb("Frame, cut off by the capture"), pinfo, tree)
+        ethernet:call(padded:tvb("Frame, cut off by the capture"), pinfo, tree)
     end
     pinfo.cols.info:prepend("[" .. way .. "] ")
 end
@@ -1307,7 +1315,8 @@ local function add_seal(buffer, pinfo, tree)
     if buffer:len() > BOX_OFFSET then
         tree:add(s.box, buffer(BOX_OFFSET))
         local text = math.max(0, buffer:reported_len() - BOX_OFFSET - TAG_LENGTH)
-        pinfo.cols.info:append(", number " .. tostring(number) .. (df == 1 and " (DF)" or "") .. ", " .. text .. " bytes")
+        pinfo.cols.info:append(", number " .. tostring(number) .. (df == 1 and " (DF)" or "")
+            .. ", " .. text .. " bytes")
     end
 end
 
@@ -1421,15 +1430,15 @@ end
 local registered
 
 local function register(port)
-    local tcp, udp = DissectorTable.get("tcp.port"), DissectorTable.get("udp.port")
+    local tcp_ports, udp_ports = DissectorTable.get("tcp.port"), DissectorTable.get("udp.port")
     if registered then
-        tcp:remove(registered, mesh)
-        udp:remove(registered, sleeve)
-        udp:remove(registered + 1, fastdp)
+        tcp_ports:remove(registered, mesh)
+        udp_ports:remove(registered, sleeve)
+        udp_ports:remove(registered + 1, fastdp)
     end
-    tcp:add(port, mesh)
-    udp:add(port, sleeve)
-    udp:add(port + 1, fastdp)
+    tcp_ports:add(port, mesh)
+    udp_ports:add(port, sleeve)
+    udp_ports:add(port + 1, fastdp)
     registered = port
 end
 
