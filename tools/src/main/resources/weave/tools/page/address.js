@@ -1,13 +1,17 @@
 // What is looked at, in the address: #host=host3&view=map can be sent to a colleague.
 
+/** @type {(keyof Place)[]} */
 const FIELDS = ["host", "view", "list", "search", "from", "to", "colour"];
 
 /** The address as an object of texts; what is not said is empty. */
 export function read(hash = location.hash) {
     const given = new URLSearchParams(hash.slice(1));
-    return Object.fromEntries(FIELDS.map((field) => [field, given.get(field) ?? ""]));
+    return /** @type {Place} */ (
+        Object.fromEntries(FIELDS.map((field) => [field, given.get(field) ?? ""]))
+    );
 }
 
+/** @param {Place} place */
 function written(place) {
     const given = new URLSearchParams();
     for (const field of FIELDS) {
@@ -18,7 +22,7 @@ function written(place) {
     return `#${given}`;
 }
 
-/** Goes there, in a way that the browser's back button undoes. */
+/** Goes there, in a way that the browser's back button undoes. @param {Partial<Place>} part */
 export function go(part) {
     const hash = written({ ...read(), ...part });
     if (hash !== (location.hash || "#")) {
@@ -27,7 +31,11 @@ export function go(part) {
     }
 }
 
-/** The same without an entry in the history: for what is still being typed. */
+/**
+ * The same without an entry in the history: for what is still being typed.
+ *
+ * @param {Partial<Place>} part
+ */
 export function adjust(part) {
     history.replaceState(null, "", written({ ...read(), ...part }));
     dispatchEvent(new HashChangeEvent("hashchange"));
@@ -39,11 +47,12 @@ export function adjust(part) {
  */
 export function followLinks() {
     document.addEventListener("click", (event) => {
-        const link = event.target.closest?.("a[href^='#']");
+        const link = /** @type {Element} */ (event.target).closest?.("a[href^='#']");
         const isPlain = !event.ctrlKey && !event.metaKey && !event.shiftKey && event.button === 0;
         if (link && isPlain) {
             event.preventDefault();
-            go(Object.fromEntries(new URLSearchParams(link.getAttribute("href").slice(1))));
+            const href = /** @type {string} */ (link.getAttribute("href"));
+            go(Object.fromEntries(new URLSearchParams(href.slice(1))));
         }
     });
 }

@@ -9,8 +9,11 @@ const MANY = 4;
 /**
  * Groups of findings, the worst first: {level, subject, text, advice, since, hosts, items}. A host
  * behind a firewall makes a finding for each of its connections, and is one trouble.
+ *
+ * @param {Finding[]} findings
  */
 export function gathered(findings) {
+    /** @type {FindingGroup[]} */
     const groups = [];
     for (const alike of Map.groupBy(findings, (one) => `${one.level} ${one.subject}`).values()) {
         let rest = alike;
@@ -21,6 +24,7 @@ export function gathered(findings) {
         }
         groups.push(...rest.map((one) => ({ ...one, items: [] })));
     }
+    /** @param {FindingGroup} group */
     const rank = (group) => (group.level === "fail" ? 0 : 1);
     return groups.sort(
         (one, other) =>
@@ -30,12 +34,14 @@ export function gathered(findings) {
     );
 }
 
-/** The host that most of them concern, if it is in many. */
+/** The host that most of them concern, if it is in many. @param {Finding[]} findings */
 function common(findings) {
+    /** @type {Map<Host | undefined, number>} */
     const times = new Map();
     for (const { hosts } of findings) {
         hosts.forEach((host) => times.set(host, (times.get(host) ?? 0) + 1));
     }
+    /** @type {Host | undefined} */
     let most;
     for (const [host, many] of times) {
         if (many >= MANY && many > (times.get(most) ?? 0)) {
@@ -45,6 +51,7 @@ function common(findings) {
     return most;
 }
 
+/** @param {Host} host @param {Finding[]} items @return {FindingGroup} */
 function aboutOne(host, items) {
     const { level, subject, advice, text } = items[0];
     const since = Math.min(...items.map((one) => one.since));
@@ -61,7 +68,13 @@ function aboutOne(host, items) {
     };
 }
 
-/** One sentence for all, {level, text, more}. */
+/**
+ * One sentence for all, {level, text, more}.
+ *
+ * @param {Model} model
+ * @param {number} now
+ * @return {{level: Level, text: string, more: string}}
+ */
 export function verdict(model, now) {
     const groups = model.findings();
     const faults = groups.filter((group) => group.level === "fail").length;
@@ -82,6 +95,7 @@ export function verdict(model, now) {
     const isOdd = LINKS.some(
         ({ level }, state) => "warn fail".includes(level) && isFound(model.mesh(), state),
     );
+    /** @type {[Level, string]} */
     const [level, text] = !model.self().ready
         ? ["warn", "This host is not ready yet"]
         : isOdd
@@ -90,15 +104,17 @@ export function verdict(model, now) {
     return { level, text, more: summary(model) };
 }
 
+/** @param {Mesh} mesh @param {number} state */
 const isFound = (mesh, state) => mesh.counts[state] > 0 && deviates(mesh, state);
 
-/** "30 hosts, 312 containers; all connected, encrypted". */
+/** "30 hosts, 312 containers; all connected, encrypted". @param {Model} model */
 function summary(model) {
     const hosts = model.hosts().filter((host) => !host.gone);
     const many = model.containers().filter((one) => !one.isHost).length;
     return `${count(hosts.length, "host")}, ${count(many, "container")}; ${connections(model)}`;
 }
 
+/** @param {Model} model */
 function connections(model) {
     const mesh = model.mesh();
     const parts = [];

@@ -3,10 +3,18 @@
 import { LINKS, PENDING } from "./mesh.js";
 import { count, lasting, number } from "./words.js";
 
+/** @type {(Level | undefined)[]} */
 const RANKS = ["ok", "warn", "fail", "gone"];
 
-/** From each host to {level, text, short, since}; the texts are empty if all is well. */
+/**
+ * From each host to {level, text, short, since}; the texts are empty if all is well.
+ *
+ * @param {Host[]} hosts
+ * @param {Mesh} mesh
+ * @param {FindingGroup[]} findings
+ */
 export function healthOf(hosts, mesh, findings) {
+    /** @type {Map<Host, Health>} */
     const healths = new Map();
     const near = mesh.islands.find((island) => island.some((at) => hosts[at].isSelf));
     const reached = near && new Set(near);
@@ -29,9 +37,10 @@ export function healthOf(hosts, mesh, findings) {
             });
         }
     }
-    return healths;
+    return /** @type {TotalMap<Host, Health>} */ (healths);
 }
 
+/** @param {Host} host @param {Sum} sum @param {boolean} isCutOff @return {Health} */
 function ofConnections(host, { own, connected, worst }, isCutOff) {
     if (host.gone) {
         return { level: "gone", text: "not reachable", short: "gone", since: host.gone };
@@ -51,7 +60,12 @@ function ofConnections(host, { own, connected, worst }, isCutOff) {
     return { level: "warn", text, short: isWaiting ? `${number(own)} ${name}` : word };
 }
 
-/** The same in words, with how long it has been so. */
+/**
+ * The same in words, with how long it has been so.
+ *
+ * @param {Health} health
+ * @param {number} now
+ */
 export function told({ text, since }, now) {
     return since ? `${text}, ${lasting(now - since)}` : text;
 }

@@ -12,6 +12,7 @@ const CONTAINERS = 24;
 export class HostView {
     #model;
 
+    /** @param {Model} model */
     constructor(model) {
         this.#model = model;
         this.sign = el("span");
@@ -41,6 +42,7 @@ export class HostView {
         );
     }
 
+    /** @param {Place} place */
     show(place) {
         const host = this.#model.host(place.host);
         this.element.hidden = !place.host;
@@ -86,8 +88,8 @@ export class HostView {
     }
 
     /**
-     * @param isFocused whether the keyboard goes on here
-     * @param isBelow whether it may have to be scrolled to
+     * @param {boolean} isFocused whether the keyboard goes on here
+     * @param {boolean} isBelow whether it may have to be scrolled to
      */
     reveal(isFocused, isBelow) {
         if (isFocused) {
@@ -98,6 +100,7 @@ export class HostView {
         }
     }
 
+    /** @param {Host} host */
     #calm(host) {
         const { wanted, connected } =
             this.#model.mesh().sums[this.#model.mesh().places.get(host.id)];
@@ -106,10 +109,11 @@ export class HostView {
             : `Connected with ${number(connected)} of ${number(wanted)} others.`;
     }
 
+    /** @param {Host} host @param {number} now */
     #showFacts(host, now) {
         const self = this.#model.self();
         const own = this.#model.containers().filter((one) => one.isHost && one.host === host);
-        const facts = [
+        const facts = /** @type {[string, string][]} */ ([
             ["Peer name", host.peer],
             [
                 "Seen",
@@ -123,20 +127,22 @@ export class HostView {
             ],
             ["On the host itself", own.flatMap((one) => one.addresses).join(", ")],
             ["Runs", programOf(host, self, now)],
-            ["Bridge", host.isSelf ? self.bridge : ""],
-        ].filter(([, text]) => text);
+            ["Bridge", host.isSelf ? (self.bridge ?? "") : ""],
+        ]).filter(([, text]) => text);
         this.facts.hidden = false;
         keep(
             this.facts,
             facts,
             ([name]) => name,
             ([name]) => el("div", {}, el("dt", {}, name), el("dd")),
-            (row, [, text]) => write(row.lastChild, text),
+            (row, [, text]) => write(/** @type {Node} */ (row.lastChild), text),
         );
     }
 
+    /** @param {Host} host */
     #showContainers(host) {
         const all = this.#model.at().get(host.peer) ?? [];
+        /** @type {{key: string, label: string, text: string}[]} */
         const shown = all
             .slice(0, CONTAINERS)
             .map((one) => ({ ...one, text: one.addresses[0] ?? "" }));
@@ -152,14 +158,15 @@ export class HostView {
             (one) => one.key,
             make,
             (item, one) => {
-                write(item.firstChild, one.label);
-                write(item.lastChild, one.text);
+                write(/** @type {Node} */ (item.firstChild), one.label);
+                write(/** @type {Node} */ (item.lastChild), one.text);
             },
         );
     }
 }
 
-function programOf(host, { version, since }, now) {
+/** @param {Host} host @param {Partial<Wire.Self>} self @param {number} now */
+function programOf(host, { version, since = 0 }, now) {
     if (host.isSelf) {
         return `weaved ${version}, for ${lasting(now - since)}`;
     }
@@ -167,7 +174,9 @@ function programOf(host, { version, since }, now) {
 }
 
 function connectionTable() {
+    /** @type {(place: number) => (one: Relation) => number} */
     const at = (place) => (one) => one.numbers?.[place] ?? -1;
+    /** @type {Column<Relation>[]} */
     const columns = [
         {
             title: "Connected with",
@@ -206,6 +215,7 @@ function connectionTable() {
             fill: ({ numbers }) => loss(numbers?.[3] ?? -1),
         },
     ];
+    /** @param {Relation} one */
     const signOf = (one) => [one.host.label, one.rank, one.word, one.why, one.numbers].join("\n");
     return new Table(
         "Connections",

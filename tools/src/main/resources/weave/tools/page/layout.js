@@ -11,8 +11,9 @@ const GROUP = 4;
 const CHARACTER = 7.2;
 
 /**
- * @param labels of hosts, in order
- * @return {kind, height, boxes, heads}: a box {x, y, w, h, text} for each label, and heads for groups
+ * @param {string[]} labels of hosts, in order
+ * @param {number} width
+ * @return {Plan} a box {x, y, w, h, text} for each label, and heads for groups
  */
 export function layout(labels, width) {
     if (labels.length > 1 && labels.length <= RING && width >= RING_WIDTH) {
@@ -21,6 +22,7 @@ export function layout(labels, width) {
     return labels.length <= SHORT ? grid(labels, width) : groups(labels, width);
 }
 
+/** @param {string[]} labels @param {number} width @return {Plan} */
 function ring(labels, width) {
     const w = Math.min(190, Math.floor(width / 3.4));
     const h = 92;
@@ -42,6 +44,7 @@ function ring(labels, width) {
     return { kind: "ring", width, height: bottom + h + RING_MARGIN, boxes, heads: [] };
 }
 
+/** @param {string[]} labels @param {number} width @return {Plan} */
 function grid(labels, width) {
     const gap = 18;
     const h = 54;
@@ -54,10 +57,16 @@ function grid(labels, width) {
         h,
         text,
     }));
-    return { kind: "grid", width, height: boxes.at(-1).y + h + gap, boxes, heads: [] };
+    return { kind: "grid", width, height: boxes[boxes.length - 1].y + h + gap, boxes, heads: [] };
 }
 
-/** Groups of names like worker-017 begin with a head "worker-…"; their boxes show the rest. */
+/**
+ * Groups of names like worker-017 begin with a head "worker-…"; their boxes show the rest.
+ *
+ * @param {string[]} labels
+ * @param {number} width
+ * @return {Plan}
+ */
 function groups(labels, width) {
     const gap = 8;
     const h = 26;
@@ -65,6 +74,7 @@ function groups(labels, width) {
     const longest = Math.max(...parts.flatMap(({ rests }) => rests.map((rest) => rest.length)));
     const w = Math.min(170, Math.max(38, Math.ceil(longest * CHARACTER) + 14));
     const columns = Math.max(1, Math.floor((width - gap) / (w + gap)));
+    /** @type {Box[]} */
     const boxes = [];
     const heads = [];
     let y = gap;
@@ -83,21 +93,27 @@ function groups(labels, width) {
     return { kind: "groups", width, height: y, boxes, heads };
 }
 
-/** Runs of labels that differ by a number only; a run of few is no group. */
+/**
+ * Runs of labels that differ by a number only; a run of few is no group.
+ *
+ * @param {string[]} labels
+ */
 function split(labels) {
     const parted = labels.map(
         (label) => /^(.*\D)(\d+)(\D*)$/.exec(label) ?? [label, "", label, ""],
     );
     const names = parted.map(([, before, , after]) => (before ? `${before}…${after}` : ""));
+    /** @type {Map<string, number>} */
     const times = new Map();
     names.forEach((name) => times.set(name, (times.get(name) ?? 0) + 1));
+    /** @type {{name: string, rests: string[]}[]} */
     const parts = [];
     parted.forEach(([label, , digits], at) => {
-        const name = times.get(names[at]) >= GROUP ? names[at] : "";
+        const name = (times.get(names[at]) ?? 0) >= GROUP ? names[at] : "";
         if (parts.at(-1)?.name !== name) {
             parts.push({ name, rests: [] });
         }
-        parts.at(-1).rests.push(name ? digits : label);
+        parts[parts.length - 1].rests.push(name ? digits : label);
     });
     return parts;
 }
@@ -105,6 +121,10 @@ function split(labels) {
 /**
  * A line between two boxes, as an SVG path. In the ring it is straight; elsewhere it runs between
  * the rows and columns, like a thread, and never behind a name.
+ *
+ * @param {Plan} plan
+ * @param {number} from
+ * @param {number} to
  */
 export function line(plan, from, to, lane = 0) {
     const [a, b] = [plan.boxes[from], plan.boxes[to]];

@@ -13,11 +13,17 @@ const STAR = 60;
 /**
  * Lines {key, path, name}: connections that deviate, but for those of a host that has trouble with
  * most others, as its tile says so; those of the selected host; and all where there is a ring.
+ *
+ * @param {Model} model
+ * @param {Plan} plan
+ * @param {Host | undefined} chosen
  */
 export function linesOf(model, plan, chosen) {
     const mesh = model.mesh();
     const at = chosen ? mesh.places.get(chosen.id) : -1;
+    /** @type {Map<string, Line>} */
     const lines = new Map();
+    /** @param {number} a @param {number} b @param {number} state */
     const add = (a, b, state) => {
         const [from, to] = a < b ? [a, b] : [b, a];
         const isNear = from === at || to === at;
@@ -27,6 +33,7 @@ export function linesOf(model, plan, chosen) {
         const key = `${mesh.hosts[from].id} ${mesh.hosts[to].id}`;
         lines.set(key, { key, path: line(plan, from, to, lane), name, isNear });
     };
+    /** @param {Sum} sum */
     const isCutOff = ({ own, wanted }) => 2 * own > wanted && own > 2;
     for (const { a, b, state } of deviations(mesh, LINES)) {
         if (plan.kind === "ring" || !(isCutOff(mesh.sums[a]) || isCutOff(mesh.sums[b]))) {
@@ -44,10 +51,15 @@ export function linesOf(model, plan, chosen) {
             }
         }
     }
-    return [...lines.values()].sort((one, other) => one.isNear - other.isNear);
+    return [...lines.values()].sort((one, other) => Number(one.isNear) - Number(other.isNear));
 }
 
-/** Explains the lines that are there. */
+/**
+ * Explains the lines that are there.
+ *
+ * @param {Element} list
+ * @param {Line[]} lines
+ */
 export function legend(list, lines) {
     // Lines of the selected host come last, and are the ones to explain.
     const names = new Map(lines.map(({ name }) => [name.split(" ")[0], name]));

@@ -15,7 +15,11 @@ export class List {
     #hosts;
     #containers;
 
-    /** @param isWide whether the list is there beside other views */
+    /**
+     * @param {Model} model
+     * @param {HTMLInputElement} search
+     * @param {MediaQueryList} isWide whether the list is there beside other views
+     */
     constructor(model, search, isWide) {
         this.#model = model;
         this.search = search;
@@ -47,12 +51,13 @@ export class List {
                 adjust(place);
             }, TYPED);
         });
-        search.form.addEventListener("submit", (event) => {
+        /** @type {HTMLFormElement} */ (search.form).addEventListener("submit", (event) => {
             event.preventDefault();
             this.#openFirst();
         });
     }
 
+    /** @param {Place} place */
     show(place) {
         // What is being typed is newer than the address.
         if (!this.#timer && this.search.value !== place.search) {
@@ -89,9 +94,11 @@ export class List {
         );
     }
 
-    /** Where one was before a host took the place of the list. */
+    /** Where one was before a host took the place of the list. @param {Host | undefined} host */
     reveal(host) {
-        const links = [...this.element.querySelectorAll("tbody th a")];
+        const links = /** @type {HTMLElement[]} */ ([
+            ...this.element.querySelectorAll("tbody th a"),
+        ]);
         links.find((link) => link.title === host?.label)?.focus();
     }
 
@@ -107,8 +114,14 @@ export class List {
     }
 }
 
-/** From hosts to the containers that were found there; none where it is the host itself. */
+/**
+ * From hosts to the containers that were found there; none where it is the host itself.
+ *
+ * @param {Host[]} hosts
+ * @param {Container[]} containers
+ */
 function foundAt(hosts, containers) {
+    /** @type {Found} */
     const found = new Map(hosts.map((host) => [host, []]));
     for (const container of containers) {
         found.set(container.host, [...(found.get(container.host) ?? []), container]);
@@ -116,17 +129,24 @@ function foundAt(hosts, containers) {
     return found;
 }
 
+/** @param {Model} model */
 function hostTable(model) {
+    /** @param {Host} host */
     const sumOf = (host) => model.mesh().sums[model.mesh().places.get(host.id)];
+    /** @param {Host} host */
     const healthOf = (host) => model.health().get(host);
+    /** @param {Host} host */
     const manyAt = (host) => model.at().get(host.peer)?.length ?? 0;
     const worst = ["gone", "fail", "warn", "ok"];
+    /** @param {Host} host */
     const textOf = (host) => told(healthOf(host), model.now());
+    /** @param {Host} host */
     const connections = (host) => {
         const { connected, wanted } = sumOf(host);
         const isWhole = connected === wanted || healthOf(host).level === "ok";
         return host.gone ? "–" : `${number(connected)}${isWhole ? "" : ` of ${number(wanted)}`}`;
     };
+    /** @type {Column<Host>[]} */
     const columns = [
         {
             title: "Host",
@@ -155,6 +175,7 @@ function hostTable(model) {
             fill: (host) => (host.addresses ? `${host.addresses} %` : "–"),
         },
     ];
+    /** @param {Host} host */
     const signOf = (host) =>
         [
             healthOf(host).level,
@@ -168,7 +189,9 @@ function hostTable(model) {
     return new Table("Hosts", columns, { keyOf: (host) => host.peer, signOf });
 }
 
+/** @param {Model} model */
 function containerTable(model) {
+    /** @type {Column<Container>[]} */
     const columns = [
         {
             title: "Container",
@@ -203,6 +226,7 @@ function containerTable(model) {
             fill: (one) => hostLink(one.host),
         },
     ];
+    /** @param {Container} one */
     const signOf = (one) =>
         [one.label, one.namespace, one.addresses, one.names, one.host.label, one.host.key].join(
             "\n",

@@ -20,14 +20,18 @@ const wide = matchMedia("(min-width: 1000px)");
 /** How long something lasts is told anew so often. */
 const AGE = 10_000;
 
-const part = (name) => document.getElementById(name);
+/** @param {string} name */
+const part = (name) => /** @type {HTMLElement} */ (document.getElementById(name));
 const store = new Store();
 const model = new Model(store);
 
 const top = new Top(model, render);
-const list = new List(model, part("search"), wide);
+const list = new List(model, /** @type {HTMLInputElement} */ (part("search")), wide);
 const host = new HostView(model);
 const beside = new News(model, "news-beside");
+/**
+ * @type {Record<string, {element: HTMLElement, show(place: Place, found?: Found | null): void}>}
+ */
 const views = {
     map: new HostMap(model, render),
     matrix: new Matrix(model, render),
@@ -35,9 +39,10 @@ const views = {
     names: new Names(model),
     news: new News(model),
 };
+/** @type {Connection} */
 let connection = { state: "connecting" };
 let planned = 0;
-/** The host that was selected before, to which the way back leads. */
+/** The host that was selected before, to which the way back leads. @type {string | null} */
 let former = null;
 
 /** Many changes make one picture. */
@@ -55,7 +60,8 @@ function draw() {
     const view = place.view in views ? place.view : wide.matches ? "map" : "list";
     set(document.body, "data-view", view);
     for (const link of part("views").children) {
-        set(link, "aria-current", link.dataset.view === view ? "page" : null);
+        const { dataset } = /** @type {HTMLElement} */ (link);
+        set(link, "aria-current", dataset.view === view ? "page" : null);
     }
     for (const name in views) {
         views[name].element.hidden = name !== view;
@@ -78,10 +84,14 @@ function draw() {
     stream.look(view === "matrix" && place.colour ? ["all"] : chosen ? [chosen.peer] : []);
 }
 
-/** Whoever selects a host with the keyboard goes on there, and comes back where he was. */
+/**
+ * Whoever selects a host with the keyboard goes on there, and comes back where he was.
+ *
+ * @param {string} key
+ */
 function follow(key) {
     if (former !== null && former !== key) {
-        const focused = document.activeElement;
+        const focused = /** @type {Element} */ (document.activeElement);
         const isLost = focused === document.body || !focused.checkVisibility();
         if (key) {
             host.reveal(isLost, !wide.matches);
@@ -94,7 +104,7 @@ function follow(key) {
 
 /** Old news are worse than none if they look like new ones. */
 function showConnection() {
-    const { state, since, why } = connection;
+    const { state, since = 0, why } = connection;
     const now = Date.now();
     set(document.body, "data-connection", state);
     const seen = store.heard ? " What you see is as it was then." : "";
@@ -129,7 +139,8 @@ function tellSum() {
     }
 }
 
-function take(name, event) {
+/** @type {(...event: Wire.Event) => void} */
+function take(...[name, event]) {
     if (name === "state" && event.build !== document.documentElement.dataset.build) {
         reload(event.build);
     }
@@ -137,7 +148,11 @@ function take(name, event) {
     render();
 }
 
-/** The daemon is a newer one; once only, in case something between us keeps the old scripts. */
+/**
+ * The daemon is a newer one; once only, in case something between us keeps the old scripts.
+ *
+ * @param {string} build
+ */
 function reload(build) {
     if (sessionStorage.getItem("reloaded") !== build) {
         sessionStorage.setItem("reloaded", build);
@@ -150,7 +165,9 @@ part("list").append(list.element);
 part("host").append(host.element, beside.element);
 part("view").append(...Object.values(views).map(({ element }) => element));
 // Hundreds of links would be in the way of whoever has no mouse.
-part("past").addEventListener("click", () => part("views").querySelector("[aria-current]").focus());
+part("past").addEventListener("click", () =>
+    /** @type {HTMLElement} */ (part("views").querySelector("[aria-current]")).focus(),
+);
 followLinks();
 addEventListener("hashchange", render);
 wide.addEventListener("change", render);

@@ -8,13 +8,16 @@ import { OK } from "./mesh.js";
 import { brief, relationsOf } from "./relation.js";
 import { count, lasting } from "./words.js";
 
+/** @type {Record<string, [number, number] | undefined>} */
 const STEPS = { ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1] };
 
 export class HostMap {
     #model;
     #width = 0;
-    #plan = { boxes: [] };
+    /** @type {Plan & {hosts?: Host[]}} */
+    #plan = { kind: "grid", width: 0, height: 0, boxes: [], heads: [] };
 
+    /** @param {Model} model @param {() => void} render */
     constructor(model, render) {
         this.#model = model;
         this.lines = svg("svg", { class: "lines", "aria-hidden": "true" });
@@ -32,7 +35,9 @@ export class HostMap {
         );
         this.tiles.addEventListener("keydown", (event) => this.#walk(event));
         for (const name of ["focusin", "pointerover"]) {
-            this.tiles.addEventListener(name, (event) => this.#point(event.target.closest("a")));
+            this.tiles.addEventListener(name, (event) =>
+                this.#point(/** @type {Element} */ (event.target).closest("a")),
+            );
         }
         new ResizeObserver(([{ contentRect }]) => {
             if (contentRect.width && contentRect.width !== this.#width) {
@@ -42,7 +47,10 @@ export class HostMap {
         }).observe(this.field);
     }
 
-    /** @param found from hosts to containers there, if something is searched for */
+    /**
+     * @param {Place} place
+     * @param {Found | null} [found] from hosts to containers there, if something is searched for
+     */
     show(place, found) {
         const hosts = this.#model.hosts();
         if (!this.#width || !hosts.length) {
@@ -74,7 +82,11 @@ export class HostMap {
         }
     }
 
-    /** Computed again only when hosts come, go or are renamed, or the window changes. */
+    /**
+     * Computed again only when hosts come, go or are renamed, or the window changes.
+     *
+     * @param {Host[]} hosts
+     */
     #planned(hosts) {
         if (this.#plan.hosts !== hosts || this.#plan.width !== this.#width) {
             this.#plan = {
@@ -90,11 +102,18 @@ export class HostMap {
         return this.#plan;
     }
 
+    /**
+     * @param {Host[]} hosts
+     * @param {Plan} plan
+     * @param {{chosen?: Host, relations: Map<Host, Relation>, found?: Found | null}} marks
+     */
     #showTiles(hosts, plan, { chosen, relations, found }) {
         const focused = hosts.find((host) => host.peer === this.focused);
         const stop = chosen ?? focused ?? hosts[0];
+        /** @param {Host} host */
         const make = (host) => el("a", { draggable: "false", "data-peer": host.peer });
         let at = 0;
+        /** @param {Tile} tile @param {Host} host */
         const change = (tile, host) => {
             const box = plan.boxes[at++];
             const view = {
@@ -119,15 +138,15 @@ export class HostMap {
             move(tile, box);
             set(tile, "tabindex", host === stop ? 0 : -1);
             set(tile, "aria-current", host === chosen ? "true" : null);
-            set(tile, "class", classOf(view, found?.size < hosts.length));
+            set(tile, "class", classOf(view, (found?.size ?? Infinity) < hosts.length));
         };
         keep(this.tiles, hosts, (host) => host.peer, make, change);
     }
 
-    /** Arrows go to the tile that lies next in that direction. */
+    /** Arrows go to the tile that lies next in that direction. @param {KeyboardEvent} event */
     #walk(event) {
         const step = STEPS[event.key];
-        const here = event.target.closest("a");
+        const here = /** @type {Element} */ (event.target).closest("a");
         if (!step || !here) {
             return;
         }
@@ -137,13 +156,17 @@ export class HostMap {
         if (next >= 0) {
             set(here, "tabindex", -1);
             set(this.tiles.children[next], "tabindex", 0);
-            this.tiles.children[next].focus();
+            /** @type {Tile} */ (this.tiles.children[next]).focus();
         }
     }
 
-    /** The whole name and what there is to say, of which a tile has no room for all. */
+    /**
+     * The whole name and what there is to say, of which a tile has no room for all.
+     *
+     * @param {Tile | null} tile
+     */
     #point(tile) {
-        const host = tile && this.#model.byPeer().get(tile.dataset.peer);
+        const host = tile && this.#model.byPeer().get(/** @type {string} */ (tile.dataset.peer));
         if (host) {
             this.focused = host.peer;
             write(this.aim, describe(this.#model, host));
@@ -151,6 +174,7 @@ export class HostMap {
     }
 }
 
+/** @param {Box[]} boxes @param {number} at @param {[number, number]} step */
 function nearest(boxes, at, [dx, dy]) {
     let best = -1;
     let least = Infinity;
@@ -167,13 +191,15 @@ function nearest(boxes, at, [dx, dy]) {
     return best;
 }
 
+/** @param {TileView} view @param {boolean} isSearched */
 function classOf({ health, relation, found }, isSearched) {
-    const isOdd = relation?.rank > OK;
+    const isOdd = relation && relation.rank > OK;
     const link = isOdd ? relation.level : relation?.state === OK ? "near" : "";
     const search = isSearched ? (found ? "found" : "aside") : "";
     return ["tile", health.level, link && `to-${link}`, search].filter(Boolean).join(" ");
 }
 
+/** @param {Tile} tile @param {TileView} view */
 function fill(tile, { host, box, health, containers, kind }) {
     const isOdd = health.level !== "ok";
     const parts = [host.label, health.text || "in order", count(containers.length, "container")];
@@ -182,12 +208,15 @@ function fill(tile, { host, box, health, containers, kind }) {
     set(tile, "title", host.label);
     tile.low = kind === "groups" ? null : el("small");
     const children = [isOdd ? sign(health.level, "") : null, el("b", {}, box.text), tile.low];
-    tile.replaceChildren(...children.filter(Boolean));
+    tile.replaceChildren(...children.filter((child) => child !== null));
 }
 
 /**
  * Below the name: what was found there, or what is wrong, or how it is connected with the selected
  * one, or who is there.
+ *
+ * @param {Model} model
+ * @param {TileView} view
  */
 function lowLine(model, { health, relation, containers, kind, found }) {
     if (found?.length) {
@@ -204,6 +233,7 @@ function lowLine(model, { health, relation, containers, kind, found }) {
     return kind === "ring" && names ? names : count(containers.length, "container");
 }
 
+/** @param {Model} model @param {Host} host */
 function describe(model, host) {
     const sum = model.mesh().sums[model.mesh().places.get(host.id)];
     const health = model.health().get(host);
@@ -213,8 +243,10 @@ function describe(model, host) {
     return `${host.label}: ${state}${links}, ${containers}`;
 }
 
+/** @param {Box} head */
 const makeHead = ({ text }) => el("span", { title: text }, text);
 
+/** @param {Positioned} element @param {Box} box */
 function move(element, { x, y, w, h }) {
     const place = `${x} ${y} ${w} ${h}`;
     if (element.place !== place) {

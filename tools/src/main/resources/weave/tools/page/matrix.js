@@ -13,14 +13,20 @@ const NAMED = 11;
 const NAMES = 130;
 const LISTED = 100;
 
+/** @type {Record<string, Cell | undefined>} */
 const STEPS = { ArrowLeft: [0, -1], ArrowRight: [0, 1], ArrowUp: [-1, 0], ArrowDown: [1, 0] };
 
 export class Matrix {
     #model;
+    /** @type {Cell | null} */
     #cursor = null;
     #aimed = "Point at a square to read of that connection.";
     #drawn = "";
+    scale = SCALES[""];
+    names = 0;
+    cell = 0;
 
+    /** @param {Model} model @param {() => void} render */
     constructor(model, render) {
         this.#model = model;
         this.canvas = el("canvas", { role: "img", tabindex: 0 });
@@ -51,6 +57,7 @@ export class Matrix {
         });
     }
 
+    /** @param {Place} place */
     show({ colour }) {
         const width = this.element.clientWidth;
         const mesh = this.#model.mesh();
@@ -87,6 +94,7 @@ export class Matrix {
         this.table.show(odd);
     }
 
+    /** @param {number} width @param {number} size */
     #measure(width, size) {
         const wide = Math.min(CELL_MAX, Math.floor((width - NAMES) / size));
         this.names = wide >= NAMED ? NAMES : 0;
@@ -99,7 +107,7 @@ export class Matrix {
         this.canvas.style.height = `${down}px`;
     }
 
-    /** One pixel for each pair, made larger as a whole. */
+    /** One pixel for each pair, made larger as a whole. @param {Mesh} mesh */
     #draw(mesh) {
         const { size } = mesh;
         const paint = this.#painter(mesh, (name) => rgb(this.#colour(name)));
@@ -109,8 +117,8 @@ export class Matrix {
             words[at] = paint(at);
         }
         const small = new OffscreenCanvas(size, size);
-        small.getContext("2d").putImageData(pixels, 0, 0);
-        const context = this.canvas.getContext("2d");
+        /** @type {CanvasImageData} */ (small.getContext("2d")).putImageData(pixels, 0, 0);
+        const context = /** @type {CanvasRenderingContext2D} */ (this.canvas.getContext("2d"));
         context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
         context.imageSmoothingEnabled = false;
         context.drawImage(small, this.names, 0, this.cell * size, this.cell * size);
@@ -119,7 +127,12 @@ export class Matrix {
         }
     }
 
-    /** Where there is room: names, gaps, and a mark for what is missing. */
+    /**
+     * Where there is room: names, gaps, and a mark for what is missing.
+     *
+     * @param {CanvasRenderingContext2D} context
+     * @param {Mesh} mesh
+     */
     #rule(context, mesh) {
         const { cell, names } = this;
         context.font = `12px ${getComputedStyle(this.canvas).fontFamily}`;
@@ -142,7 +155,7 @@ export class Matrix {
         });
     }
 
-    /** As it is at the moment, light or dark. */
+    /** As it is at the moment, light or dark. @param {string} name */
     #colour(name) {
         this.canvas.style.color = `var(${name})`;
         const { color } = getComputedStyle(this.canvas);
@@ -150,6 +163,7 @@ export class Matrix {
         return color;
     }
 
+    /** @type {(mesh: Mesh, colour: (name: string) => number) => (cell: number) => number} */
     #painter(mesh, colour) {
         const states = LINKS.map(({ name }, state) =>
             colour(state >= SLEEVE && !deviates(mesh, state) ? "--link-ok" : `--link-${name}`),
@@ -165,11 +179,12 @@ export class Matrix {
             const value = rates[row]?.[mesh.hosts[cell % mesh.size].id]?.[at] ?? -1;
             const isKnown = value >= 0 && mesh.cells[cell] !== SELF;
             return isKnown
-                ? steps[stepOf(this.scale, value)]
+                ? steps[stepOf(/** @type {NumberScale} */ (this.scale), value)]
                 : states[mesh.cells[cell] === SELF ? SELF : GONE];
         };
     }
 
+    /** @param {MouseEvent} event @return {Cell | null} */
     #cellAt({ offsetX, offsetY }) {
         const row = Math.floor(offsetY / this.cell);
         const column = Math.max(0, Math.floor((offsetX - this.names) / this.cell));
@@ -177,6 +192,7 @@ export class Matrix {
         return row >= 0 && row < size && column < size ? [row, column] : null;
     }
 
+    /** @param {Cell | null} cell */
     #point(cell) {
         this.#cursor = cell ?? this.#cursor;
         if (cell) {
@@ -185,6 +201,7 @@ export class Matrix {
         }
     }
 
+    /** @param {Cell} cell */
     #describe([row, column]) {
         const mesh = this.#model.mesh();
         const [from, to] = [mesh.hosts[row], mesh.hosts[column]];
@@ -201,18 +218,21 @@ export class Matrix {
             : `${from.label} → ${to.label}: ${parts.filter(Boolean).join("; ")}`;
     }
 
+    /** @param {Cell | null} cell */
     #open(cell) {
         if (cell) {
             go({ host: this.#model.hosts()[cell[0]].key });
         }
     }
 
+    /** @param {KeyboardEvent} event */
     #walk(event) {
         const { size } = this.#model.mesh();
         const step = STEPS[event.key];
         if (step) {
             event.preventDefault();
             const [row, column] = this.#cursor ?? [0, -1];
+            /** @param {number} at */
             const within = (at) => Math.max(0, Math.min(size - 1, at));
             this.#point([within(row + step[0]), within(column + step[1])]);
             say(this.#aimed);
@@ -222,9 +242,13 @@ export class Matrix {
     }
 }
 
+/** @param {Model} model */
 function pairTable(model) {
+    /** @param {number} at */
     const host = (at) => model.hosts()[at];
+    /** @param {Deviation} pair */
     const reason = ({ a, b }) => why(model.mesh(), a, b);
+    /** @type {Column<Deviation>[]} */
     const columns = [
         {
             title: "Between",
@@ -238,12 +262,15 @@ function pairTable(model) {
         },
         { title: "Why", name: "why", fill: reason },
     ];
+    /** @param {Deviation} pair */
     const keyOf = ({ a, b }) => `${host(a).peer} ${host(b).peer}`;
+    /** @param {Deviation} one */
     const signOf = (one) =>
         [one.state, host(one.a).label, host(one.b).label, reason(one)].join("\n");
     return new Table("Connections out of the ordinary", columns, { keyOf, signOf });
 }
 
+/** @param {CanvasRenderingContext2D} context @param {string} text @param {number} width */
 function shortened(context, text, width) {
     let short = text;
     while (context.measureText(short).width > width && short.length > 1) {
@@ -252,8 +279,8 @@ function shortened(context, text, width) {
     return short;
 }
 
-/** A colour like rgb(29, 122, 70) as a word of an image. */
+/** A colour like rgb(29, 122, 70) as a word of an image. @param {string} colour */
 function rgb(colour) {
-    const [red, green, blue] = colour.match(/\d+/g).map(Number);
+    const [red, green, blue] = /** @type {string[]} */ (colour.match(/\d+/g)).map(Number);
     return ((255 << 24) | (blue << 16) | (green << 8) | red) >>> 0;
 }

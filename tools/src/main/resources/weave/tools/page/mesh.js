@@ -10,6 +10,7 @@ export const CLEAR = 5;
 export const PENDING = 6;
 export const MISSING = 7;
 
+/** @type {{name: string, word: string, sum?: string, level: Level}[]} */
 export const LINKS = [
     { name: "ok", word: "connected", level: "ok" },
     { name: "self", word: "itself", level: "none" },
@@ -32,16 +33,21 @@ const CULPRIT = 3;
 /**
  * All pairs.
  *
- * @param hosts in the order of rows and columns
- * @param told from peer names to what these hosts tell of their connections
+ * @param {Host[]} hosts in the order of rows and columns
+ * @param {Map<string, Wire.Links>} told from peer names to what these hosts tell of their
+ *     connections
  */
 export function meshOf(hosts, told) {
     const size = hosts.length;
     const cells = new Uint8Array(size * size);
-    const places = new Map(hosts.map((host, place) => [host.id, place]));
+    const places = /** @type {Mesh["places"]} */ (
+        new Map(hosts.map((host, place) => [host.id, place]))
+    );
     hosts.forEach((host, row) => fillRow(cells, row, size, places, told.get(host.peer)));
     hosts.forEach((host, at) => settle(cells, at, hosts, told.get(host.peer)?.limited));
-    const mesh = { hosts, size, cells, places, told, counts: new Uint32Array(LINKS.length) };
+    const counts = new Uint32Array(LINKS.length);
+    /** @type {Mesh} */
+    const mesh = { hosts, size, cells, places, told, counts, usual: OK, sums: [], islands: [] };
     // Of others, a host may know no more than whether they are connected.
     const isVague = hosts.map((host) => Boolean(told.get(host.peer)?.partial));
     let known = 0;
@@ -58,17 +64,34 @@ export function meshOf(hosts, told) {
     return mesh;
 }
 
-/** The state of a connection: what the end tells that is worse off. */
+/**
+ * The state of a connection: what the end tells that is worse off.
+ *
+ * @param {Mesh} mesh
+ * @param {number} a
+ * @param {number} b
+ */
 export function pair(mesh, a, b) {
     return Math.max(mesh.cells[a * mesh.size + b], mesh.cells[b * mesh.size + a]);
 }
 
-/** Whether it is worth a look: it is worse than most connections of this mesh. */
+/**
+ * Whether it is worth a look: it is worse than most connections of this mesh.
+ *
+ * @param {Mesh} mesh
+ * @param {number} state
+ */
 export function deviates(mesh, state) {
     return state >= SLEEVE && state !== mesh.usual;
 }
 
-/** What one of the ends says of the reason; else empty. */
+/**
+ * What one of the ends says of the reason; else empty.
+ *
+ * @param {Mesh} mesh
+ * @param {number} a
+ * @param {number} b
+ */
 export function why(mesh, a, b) {
     const { hosts, told } = mesh;
     return (
@@ -78,8 +101,14 @@ export function why(mesh, a, b) {
     );
 }
 
-/** Pairs that deviate, the worst first, at most so many. */
+/**
+ * Pairs that deviate, the worst first, at most so many.
+ *
+ * @param {Mesh} mesh
+ * @param {number} limit
+ */
 export function deviations(mesh, limit) {
+    /** @type {Deviation[]} */
     const found = [];
     for (let state = MISSING; state >= SLEEVE && found.length < limit; state--) {
         if (mesh.counts[state] && deviates(mesh, state)) {
@@ -89,6 +118,7 @@ export function deviations(mesh, limit) {
     return found;
 }
 
+/** @param {Mesh} mesh @param {number} state @param {number} limit @param {Deviation[]} found */
 function collect(mesh, state, limit, found) {
     for (let a = 0; a < mesh.size; a++) {
         for (let b = a + 1; b < mesh.size; b++) {
@@ -102,8 +132,17 @@ function collect(mesh, state, limit, found) {
     }
 }
 
+/**
+ * @param {Uint8Array} cells
+ * @param {number} row
+ * @param {number} size
+ * @param {Mesh["places"]} places
+ * @param {Wire.Links | undefined} told
+ */
 function fillRow(cells, row, size, places, told) {
+    /** @param {number} id */
     const cell = (id) => row * size + places.get(id);
+    /** @param {number[] | undefined} ids @param {number} state */
     const mark = (ids, state) => {
         for (const id of ids ?? []) {
             if (places.has(id)) {
@@ -121,7 +160,14 @@ function fillRow(cells, row, size, places, told) {
     mark(told?.missing, MISSING);
 }
 
-/** No connection is a fault that leads to a host which is gone, or keeps fewer on purpose. */
+/**
+ * No connection is a fault that leads to a host which is gone, or keeps fewer on purpose.
+ *
+ * @param {Uint8Array} cells
+ * @param {number} at
+ * @param {Host[]} hosts
+ * @param {boolean | undefined} limited
+ */
 function settle(cells, at, hosts, limited) {
     const size = hosts.length;
     for (let other = 0; other < size; other++) {
@@ -137,7 +183,12 @@ function settle(cells, at, hosts, limited) {
     }
 }
 
-/** Where most connections of which that is known go by sleeve, say, it is how it is meant to be. */
+/**
+ * Where most connections of which that is known go by sleeve, say, it is how it is meant to be.
+ *
+ * @param {Uint32Array} counts
+ * @param {number} known
+ */
 function usual(counts, known) {
     return [SLEEVE, CLEAR].find((state) => 2 * counts[state] > known) ?? OK;
 }
@@ -145,6 +196,8 @@ function usual(counts, known) {
 /**
  * For each host: connections it should have, those that carry frames, and those that deviate by its
  * own fault. Where a host has no connection at all, all others miss one: that is not their trouble.
+ *
+ * @param {Mesh} mesh
  */
 function blame(mesh) {
     const { size, hosts } = mesh;
@@ -172,12 +225,16 @@ function blame(mesh) {
     });
 }
 
-/** Whether frames pass, by whatever way. */
+/** Whether frames pass, by whatever way. @param {number} state */
 function carries(state) {
     return state === OK || state === SLEEVE || state === CLEAR;
 }
 
-/** Groups of hosts that are connected with each other, at least by way of others; the largest first. */
+/**
+ * Groups of hosts that are connected with each other, at least by way of others; the largest first.
+ *
+ * @param {Mesh} mesh
+ */
 function islands(mesh) {
     const { size, hosts } = mesh;
     const found = [];

@@ -6,12 +6,15 @@ import { healthOf } from "./health.js";
 import { orderOf, withoutDomain } from "./words.js";
 
 export class Model {
+    /** @param {import("./store.js").Store} store */
     constructor(store) {
+        /** @return {Partial<Wire.Self>} */
         this.self = () => store.one("self") ?? {};
         this.hosts = store.derive(
             ["host", "self"],
             remembering(
-                (former) => hostsOf(store.all("host"), this.self(), former),
+                (/** @type {Map<string, Host>} */ former) =>
+                    hostsOf(store.all("host"), this.self(), former),
                 (host) => host.peer,
             ),
         );
@@ -25,7 +28,8 @@ export class Model {
         this.containers = store.derive(
             ["host", "self", "container"],
             remembering(
-                (former) => containersOf(store.all("container"), this.byPeer(), former),
+                (/** @type {Map<string, Container>} */ former) =>
+                    containersOf(store.all("container"), this.byPeer(), former),
                 (container) => container.key,
             ),
         );
@@ -43,11 +47,17 @@ export class Model {
         let version = 0;
         /** Another one whenever anything about connections has changed. */
         this.version = store.derive(["host", "self", "links", "rates"], () => ++version);
+        /** @param {Host} host */
         this.rates = (host) => store.all("rates").get(host.peer);
+        /** @param {Host} host */
         this.told = (host) => store.all("links").get(host.peer);
     }
 
-    /** The host that an address means: by its name, or by its peer name. */
+    /**
+     * The host that an address means: by its name, or by its peer name.
+     *
+     * @param {string | undefined} key
+     */
     host(key) {
         return key
             ? (this.byPeer().get(key) ??
@@ -56,8 +66,15 @@ export class Model {
     }
 }
 
-/** Of thousands, few change at a time: `compute` gets what came out last, by key. */
+/**
+ * Of thousands, few change at a time: `compute` gets what came out last, by key.
+ *
+ * @template T
+ * @param {(former: Map<string, T>) => T[]} compute
+ * @param {(item: T) => string} keyOf
+ */
 function remembering(compute, keyOf) {
+    /** @type {Map<string, T>} */
     let former = new Map();
     return () => {
         const items = compute(former);
@@ -66,6 +83,11 @@ function remembering(compute, keyOf) {
     };
 }
 
+/**
+ * @template T, K
+ * @param {T[]} items
+ * @param {(item: T) => K} keyOf
+ */
 function indexOf(items, keyOf) {
     return new Map(items.map((item) => [keyOf(item), item]));
 }
@@ -73,8 +95,14 @@ function indexOf(items, keyOf) {
 /**
  * In the order of their names. `label` is what a host is called, `short` the same where all know the
  * rest, and `key` what it is in addresses.
+ *
+ * @param {Map<string, Wire.Host>} told
+ * @param {Partial<Wire.Self>} self
+ * @param {Map<string, Host>} former
+ * @return {Host[]}
  */
 function hostsOf(told, self, former) {
+    /** @type {Map<string | undefined, number>} */
     const times = new Map();
     told.forEach(({ name }) => times.set(name, (times.get(name) ?? 0) + 1));
     const hosts = [...told].map(([peer, value]) => {
@@ -103,8 +131,15 @@ function hostsOf(told, self, former) {
     });
 }
 
-/** What is as it was keeps its place in the order, so that little is left to sort. */
+/**
+ * What is as it was keeps its place in the order, so that little is left to sort.
+ *
+ * @param {Map<string, Wire.Container>} told
+ * @param {Map<string, Host>} hosts
+ * @param {Map<string, Container>} former
+ */
 function containersOf(told, hosts, former) {
+    /** @param {Container | undefined} one */
     const isSame = (one) =>
         one && told.get(one.key) === one.value && hosts.get(one.host.peer) === one.host;
     const containers = [...former.values()].filter(isSame);
@@ -119,6 +154,7 @@ function containersOf(told, hosts, former) {
     return containers.sort(inOrder);
 }
 
+/** @param {string} key @param {Wire.Container} value @param {Host} host @return {Container} */
 function containerOf(key, value, host) {
     const { name, namespace = "", addresses = [], names = [], host: isHost = false } = value;
     const label = isHost ? `${host.label} itself` : name || key.slice(key.indexOf("/") + 1);
@@ -126,26 +162,36 @@ function containerOf(key, value, host) {
     return { key, value, label, order, namespace, addresses, names, isHost, host };
 }
 
+/** @param {{order: string}} one @param {{order: string}} other */
 const inOrder = (one, other) => (one.order < other.order ? -1 : 1);
 
+/** @param {Container[]} containers */
 function byHost(containers) {
+    /** @type {Map<string, Container[]>} */
     const at = new Map();
     for (const container of containers) {
         if (!container.isHost) {
             if (!at.has(container.host.peer)) {
                 at.set(container.host.peer, []);
             }
-            at.get(container.host.peer).push(container);
+            at.get(container.host.peer)?.push(container);
         }
     }
     return at;
 }
 
-/** With hosts in place of their numbers, as far as they are still known. */
+/**
+ * With hosts in place of their numbers, as far as they are still known.
+ *
+ * @template {{hosts?: number[]}} T
+ * @param {Map<string, T>} told
+ * @param {Map<number, Host>} byId
+ * @return {Resolved<T>[]}
+ */
 function concerned(told, byId) {
     return [...told].map(([key, value]) => ({
         ...value,
         key,
-        hosts: (value.hosts ?? []).map((id) => byId.get(id)).filter(Boolean),
+        hosts: (value.hosts ?? []).map((id) => byId.get(id)).filter((host) => host !== undefined),
     }));
 }

@@ -6,6 +6,7 @@ import { share, Table } from "./table.js";
 export class Names {
     #model;
 
+    /** @param {Model} model */
     constructor(model) {
         this.#model = model;
         this.range = el("p");
@@ -52,8 +53,9 @@ export class Names {
     }
 }
 
-/** Names with all who answer to them: {name, containers}. */
+/** Names with all who answer to them: {name, containers}. @param {Container[]} containers */
 function byName(containers) {
+    /** @type {Map<string, Container[]>} */
     const names = new Map();
     for (const container of containers) {
         for (const name of container.names) {
@@ -64,6 +66,7 @@ function byName(containers) {
 }
 
 function shareTable() {
+    /** @param {Host} host */
     const bar = ({ addresses }) =>
         svg(
             "svg",
@@ -76,6 +79,7 @@ function shareTable() {
             svg("rect", { class: "all", width: 100, height: 6 }),
             svg("rect", { width: addresses, height: 6 }),
         );
+    /** @type {Column<Host>[]} */
     const columns = [
         {
             title: "Host",
@@ -85,7 +89,7 @@ function shareTable() {
         {
             title: "Share",
             name: "number",
-            by: (host) => host.addresses,
+            by: (host) => host.addresses ?? 0,
             fill: (host) => `${host.addresses} %`,
         },
         { title: "Part", name: "wide", fill: bar },
@@ -102,6 +106,7 @@ function shareTable() {
 }
 
 function nameTable() {
+    /** @type {Column<DnsName>[]} */
     const columns = [
         { title: "Name", name: "name", by: ({ name }) => name, fill: ({ name }) => name },
         {
@@ -121,6 +126,7 @@ function nameTable() {
                 ),
         },
     ];
+    /** @param {DnsName} name */
     const signOf = ({ containers }) =>
         containers.map((one) => [one.addresses, one.host.label, one.host.key]).join("\n");
     return new Table("DNS names", columns, { keyOf: ({ name }) => name, signOf }, 50);

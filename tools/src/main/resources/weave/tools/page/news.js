@@ -6,6 +6,7 @@ import { clock, lasting } from "./words.js";
 export class News {
     #model;
 
+    /** @param {Model} model */
     constructor(model, name = "") {
         this.#model = model;
         this.nothing = el("p", { class: "empty" }, "Nothing has changed in the last hour.");
@@ -24,6 +25,7 @@ export class News {
         const now = this.#model.now();
         this.nothing.hidden = news.length > 0;
         this.items.hidden = !news.length;
+        /** @param {NewsItem} item */
         const make = ({ at, level, text, hosts }) =>
             el(
                 "li",
@@ -38,7 +40,8 @@ export class News {
             news,
             (one) => one.key,
             make,
-            (item, { at }) => write(item.lastChild, `${lasting(now - at)} ago`),
+            (item, { at }) =>
+                write(/** @type {Node} */ (item.lastChild), `${lasting(now - at)} ago`),
         );
     }
 }

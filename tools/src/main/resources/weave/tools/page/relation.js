@@ -3,7 +3,12 @@
 import { deviates, LINKS, OK, pair, why } from "./mesh.js";
 import { loss, rate, roundTrip } from "./words.js";
 
-/** The others as a host sees them: {host, state, level, word, why, numbers}, the worst first. */
+/**
+ * The others as a host sees them: {host, state, level, word, why, numbers}, the worst first.
+ *
+ * @param {Model} model
+ * @param {Host} host
+ */
 export function relationsOf(model, host) {
     const mesh = model.mesh();
     const from = mesh.places.get(host.id);
@@ -16,7 +21,14 @@ export function relationsOf(model, host) {
         .sort((one, other) => other.rank - one.rank || traffic(other) - traffic(one));
 }
 
-/** @param numbers as the daemon tells them: round trip, received, sent, lost */
+/**
+ * @param {Mesh} mesh
+ * @param {number} from
+ * @param {number} to
+ * @param {Wire.Numbers | undefined} numbers as the daemon tells them: round trip, received, sent,
+ *     lost
+ * @return {Relation}
+ */
 export function relation(mesh, from, to, numbers) {
     const state = pair(mesh, from, to);
     const { word, level } = LINKS[state];
@@ -32,16 +44,22 @@ export function relation(mesh, from, to, numbers) {
     };
 }
 
-/** What the other end sends is received here. */
+/**
+ * What the other end sends is received here.
+ *
+ * @param {Wire.Numbers | undefined} numbers
+ * @return {Wire.Numbers | undefined}
+ */
 function turned(numbers) {
     return numbers && [numbers[0], numbers[2], numbers[1], numbers[3]];
 }
 
+/** @param {Relation} relation */
 function traffic({ numbers }) {
     return numbers ? numbers[1] + numbers[2] : -1;
 }
 
-/** "0.4 ms, 12 MB/s"; empty if nothing is known. */
+/** "0.4 ms, 12 MB/s"; empty if nothing is known. @param {Wire.Numbers | undefined} numbers */
 export function brief(numbers) {
     if (!numbers) {
         return "";

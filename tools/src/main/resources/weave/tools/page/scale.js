@@ -6,39 +6,66 @@ import { loss, roundTrip } from "./words.js";
 
 const STEPS = 4;
 
-/** The state, or a number of a connection: good up to `low`, and bad from `high` on. */
+/**
+ * The state, or a number of a connection: good up to `low`, and bad from `high` on.
+ *
+ * @type {Record<string, Scale>}
+ */
 export const SCALES = {
     "": { title: "State" },
     time: { title: "Round trip", at: 0, low: 500, high: 50_000, text: roundTrip },
     loss: { title: "Loss", at: 3, low: 0, high: 50, text: loss },
 };
 
-/** Which of five colours a number has: 0 for good. */
+/**
+ * Which of five colours a number has: 0 for good.
+ *
+ * @param {NumberScale} scale
+ * @param {number} value
+ */
 export function stepOf({ low, high }, value) {
     const share = Math.log((value + 1) / (low + 1)) / Math.log((high + 1) / (low + 1));
     return Math.max(0, Math.min(STEPS, Math.ceil(share * STEPS)));
 }
 
-/** The greatest number of a step. */
+/**
+ * The greatest number of a step.
+ *
+ * @param {NumberScale} scale
+ * @param {number} step
+ */
 function endOf({ low, high }, step) {
     return Math.round((low + 1) * ((high + 1) / (low + 1)) ** (step / STEPS) - 1);
 }
 
-/** Explains the colours that there are. */
+/**
+ * Explains the colours that there are.
+ *
+ * @param {Element} list
+ * @param {Scale} scale
+ * @param {Mesh} mesh
+ */
 export function explain(list, scale, mesh) {
-    keep(list, scale.text ? numbers(scale) : states(mesh), String, ([name, word]) =>
+    /** @type {[string, string, number?][]} */
+    const entries = scale.text ? numbers(scale) : states(mesh);
+    keep(list, entries, String, ([name, word]) =>
         el("li", {}, el("i", { class: `swatch ${name}` }), word),
     );
 }
 
+/** @param {Mesh} mesh */
 function states(mesh) {
-    return LINKS.map(({ name, word }, state) => [`link-${name}`, word, state]).filter(
+    /** @type {[string, string, number][]} */
+    const all = LINKS.map(({ name, word }, state) => [`link-${name}`, word, state]);
+    return all.filter(
         ([, , state]) =>
             state === OK || (mesh.counts[state] > 0 && (state === GONE || deviates(mesh, state))),
     );
 }
 
+/** @param {NumberScale} scale @return {[string, string][]} */
 function numbers(scale) {
+    /** @type {[string, string][]} */
     const steps = Array.from({ length: STEPS + 1 }, (_, step) => [
         `heat-${step + 1}`,
         step === STEPS ? "more" : `up to ${scale.text(endOf(scale, step)) || "0"}`,

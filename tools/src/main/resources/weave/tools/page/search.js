@@ -1,16 +1,25 @@
 // Finds hosts and containers by whatever people know of them. Pure functions.
 
+/** @type {WeakMap<object, string>} */
 const texts = new WeakMap();
 
-/** Everything by which something is found, in lower case; made once for each item. */
+/**
+ * Everything by which something is found, in lower case; made once for each item.
+ *
+ * @template {object} T
+ * @param {T} item
+ * @param {(item: T) => string[]} parts
+ */
 function textOf(item, parts) {
     if (!texts.has(item)) {
         texts.set(item, parts(item).join("\n").toLowerCase());
     }
-    return texts.get(item);
+    return /** @type {string} */ (texts.get(item));
 }
 
+/** @param {Host} host */
 const hostParts = (host) => [host.name ?? "", host.peer];
+/** @param {Container} one */
 const containerParts = (one) => [
     one.label,
     one.namespace,
@@ -20,15 +29,24 @@ const containerParts = (one) => [
     one.host.peer,
 ];
 
+/** @param {Host[]} hosts @param {string} search */
 export function findHosts(hosts, search) {
     return find(hosts, search, hostParts);
 }
 
+/** @param {Container[]} containers @param {string} search */
 export function findContainers(containers, search) {
     return find(containers, search, containerParts);
 }
 
-/** Those that have every word; first those that are called exactly so: 10.32.0.1, not 10.32.0.10. */
+/**
+ * Those that have every word; first those that are called exactly so: 10.32.0.1, not 10.32.0.10.
+ *
+ * @template {object} T
+ * @param {T[]} items
+ * @param {string} search
+ * @param {(item: T) => string[]} parts
+ */
 function find(items, search, parts) {
     const words = search.toLowerCase().split(/\s+/).filter(Boolean);
     if (!words.length) {
@@ -38,6 +56,7 @@ function find(items, search, parts) {
         const text = textOf(item, parts);
         return words.every((word) => text.includes(word));
     });
+    /** @param {T} item */
     const isExact = (item) => {
         const lines = textOf(item, parts).split("\n");
         return words.some((word) => lines.includes(word));
@@ -46,9 +65,16 @@ function find(items, search, parts) {
     return exact.size ? [...exact, ...found.filter((item) => !exact.has(item))] : found;
 }
 
-/** Hosts and containers that are called exactly so, or by the first part of their DNS name. */
+/**
+ * Hosts and containers that are called exactly so, or by the first part of their DNS name.
+ *
+ * @param {Model} model
+ * @param {string} text
+ * @return {{host: Host, container: Container | null}[]}
+ */
 export function called(model, text) {
     const wanted = text.trim().toLowerCase();
+    /** @param {string} name */
     const isName = (name) => {
         const dns = name.toLowerCase();
         return dns === wanted || dns === `${wanted}.` || dns.split(".")[0] === wanted;

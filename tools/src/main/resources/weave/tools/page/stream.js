@@ -11,6 +11,7 @@ const SETTLED = 250;
 export class Stream {
     #take;
     #tell;
+    /** @type {EventSource | null} */
     #source = null;
     #looked = "";
     #retry = RETRY_MIN;
@@ -20,8 +21,9 @@ export class Stream {
     #lost = 0;
 
     /**
-     * @param take gets the name of each event, and its data
-     * @param tell gets {state: "live", "lost" or "paused", since, why} whenever that changes
+     * @param {(...event: Wire.Event) => void} take gets the name of each event, and its data
+     * @param {(connection: Connection) => void} tell gets {state: "live", "lost" or "paused",
+     *     since, why} whenever that changes
      */
     constructor(take, tell) {
         this.#take = take;
@@ -31,7 +33,7 @@ export class Stream {
         this.#adapt();
     }
 
-    /** Whose numbers are wanted: peer names, or "all". */
+    /** Whose numbers are wanted: peer names, or "all". @param {string[]} peers */
     look(peers) {
         const looked = peers.map((peer) => `look=${encodeURIComponent(peer)}`).join("&");
         if (looked !== this.#looked) {
@@ -40,6 +42,7 @@ export class Stream {
         }
     }
 
+    /** @param {boolean} paused */
     pause(paused) {
         this.#paused = paused;
         this.#tell({ state: paused ? "paused" : "connecting", since: Date.now() });
@@ -55,6 +58,7 @@ export class Stream {
         }
     }
 
+    /** @param {number} delay */
     #later(delay) {
         clearTimeout(this.#timer);
         if (!document.hidden && !this.#paused) {
@@ -86,6 +90,7 @@ export class Stream {
         this.#source = null;
     }
 
+    /** @param {Wire.Event[0]} name @param {MessageEvent<string>} event */
     #hear(name, event) {
         this.#heard = Date.now();
         this.#retry = RETRY_MIN;

@@ -6,19 +6,24 @@ import { count, number } from "./words.js";
 /** So many rows are looked through; who looks for one among thousands searches. */
 const ROWS = 200;
 
+/** @template T */
 export class Table {
     element;
     #columns;
+    /** @type {{by: SortKey<T>, isTurned: boolean} | null} */
     #sorted = null;
     #limit = ROWS;
+    /** @type {T[]} */
     #items = [];
     #describe;
 
     /**
-     * @param caption what is in it, for screen readers
-     * @param columns each {title, fill, by, hint, name}: `fill` gives a cell's content from an item,
-     *     `by` the number or text to sort by, `name` a class. The first one names the row
-     * @param describe {keyOf, signOf}: a row is filled again when its item's sign is another one
+     * @param {string} caption what is in it, for screen readers
+     * @param {Column<T>[]} columns each {title, fill, by, hint, name}: `fill` gives a cell's
+     *     content from an item, `by` the number or text to sort by, `name` a class. The first one
+     *     names the row
+     * @param {RowIdentity<T>} describe {keyOf, signOf}: a row is filled again when its item's sign
+     *     is another one
      */
     constructor(caption, columns, describe, limit = ROWS) {
         this.#columns = columns;
@@ -41,7 +46,10 @@ export class Table {
         this.element = el("div", { class: "table" }, table, this.more);
     }
 
-    /** @param isChosen whether an item's row is the selected one */
+    /**
+     * @param {T[]} items
+     * @param {(item: T) => boolean} [isChosen] whether an item's row is the selected one
+     */
     show(items, isChosen = () => false) {
         this.#items = items;
         this.isChosen = isChosen;
@@ -51,7 +59,7 @@ export class Table {
             this.body,
             shown,
             keyOf,
-            () => el("tr"),
+            () => /** @type {Row} */ (el("tr")),
             (row, item) => {
                 const sign = signOf(item);
                 if (row.sign !== sign) {
@@ -69,6 +77,7 @@ export class Table {
         write(this.more, hidden ? `Show more of the other ${number(hidden)}` : "");
     }
 
+    /** @param {Column<T>} column */
     #head(column) {
         const attributes = { scope: "col", class: column.name, title: column.hint };
         if (!column.by) {
@@ -79,35 +88,44 @@ export class Table {
         return el("th", attributes, button);
     }
 
-    /** First as the column wants it, then the other way round, then as it was. */
+    /**
+     * First as the column wants it, then the other way round, then as it was.
+     *
+     * @param {Column<T>} column
+     */
     #sortBy(column) {
         const { by, isTurned } = this.#sorted ?? {};
         const isSame = by === column.by;
-        this.#sorted = isSame && isTurned ? null : { by: column.by, isTurned: isSame };
+        this.#sorted =
+            isSame && isTurned
+                ? null
+                : { by: /** @type {SortKey<T>} */ (column.by), isTurned: isSame };
         this.heads.forEach((head, at) => {
             const isSorted = this.#sorted && this.#columns[at].by === this.#sorted.by;
             set(
                 head,
                 "aria-sort",
-                isSorted ? (this.#sorted.isTurned ? "descending" : "ascending") : null,
+                isSorted ? (this.#sorted?.isTurned ? "descending" : "ascending") : null,
             );
         });
         this.show(this.#items, this.isChosen);
     }
 
+    /** @param {T[]} items */
     #inOrder(items) {
         if (!this.#sorted) {
             return items;
         }
         const { by, isTurned } = this.#sorted;
         const sorted = items
-            .map((item) => [by(item), item])
+            .map((item) => /** @type {const} */ ([by(item), item]))
             .sort(([one], [other]) => (one < other ? -1 : one > other ? 1 : 0))
             .map(([, item]) => item);
         return isTurned ? sorted.reverse() : sorted;
     }
 }
 
+/** @param {Row} row @param {boolean} isChosen */
 function choose(row, isChosen) {
     if (row.isChosen !== isChosen) {
         row.isChosen = isChosen;
@@ -119,6 +137,12 @@ function choose(row, isChosen) {
     }
 }
 
+/**
+ * @template T
+ * @param {Column<T>} column
+ * @param {number} at
+ * @param {T} item
+ */
 function cell(column, at, item) {
     const content = [column.fill(item)].flat().filter((part) => part != null);
     return at === 0
@@ -126,7 +150,13 @@ function cell(column, at, item) {
         : el("td", { class: column.name }, ...content);
 }
 
-/** "12 of 300 hosts", or all. */
+/**
+ * "12 of 300 hosts", or all.
+ *
+ * @param {number} found
+ * @param {number} all
+ * @param {string} noun
+ */
 export function share(found, all, noun) {
     return found === all ? count(all, noun) : `${number(found)} of ${count(all, noun)}`;
 }

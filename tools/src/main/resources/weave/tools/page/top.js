@@ -11,6 +11,7 @@ export class Top {
     #model;
     #isOpen = false;
 
+    /** @param {Model} model @param {() => void} render */
     constructor(model, render) {
         this.#model = model;
         this.sign = el("span");
@@ -60,11 +61,12 @@ export class Top {
     }
 }
 
+/** @param {FindingElement} item @param {FindingGroup} group @param {number} now */
 function fill(item, { level, subject, text, advice, since, hosts, items }, now) {
     const when = `since ${clock(since, now)}, ${lasting(now - since)}`;
     const sample = [level, subject, text, advice, hosts.map((host) => host.key)].join("\n");
     if (item.sign === sample) {
-        write(item.when, when);
+        write(/** @type {HTMLTimeElement} */ (item.when), when);
         return;
     }
     item.sign = sample;

@@ -11,6 +11,7 @@ export class Way {
     #model;
     #asked = "";
 
+    /** @param {Model} model */
     constructor(model) {
         this.#model = model;
         this.known = el("datalist", { id: "places" });
@@ -43,7 +44,9 @@ export class Way {
             el("p", { class: "hint" }, hint),
             this.answer,
         );
-        this.form.addEventListener("input", (event) => this.#suggest(event.target.value));
+        this.form.addEventListener("input", (event) =>
+            this.#suggest(/** @type {HTMLInputElement} */ (event.target).value),
+        );
         this.form.addEventListener("submit", (event) => {
             event.preventDefault();
             this.#asked = "";
@@ -52,6 +55,7 @@ export class Way {
         });
     }
 
+    /** @param {Pick<Place, "from" | "to">} place */
     show({ from, to }) {
         const asked = `${from}\n${to}`;
         if (asked === this.#asked || !this.#model.hosts().length) {
@@ -66,7 +70,7 @@ export class Way {
         }
     }
 
-    /** Of thousands, a browser would look through all at each key. */
+    /** Of thousands, a browser would look through all at each key. @param {string} text */
     #suggest(text) {
         const found = [
             ...findHosts(this.#model.hosts(), text)
@@ -79,13 +83,15 @@ export class Way {
         this.known.replaceChildren(...[...new Set(found)].map((value) => el("option", { value })));
     }
 
+    /** @param {string} from @param {string} to @param {string} asked */
     async #ask(from, to, asked) {
-        const ends = [from, to].map((text) => this.#place(text));
-        const unclear = ends.find((end) => end.question);
+        const places = [from, to].map((text) => this.#place(text));
+        const unclear = places.find((end) => end.question !== undefined);
         if (unclear) {
             this.#refuse(unclear.question);
             return;
         }
+        const ends = /** @type {TraceEnd[]} */ (places);
         const query = new URLSearchParams({ from: ends[0].peer, to: ends[1].peer });
         try {
             const answer = await fetch(`/page/trace?${query}`);
@@ -99,7 +105,12 @@ export class Way {
         }
     }
 
-    /** What is called so here; else the daemon may know: it has heard of addresses outside, say. */
+    /**
+     * What is called so here; else the daemon may know: it has heard of addresses outside, say.
+     *
+     * @param {string} text
+     * @return {TraceEnd | {question: string}}
+     */
     #place(text) {
         const found = called(this.#model, text);
         const hosts = new Set(found.map((one) => one.host));
@@ -115,21 +126,30 @@ export class Way {
         return found.length ? { peer: found[0].host.peer, ...found[0] } : { peer: text };
     }
 
+    /** @param {string} text */
     #refuse(text) {
         say(text);
         this.answer.replaceChildren(el("p", { class: "refusal" }, sign("warn", ""), text));
     }
 
-    /** Containers at both ends, hosts between, and each hop with what is known of it. */
+    /**
+     * Containers at both ends, hosts between, and each hop with what is known of it.
+     *
+     * @param {string} text
+     * @param {TraceEnd[]} ends
+     */
     #draw(text, [from, to]) {
         const lines = text.split("\n").filter(Boolean);
-        const hops = lines.map((line) => HOP.exec(line)).filter(Boolean);
+        const hops = lines.map((line) => HOP.exec(line)).filter((hop) => hop !== null);
         const steps = el("ol", { class: "steps" });
+        /** @param {string} kind @param {...Content} content */
         const add = (kind, ...content) => steps.append(el("li", { class: kind }, ...content));
+        /** @param {string} peer */
         const host = (peer) => {
             const known = this.#model.byPeer().get(peer);
             return known ? hostLink(known) : peer;
         };
+        /** @param {TraceEnd} end */
         const end = ({ container }) => {
             if (container && !container.isHost) {
                 add(
