@@ -34,7 +34,7 @@ export class Table {
         this.more = el("button", { type: "button", class: "more", hidden: true });
         this.more.addEventListener("click", () => {
             this.#limit *= 4;
-            this.show(this.#items);
+            this.show(this.#items, this.isChosen);
         });
         const table = el(
             "table",
