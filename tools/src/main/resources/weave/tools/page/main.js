@@ -57,7 +57,7 @@ function render() {
 
 function draw() {
     const place = read();
-    const view = place.view in views ? place.view : wide.matches ? "map" : "list";
+    const view = Object.hasOwn(views, place.view) ? place.view : wide.matches ? "map" : "list";
     set(document.body, "data-view", view);
     for (const link of part("views").children) {
         const { dataset } = /** @type {HTMLElement} */ (link);
