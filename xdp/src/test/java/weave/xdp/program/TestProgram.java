@@ -9,6 +9,7 @@ import static weave.linux.bpf.BpfConstants.BPF_PROG_TYPE_XDP;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import weave.linux.LinuxException;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.XdpMd;
@@ -16,10 +17,12 @@ import weave.linux.call.CallState;
 import weave.linux.call.FileDescriptor;
 import weave.linux.call.Sockets;
 import weave.linux.socket.SocketConstants;
+import weave.linux.xdp.XdpConstants;
 
 /** A program that is attached to nothing: it is run with one packet at a time. */
 final class TestProgram implements AutoCloseable {
     static final int QUEUES = 4;
+    private static final int RING_SIZE = 64;
     private static final int PACKET_MAX = 16 << 10;
 
     private final Arena arena = Arena.ofShared();
@@ -97,11 +100,19 @@ final class TestProgram implements AutoCloseable {
         MemorySegment.copy(bytes, 0, packet, JAVA_BYTE, 0, bytes.length);
     }
 
-    /** One that has no rings and no queue. */
+    /** A socket without a queue. It has an RX ring, which Linux 7.3 requires in an XSKMAP. */
     static FileDescriptor unboundSocket() {
-        int result =
-                Sockets.socket(
-                        new CallState(), SocketConstants.AF_XDP, SocketConstants.SOCK_RAW, 0);
-        return new FileDescriptor("socket(AF_XDP)", result);
+        CallState state = new CallState();
+        int result = Sockets.socket(state, SocketConstants.AF_XDP, SocketConstants.SOCK_RAW, 0);
+        FileDescriptor socket = new FileDescriptor("socket(AF_XDP)", result);
+        LinuxException.check(
+                "make an RX ring",
+                Sockets.setsockoptInt(
+                        state,
+                        socket.number(),
+                        SocketConstants.SOL_XDP,
+                        XdpConstants.XDP_RX_RING,
+                        RING_SIZE));
+        return socket;
     }
 }
