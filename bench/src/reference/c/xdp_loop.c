@@ -3,6 +3,7 @@
  * makes of the same sockets that weaved's xdp module has.
  *
  *     xdp_loop <task> <device> <queue> <map> <mode> <length> <processor> <seconds> <pages> <way>
+ *              <buffers>
  *
  *     task       rxdrop: take frames and forget them; txonly: send frames of <length> bytes;
  *                l2fwd: send back what comes, with the two MAC addresses exchanged
@@ -11,6 +12,7 @@
  *     processor  the one it runs on
  *     pages      small or huge
  *     way        interrupts, or busy: the kernel works in our system calls
+ *     buffers    single, or multi: a packet may span several chunks
  *
  * It writes one line: how many frames it moved, and in how many nanoseconds. The first tenth of a
  * second does not count.
@@ -39,9 +41,10 @@
 
 enum {
     FRAMES = 4096,
-    FRAME_SIZE = 2048,
+    FRAME_SIZE = 4096,
     HEADROOM = 256,
-    PIECE_MAX = FRAME_SIZE - HEADROOM,
+    /* What is left after the headroom, as Intel's drivers round it down. */
+    PIECE_MAX = 3072,
     RING_SIZE = 2048,
     BATCH = 64,
     BIND_TRIES = 50,
@@ -331,9 +334,9 @@ static void enter(int map, int queue)
 
 int main(int count, char **arguments)
 {
-    if (count != 11) {
+    if (count != 12) {
         fprintf(stderr, "usage: %s <task> <device> <queue> <map> <mode> <length> <processor>"
-                " <seconds> <pages> <way>\n", arguments[0]);
+                " <seconds> <pages> <way> <buffers>\n", arguments[0]);
         return 2;
     }
     uint32_t (*turn)(uint32_t) = !strcmp(arguments[1], "rxdrop") ? rxdrop
@@ -342,7 +345,7 @@ int main(int count, char **arguments)
     uint32_t length = atoi(arguments[6]);
     int flags = XDP_USE_NEED_WAKEUP | (!strcmp(arguments[5], "copy") ? XDP_COPY
             : !strcmp(arguments[5], "zero-copy") ? XDP_ZEROCOPY : 0);
-    if (length > PIECE_MAX)
+    if (!strcmp(arguments[11], "multi"))
         flags |= XDP_USE_SG;
     cpu_set_t set;
     CPU_ZERO(&set);

@@ -50,12 +50,13 @@ final class LoopInC {
                                 bed.device(),
                                 Integer.toString(queue),
                                 Integer.toString(task.receives() ? bed.mapId() : 0),
-                                mode(plan.copyMode()),
+                                mode(bed.copyMode()),
                                 Integer.toString(plan.length()),
                                 Integer.toString(processor),
                                 Double.toString(plan.seconds()),
                                 plan.hugePages() ? "huge" : "small",
-                                plan.pollsBusily() ? "busy" : "interrupts"));
+                                plan.pollsBusily() ? "busy" : "interrupts",
+                                bed.isMultiBuffer() ? "multi" : "single"));
         String[] words = said.strip().split(" ");
         return new QueueRun.Result(Long.parseLong(words[0]), Long.parseLong(words[1]), 0);
     }

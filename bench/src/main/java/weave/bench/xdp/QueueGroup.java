@@ -3,6 +3,8 @@ package weave.bench.xdp;
 import java.util.ArrayList;
 import java.util.List;
 import weave.bench.lab.BenchException;
+import weave.xdp.socket.ChunkSize;
+import weave.xdp.socket.CopyMode;
 import weave.xdp.socket.Umem;
 import weave.xdp.socket.XdpSocket;
 import weave.xdp.socket.XdpSocketConfig;
@@ -10,10 +12,10 @@ import weave.xdp.socket.XdpSocketConfig;
 /** The sockets of an interface's queues, which share their memory. */
 final class QueueGroup implements AutoCloseable {
     private static final int FRAMES = 4096;
-    private static final int FRAME_SIZE = 2048;
+    private static final int FRAME_SIZE = ChunkSize.LARGE;
 
     /** The greatest length of one piece of a frame in bytes. */
-    static final int PIECE_MAX = FRAME_SIZE - Umem.HEADROOM;
+    static final int PIECE_MAX = ChunkSize.capacity(CopyMode.ANY, FRAME_SIZE);
 
     private final Umem umem;
     private final List<QueueSocket> sockets = new ArrayList<>();

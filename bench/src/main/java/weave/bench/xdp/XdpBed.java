@@ -26,6 +26,7 @@ import weave.xdp.program.RedirectToSocket;
 import weave.xdp.program.XdpAttachment;
 import weave.xdp.program.XdpMode;
 import weave.xdp.program.XdpProgram;
+import weave.xdp.socket.ChunkSize;
 import weave.xdp.socket.CopyMode;
 import weave.xdp.socket.XdpFeatures;
 import weave.xdp.socket.XdpSocketConfig;
@@ -56,6 +57,10 @@ final class XdpBed implements AutoCloseable {
     private final Namespace other;
     private final int index;
     private final int otherIndex;
+
+    /** Whether the interface receives frames that are longer than a chunk. */
+    private final boolean hasJumboMtu;
+
     private final Thread whenInterrupted = Thread.ofPlatform().unstarted(this::removeNamespaces);
     private XdpAttachment attachment;
     private Drop drop;
@@ -81,6 +86,7 @@ final class XdpBed implements AutoCloseable {
                 makePair();
             }
             index = index(own, device);
+            hasJumboMtu = !isPair && !ChunkSize.holds(CopyMode.ANY, ChunkSize.LARGE, deviceMtu());
             otherIndex = isPair ? index(other, DEVICE) : 0;
             attachment = Namespace.await(begin("attach", () -> attach(plan.mode())));
             if (isPair) {
@@ -185,12 +191,30 @@ final class XdpBed implements AutoCloseable {
         return device;
     }
 
+    /**
+     * The copy mode of the sockets. With zero copy the host's own frames arrive in our chunks too,
+     * so at a jumbo MTU it needs a driver with multi-buffer, and is used only on request.
+     */
+    CopyMode copyMode() {
+        return hasJumboMtu && plan.copyMode() == CopyMode.ANY ? CopyMode.COPY : plan.copyMode();
+    }
+
+    /** Whether the sockets accept packets that span several chunks. */
+    boolean isMultiBuffer() {
+        return plan.isJumbo() || hasJumboMtu && copyMode() == CopyMode.ZERO_COPY;
+    }
+
+    private int deviceMtu() {
+        String shown = Commands.output("ip", "-o", "link", "show", "dev", device);
+        return Integer.parseInt(shown.split(" mtu ", 2)[1].split(" ", 2)[0]);
+    }
+
     /** Opens sockets for all queues, and has the XDP program give them the queues' packets. */
     QueueGroup open() {
         XdpSocketConfig first =
                 XdpSocketConfig.of(device, index, 0)
-                        .withCopyMode(plan.copyMode())
-                        .withMultiBuffer(plan.isJumbo())
+                        .withCopyMode(copyMode())
+                        .withMultiBuffer(isMultiBuffer())
                         .withBusyPollBudget(plan.pollsBusily() ? QueueWork.BATCH : 0);
         QueueGroup group = Namespace.await(begin("open", () -> opened(first)));
         for (int queue = 0; queue < queues; queue++) {

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import weave.core.udp.DatagramSender;
 import weave.core.udp.NextHopTable;
 import weave.core.udp.Uplink;
+import weave.xdp.socket.ChunkSize;
 import weave.xdp.socket.FramePool;
 import weave.xdp.socket.Umem;
 import weave.xdp.socket.XdpSocket;
@@ -20,8 +21,6 @@ import weave.xdp.socket.XdpSocketConfig;
  */
 public final class UplinkShare implements Uplink {
     private static final int RING_SIZE = 2048;
-    private static final int FRAME_SIZE_USUAL = 2048;
-    private static final int FRAME_SIZE_LONG = 4096;
 
     /**
      * The length of the jumbo frames that most cards can receive. The MTU may be raised so far
@@ -60,10 +59,7 @@ public final class UplinkShare implements Uplink {
         this.nextHops = nextHops;
         shares = config.shares();
         atFirst = config;
-        frameSize =
-                Umem.HEADROOM + config.frameLengthMax() <= FRAME_SIZE_USUAL
-                        ? FRAME_SIZE_USUAL
-                        : FRAME_SIZE_LONG;
+        frameSize = ChunkSize.of(config.copyMode(), config.mtu());
         joinedLengthMax = Math.max(config.frameLengthMax(), FRAME_LENGTH_JUMBO);
         int queuesMax = queuesOf(config.queues());
         receiveFrames = queuesMax * (RING_SIZE + config.batch());
@@ -116,7 +112,7 @@ public final class UplinkShare implements Uplink {
         return XdpSocketConfig.of(now.device(), now.interfaceIndex(), queue)
                 .withRingSize(RING_SIZE)
                 .withCopyMode(now.copyMode())
-                .withMultiBuffer(Umem.HEADROOM + now.frameLengthMax() > frameSize)
+                .withMultiBuffer(!ChunkSize.holds(now.copyMode(), frameSize, now.mtu()))
                 .withBusyPollBudget(now.pollsBusily() ? now.batch() : 0);
     }
 

@@ -19,8 +19,7 @@ import weave.xdp.socket.XdpSocket;
  * read, too. Used by ingress only, with a pool of its own.
  *
  * <p>Only packets that are too long for one frame of the memory arrive in several pieces, and those
- * are copied together. To avoid that, the memory should have frames of 4096 bytes if packets of up
- * to 3.7 kB are usual.
+ * are copied together. {@link weave.xdp.socket.ChunkSize} has the limits.
  *
  * <pre>
  *   receive:  frames of the last batch ─▶ pool ─▶ fill rings          as many as each has given

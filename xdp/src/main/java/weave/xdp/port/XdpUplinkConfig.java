@@ -1,6 +1,7 @@
 package weave.xdp.port;
 
 import weave.xdp.program.XdpMode;
+import weave.xdp.socket.ChunkSize;
 import weave.xdp.socket.CopyMode;
 
 /**
@@ -39,10 +40,8 @@ public record XdpUplinkConfig(
         boolean pollsBusily,
         int batch,
         int blockLength) {
-    private static final int ETHERNET_LENGTH_MAX = 14 + 2 * 4;
-
     /** The length in bytes of the longest frame that may arrive. */
     int frameLengthMax() {
-        return mtu + ETHERNET_LENGTH_MAX;
+        return ChunkSize.frameLengthMax(mtu);
     }
 }

@@ -30,8 +30,6 @@ public final class Umem implements AutoCloseable {
     public static final int HEADROOM = 256;
 
     private static final int SOCKETS_MAX = 127;
-    private static final int FRAME_SIZE_MIN = 2048;
-    private static final int FRAME_SIZE_MAX = 4096;
 
     private final FrameMemory memory;
     private final UnsafeBuffer buffer;
@@ -41,12 +39,12 @@ public final class Umem implements AutoCloseable {
     private int pooled;
 
     /**
-     * @param frameSize 2048 or 4096
+     * @param frameSize 2048 or 4096: see {@link ChunkSize}
      * @param hugePages whether to use huge pages, as far as the kernel has them
      * @param metadata whether frames can be sent with {@link #checksum}; needs Linux 6.11
      */
     public Umem(int frameCount, int frameSize, boolean hugePages, boolean metadata) {
-        if (frameSize != FRAME_SIZE_MIN && frameSize != FRAME_SIZE_MAX) {
+        if (frameSize != ChunkSize.SMALL && frameSize != ChunkSize.LARGE) {
             throw new IllegalArgumentException("a frame has 2048 or 4096 bytes: " + frameSize);
         }
         memory = new FrameMemory(frameCount, frameSize, hugePages);

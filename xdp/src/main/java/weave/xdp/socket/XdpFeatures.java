@@ -7,7 +7,6 @@ import weave.linux.LinuxException;
 /** Finds out by trying what AF_XDP can do on a queue, and the reasons for what it cannot do. */
 public final class XdpFeatures {
     private static final int FRAMES = 64;
-    private static final int FRAME_SIZE = 2048;
     private static final int BUSY_POLL_BUDGET = 64;
 
     /** The features that not every kernel or driver has. */
@@ -71,7 +70,7 @@ public final class XdpFeatures {
     }
 
     private void consider(Feature feature, XdpSocketConfig config) {
-        try (Umem umem = new Umem(FRAMES, FRAME_SIZE, false, feature == Feature.METADATA)) {
+        try (Umem umem = new Umem(FRAMES, ChunkSize.LARGE, false, feature == Feature.METADATA)) {
             XdpSocket.open(config, umem, umem.pool(FRAMES)).close();
         } catch (LinuxException refused) {
             reasons.put(feature, "needs " + feature.since + ": " + refused.getMessage());
