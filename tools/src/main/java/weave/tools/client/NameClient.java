@@ -35,6 +35,11 @@ public final class NameClient {
         return http.exchange("GET", "/dns-address-port", "");
     }
 
+    /** The address at which containers reach a DNS server that listens on all addresses. */
+    public Reply dnsGateway() throws IOException {
+        return http.exchange("GET", "/dns-gateway", "");
+    }
+
     /** The domain of the daemon's names. */
     public Reply domain() throws IOException {
         return http.exchange("GET", "/domain", "");

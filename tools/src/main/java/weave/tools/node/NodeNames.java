@@ -12,6 +12,7 @@ import weave.gossip.dns.Nameserver;
 import weave.gossip.dns.server.DnsServer;
 import weave.gossip.dns.server.UpstreamServers;
 import weave.gossip.ipam.Cidr;
+import weave.tools.api.DnsGatewayRoutes;
 import weave.tools.api.DnsRoutes;
 import weave.tools.api.Liveness;
 import weave.tools.attach.ContainerListener;
@@ -36,6 +37,7 @@ final class NodeNames implements Service {
     private final DnsConfig config;
     private final Liveness liveness;
     private final DnsClients clients;
+    private final List<String> gateways;
     private final NameRegistry registry;
     private final ContainerNames ofContainers;
 
@@ -49,6 +51,7 @@ final class NodeNames implements Service {
         this.config = parts.config().dns();
         this.liveness = parts.liveness();
         this.clients = clients(parts.config());
+        this.gateways = List.of(parts.config().dockerBridge(), parts.config().bridge());
         this.registry = new NameserverRegistry(parts.loop(), names);
         this.ofContainers = new ContainerNames(registry, parts.docker().orElse(null));
     }
@@ -137,6 +140,9 @@ final class NodeNames implements Service {
     @Override
     public void addRoutes(Routes routes) {
         DnsRoutes.addTo(routes, names, address(), liveness);
+        if (server.isPresent() && config.address().getAddress().isAnyLocalAddress()) {
+            DnsGatewayRoutes.addTo(routes, gateways);
+        }
     }
 
     @Override

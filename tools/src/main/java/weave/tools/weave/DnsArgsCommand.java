@@ -45,10 +45,16 @@ final class DnsArgsCommand implements Callable<Integer> {
             return weave.print(address.isSuccess() ? domain : address);
         }
         if (address.body().strip().equals(EVERYWHERE)) {
-            weave.complain(
-                    "the daemon answers at all addresses, and containers need one: launch it with"
-                            + " --dns-listen-address, or write --dns=<address of this host>");
-            return Weave.FAILED;
+            address = weave.names().dnsGateway();
+            if (address.status() == NameClient.NOT_FOUND) {
+                weave.complain(
+                        "this daemon is too old to choose an address for containers: restart it,"
+                            + " set --dns-listen-address, or pass --dns=<address of this host>");
+                return Weave.FAILED;
+            }
+            if (!address.isSuccess()) {
+                return weave.print(address);
+            }
         }
         spec.commandLine()
                 .getOut()

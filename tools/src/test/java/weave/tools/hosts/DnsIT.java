@@ -90,8 +90,25 @@ class DnsIT {
                         "a1           " + left.ip() + "       c1           " + one.peerName()),
                 page);
         assertTrue(one.get("/report").contains("\"Domain\": \"weave.local.\""));
-        // At all addresses: none that could be told to a container.
-        assertEquals(1, one.weave("dns-args").exit());
+    }
+
+    @Test
+    void shouldChooseABridgeAddressForContainersWhenListeningOnAllAddresses() {
+        Host host = lab.host("defaults").start();
+        var refused = host.weave("dns-args");
+        assertEquals(1, refused.exit());
+        assertTrue(refused.stderr().contains("run weave expose"), refused.stderr());
+
+        String exposed = host.weave("expose").orFail().strip();
+        assertEquals(
+                "--dns=" + exposed + " --dns-search=weave.local.\n",
+                host.weave("dns-args").orFail());
+
+        host.namespace().ip("link add docker0 up type bridge");
+        host.namespace().ip("addr add 172.17.0.1/16 dev docker0");
+        assertEquals(
+                "--dns=172.17.0.1 --dns-search=weave.local.\n", host.weave("dns-args").orFail());
+        host.terminate();
     }
 
     @Test

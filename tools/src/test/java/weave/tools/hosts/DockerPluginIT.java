@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
@@ -95,6 +97,14 @@ class DockerPluginIT {
                 () -> host.weave("dns-lookup", name).stdout().contains(address + "\n"));
     }
 
+    /** With the DNS server on all addresses, as the package configures it. */
+    private static void assertFoundWithDnsArgs(Host host, Docker docker, String name) {
+        List<String> run = new ArrayList<>(List.of("run", "--rm", WEAVE));
+        run.addAll(List.of(host.weave("dns-args").orFail().strip().split(" ")));
+        run.addAll(List.of(Docker.IMAGE, "busybox", "ping", "-c1", "-w60", name));
+        docker.docker(run.toArray(String[]::new)).orFail();
+    }
+
     private static boolean reaches(Docker docker, String from, String to) {
         return docker.exec(from, "ping", "-c", "1", "-W", "1", to).exit() == 0;
     }
@@ -127,6 +137,7 @@ class DockerPluginIT {
                 }
                 awaitName(one, "db", db);
                 awaitName(one, "db1", db);
+                assertFoundWithDnsArgs(one, first, "db");
 
                 one.kill();
                 one.start(

@@ -150,6 +150,14 @@ class DnsCommandsTest {
     }
 
     @Test
+    void shouldShowTheGatewayWhenTheServerListensOnAllAddresses() {
+        pages.put("/dns-address", "0.0.0.0");
+        pages.put("/dns-gateway", "172.18.0.1");
+        assertEquals(0, run("dns-args"));
+        assertEquals("--dns=172.18.0.1 --dns-search=weave.local.\n", out.toString());
+    }
+
+    @Test
     void shouldRefuseFlagsThatNoContainerCouldUse() {
         pages.put("/dns-address", "0.0.0.0");
         assertEquals(1, run("dns-args"));
