@@ -85,7 +85,10 @@ final class KernelChecks {
         }
         return Files.isWritable(device)
                 ? Finding.ok("TAP", device.toString())
-                : Finding.warn("TAP", device + " is not ours to open", "run weaved as root");
+                : Finding.warn(
+                        "TAP",
+                        device + " is not ours to open",
+                        "run weaved as root; in a service or container, also allow the device");
     }
 
     /** With it on, every frame on a bridge goes through iptables, whose FORWARD may drop it. */

@@ -133,7 +133,7 @@ record HostSide(
             try {
                 queues = TapPort.open(name, tuning, Limits.FRAME_SLOT_LENGTH);
             } catch (LinuxException refused) {
-                throw StartTrouble.explained("TAP " + name, refused);
+                throw StartTrouble.ofTap(name, refused);
             }
         }
 

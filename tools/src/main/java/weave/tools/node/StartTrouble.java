@@ -50,6 +50,25 @@ final class StartTrouble {
         return new HostException(what + ": " + hint + " (" + refused.getMessage() + ")", refused);
     }
 
+    /**
+     * The TAP. Opening its device fails with EACCES for a lack of file permissions, and with EPERM
+     * if a cgroup's device policy denies it, which also applies to root.
+     */
+    static HostException ofTap(String name, LinuxException refused) {
+        if (refused.errno() == Errno.EPERM && refused.operation().startsWith("open(")) {
+            return new HostException(
+                    "TAP "
+                            + name
+                            + ": the device policy of this service or container denies"
+                            + " /dev/net/tun: add DeviceAllow=/dev/net/tun rw to the systemd unit,"
+                            + " or --device=/dev/net/tun to the container ("
+                            + refused.getMessage()
+                            + ")",
+                    refused);
+        }
+        return explained("TAP " + name, refused);
+    }
+
     /** The dataplane's sockets. */
     static HostException ofSockets(NodeConfig config, LinuxException refused) {
         if (refused.errno() == Errno.EADDRNOTAVAIL) {

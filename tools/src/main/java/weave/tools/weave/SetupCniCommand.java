@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -34,6 +37,12 @@ final class SetupCniCommand implements Callable<Integer> {
     /** Where Debian has those of its packages, and has its runtimes look. */
     private static final Path DEBIAN_PROGRAMS = Path.of("/usr/lib/cni");
 
+    private static final Path CONFIGURATIONS = Path.of("/etc/cni/net.d");
+    private static final Path PACKAGE_HOME = Path.of("/usr/lib/weaved");
+
+    /** Lists the non-default folders that this command wrote to, for {@code apt purge}. */
+    private static final Path FOLDER_LIST = Path.of("/var/lib/weave/cni-folders");
+
     @ParentCommand private Weave weave;
     @Spec private CommandSpec spec;
 
@@ -49,7 +58,7 @@ final class SetupCniCommand implements Callable<Integer> {
             names = "--conf-dir",
             paramLabel = "<folder>",
             description = "Where it looks for configurations. [/etc/cni/net.d]")
-    private Path configurationFolder = Path.of("/etc/cni/net.d");
+    private Path configurationFolder = CONFIGURATIONS;
 
     @Option(
             names = "--hairpin",
@@ -76,6 +85,7 @@ final class SetupCniCommand implements Callable<Integer> {
         }
         CniFiles files = new CniFiles(programFolders(), configurationFolder, hairpin);
         try {
+            recordFolders();
             files.installPrograms(program);
             files.installConfiguration().forEach(this::say);
             files.lack().ifPresent(weave::complain);
@@ -86,6 +96,26 @@ final class SetupCniCommand implements Callable<Integer> {
                     "cannot write " + refused.getFile() + ": " + FileTrouble.reason(refused));
             return Weave.FAILED;
         }
+    }
+
+    private void recordFolders() throws IOException {
+        if (!Distribution.home().equals(PACKAGE_HOME)) {
+            return;
+        }
+        Set<String> folders = new TreeSet<>();
+        Stream.concat(programFolders.stream(), Stream.of(configurationFolder))
+                .map(folder -> folder.toAbsolutePath().normalize())
+                .filter(folder ->
+                        !List.of(PROGRAMS, DEBIAN_PROGRAMS, CONFIGURATIONS).contains(folder))
+                .forEach(folder -> folders.add(folder.toString()));
+        if (folders.isEmpty()) {
+            return;
+        }
+        if (Files.exists(FOLDER_LIST)) {
+            folders.addAll(Files.readAllLines(FOLDER_LIST));
+        }
+        Files.createDirectories(FOLDER_LIST.getParent());
+        Files.write(FOLDER_LIST, folders);
     }
 
     private void say(String line) {

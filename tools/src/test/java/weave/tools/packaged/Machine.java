@@ -18,7 +18,7 @@ import weave.testkit.Await;
 
 /** A machine with systemd, made of namespaces: see {@code src/test/package/machine}. */
 final class Machine implements AutoCloseable {
-    private static final Duration BOOT = Duration.ofSeconds(60);
+    private static final Duration BOOT = Duration.ofSeconds(120);
     private static final List<Path> GROUPS =
             List.of(Path.of("/sys/fs/cgroup/unified"), Path.of("/sys/fs/cgroup"));
 

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import weave.testkit.Await;
 import weave.testkit.Privileged;
 
 /** The Debian package on a machine with systemd, from installation to purge. */
@@ -59,6 +61,9 @@ class PackageIT {
         String pings = machine.run("cat /tmp/ping");
         assertTrue(pings.contains(" 0% packet loss"), pings);
 
+        machine.run(
+                "weave setup-cni; weave setup-cni --bin-dir='/srv/my plugins'"
+                        + " --conf-dir=/srv/net.d");
         machine.run("dpkg -r weaved; if command -v weave; then exit 1; fi");
         machine.run(PING + "-c 1 " + address);
         machine.run(INSTALL + "systemctl is-active weaved");
@@ -71,6 +76,24 @@ class PackageIT {
                                 + " ls -d /etc/weave /var/lib/weave /run/weave 2>/dev/null"
                                 + " || true");
         assertEquals("", left);
+        assertEquals("", machine.run("find /opt/cni /usr/lib/cni /etc/cni /srv -name '*weave*'"));
+        machine.run("test -x /usr/lib/cni/portmap");
+    }
+
+    @Test
+    void shouldNameTheDevicePolicyWhenItDeniesTheTap() {
+        machine.run(
+                """
+                mkdir /etc/systemd/system/weaved.service.d
+                printf '[Service]\\nDeviceAllow=\\nDevicePolicy=closed\\nRestart=no\\n' \\
+                    >/etc/systemd/system/weaved.service.d/closed.conf
+                """
+                        + INSTALL);
+        String journal = "journalctl --sync; journalctl -u weaved";
+        Await.until(
+                () -> machine.run(journal),
+                Duration.ofSeconds(90),
+                () -> machine.run(journal).contains("add DeviceAllow=/dev/net/tun rw"));
     }
 
     @Test
@@ -83,6 +106,7 @@ class PackageIT {
             machine.run("if [ -d %1$s ]; then mount -t tmpfs gone %1$s; fi".formatted(gone));
         }
         String said = machine.run(INSTALL + "bash /var/tmp/weaved/tools/demo --installed");
+        assertTrue(said.contains("PING box2.weave.local"), said);
         assertTrue(said.endsWith("demo: ok\n"), said);
     }
 }
