@@ -53,8 +53,8 @@
         <error-prone.version>2.53.0</error-prone.version>
 
         <!-- Tests that need root and network namespaces run with -Pprivileged; those that need a kernel
-             of their own by tools/kernel-lab. -->
-        <excluded.tests>privileged | kernel-lab</excluded.tests>
+             of their own by tools/kernel-lab; soak tests by the option of that name of tools/check. -->
+        <excluded.tests>privileged | kernel-lab | soak</excluded.tests>
         <!-- As the launchers have it: without, C2 leaves a system call here and there an object to make. -->
         <test.system-calls>@${maven.multiModuleProjectDirectory}/tools/src/main/dist/libexec/system-calls.options</test.system-calls>
         <test.heap>1g</test.heap>
@@ -390,6 +390,8 @@
                         </goals>
                         <configuration>
                             <version>[${java.release},)</version>
+                            <!-- Select one even if Maven runs on it: else `java` is the PATH's. -->
+                            <useJdk>Never</useJdk>
                         </configuration>
                     </execution>
                 </executions>
@@ -425,7 +427,7 @@
             <!-- Everything: root, network namespaces, real daemons. -->
             <id>privileged</id>
             <properties>
-                <excluded.tests>kernel-lab</excluded.tests>
+                <excluded.tests>kernel-lab | soak</excluded.tests>
             </properties>
         </profile>
         <profile>

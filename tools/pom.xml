@@ -117,6 +117,7 @@
     <properties>
         <!-- A build between two releases has more to say, for an upgrade to be one. -->
         <package.version>${project.version}</package.version>
+        <alone.tests>alone</alone.tests>
         <package.architecture>amd64</package.architecture>
         <package.folder>${project.build.directory}/package</package.folder>
     </properties>
@@ -223,7 +224,8 @@
                             <goal>exec</goal>
                         </goals>
                         <configuration>
-                            <executable>${java.home}/bin/java</executable>
+                            <!-- The toolchain's: Maven itself may run on an older JDK. -->
+                            <executable>java</executable>
                             <arguments>
                                 <argument>--source</argument>
                                 <argument>${java.release}</argument>
@@ -280,9 +282,6 @@
                             <systemPropertyVariables>
                                 <weave.dist>${project.build.directory}/dist</weave.dist>
                             </systemPropertyVariables>
-                            <!-- Hosts share a busy machine: what fails is tried once more, and named by
-                                 tools/check if it passes then. -->
-                            <rerunFailingTestsCount>1</rerunFailingTestsCount>
                             <!-- One of the two executions may have none of those that are named. -->
                             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                         </configuration>
@@ -314,7 +313,9 @@
                                     <goal>verify</goal>
                                 </goals>
                                 <configuration>
-                                    <groups>alone</groups>
+                                    <groups>${alone.tests}</groups>
+                                    <!-- The cluster's classes last: it runs until the JVM exits. -->
+                                    <runOrder>reversealphabetical</runOrder>
                                 </configuration>
                             </execution>
                         </executions>
@@ -360,6 +361,22 @@
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>exec-maven-plugin</artifactId>
                         <executions>
+                            <execution>
+                                <!-- Records the toolchain's home, from which `stage` links the runtime. -->
+                                <id>toolchain</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>java</executable>
+                                    <arguments>
+                                        <argument>-XshowSettings:properties</argument>
+                                        <argument>-version</argument>
+                                    </arguments>
+                                    <outputFile>${project.build.directory}/toolchain.txt</outputFile>
+                                </configuration>
+                            </execution>
                             <execution>
                                 <!-- After the assembly, in the same phase. -->
                                 <id>stage</id>

@@ -4,37 +4,44 @@
 # What is installed when it is missing: a command, file or library, its package, and who wants it; the
 # one list. See `set_up`.
 NEEDED='
+git                             git                 clone releases
 mvn                             maven               build
+gcc                             gcc                 build tests lint
 /usr/include/string.h           libc6-dev           tests
 /usr/include/linux/if_tun.h     linux-libc-dev      tests
-gcc                             gcc                 build tests
 libsodium.so.                   libsodium23         tests
 libcrypto.so.3                  libssl3             tests
-shellcheck                      shellcheck          tests
+shellcheck                      shellcheck          lint
+luacheck                        lua-check           lint
+npm                             npm                 lint
 strip                           binutils            package
 flock                           util-linux          hosts
-ip                              iproute2            hosts demo
+ip                              iproute2            package hosts demo cluster
+mount                           mount               package hosts demo cluster
 ping                            iputils-ping        hosts demo
 arping                          iputils-arping      hosts demo
 iperf3                          iperf3              hosts demo
 tcpdump                         tcpdump             hosts demo
 tshark                          tshark              hosts
 curl                            curl                hosts demo
-iptables                        iptables            hosts
+iptables                        iptables            hosts demo cluster
+nft                             nftables            cluster
 ipset                           ipset               hosts
-conntrack                       conntrack           hosts
+conntrack                       conntrack           hosts cluster
+openssl                         openssl             cluster
 dockerd                         docker.io           hosts
 docker-compose                  docker-compose      hosts
+/usr/bin/containerd             containerd          cluster
 podman                          podman              hosts
 aarch64-linux-gnu-gcc           gcc-aarch64-linux-gnu hosts
 qemu-aarch64-static             qemu-user-static    hosts
-busybox                         busybox-static      hosts lab
+busybox                         busybox-static      hosts lab cluster
 dig                             bind9-dnsutils      hosts
-/usr/lib/cni/portmap            containernetworking-plugins hosts
+/usr/lib/cni/portmap            containernetworking-plugins hosts cluster
 dnsmasq                         dnsmasq-base        hosts
 musl-gcc                        musl-tools          hosts
 ethtool                         ethtool             hosts
-pgrep                           procps              hosts releases
+pgrep                           procps              tests hosts releases cluster
 chromium                        chromium            hosts
 chromedriver                    chromium-driver     hosts
 /lib/systemd/systemd            systemd             hosts
@@ -47,6 +54,8 @@ setpriv                         util-linux          lab
 xz                              xz-utils            lab
 zstd                            zstd                lab
 '
+# shellcheck disable=SC2034 # for the readers
+CACHE=${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/weaved
 JDK_FEATURE_MIN=25
 JDK_PACKAGE=openjdk-25-jdk-headless
 
@@ -56,10 +65,11 @@ refuse() { printf '%s: %s (see --help)\n' "$program" "$*" >&2; exit 2; }
 
 # patiently WHAT COMMAND...: runs a command that may take long, and says every 8 s that it still does.
 patiently() {
-    local what=$1 began=$SECONDS status=0 teller silence at_exit
+    local what=$1 began=$SECONDS status=0 teller silence at_exit=''
     shift
     # One that is killed as soon as it starts would clean up in the caller's place.
-    at_exit=$(trap -p EXIT)
+    # A subshell shows its parent's trap without having it.
+    [ $BASHPID != $$ ] || at_exit=$(trap -p EXIT)
     trap - EXIT
     (
         # A pipe that nobody writes to: a `sleep` would outlive this and hold on to the output.
@@ -76,6 +86,16 @@ patiently() {
     return $status
 }
 
+# until_true SECONDS COMMAND...: retries the command until it succeeds; fails after the timeout.
+until_true() {
+    local deadline=$((SECONDS + $1))
+    shift
+    until "$@"; do
+        [ "$SECONDS" -lt "$deadline" ] || return 1
+        sleep 0.3
+    done
+}
+
 # Prints the packages that one of the arguments wants and whose command, file or library is not there.
 missing_packages() {
     local probe package wanted_by who
@@ -86,7 +106,7 @@ missing_packages() {
             /*) [ -e "$probe" ] || echo "$package" ;;
             lib*) grep -qF "$probe" <<<"$(PATH=$PATH:/sbin:/usr/sbin ldconfig -p)" \
                 || echo "$package" ;;
-            *) command -v "$probe" >/dev/null || echo "$package" ;;
+            *) PATH=$PATH:/sbin:/usr/sbin command -v "$probe" >/dev/null || echo "$package" ;;
         esac
     done <<<"$NEEDED" | sort -u
 }
@@ -135,36 +155,6 @@ debian_mirror() {
         | sed -n 's,^Debian/Debian ,,p' | sed -n 1p || true
 }
 
-# What tests with hosts want as it will be: programs of Debian's next release, beside this one's.
-LATER=${XDG_CACHE_HOME:-$HOME/.cache}/weaved/later
-LATER_PACKAGES='containerd containernetworking-plugins docker.io docker-compose'
-
-# Unpacks them, which changes nothing that is installed. apt looks at the signatures, with lists and
-# settings of its own. Without them the tests that want them are skipped.
-unpack_later() (
-    [ "$(cat "$LATER/packages" 2>/dev/null)" != "$LATER_PACKAGES" ] || return 0
-    keys=/usr/share/keyrings/debian-archive-keyring.gpg
-    command -v apt-get dpkg-deb >/dev/null && [ -r "$keys" ] || return 0
-    mirror=$(debian_mirror)
-    mkdir -p "$(dirname "$LATER")" && work=$(mktemp -d "$LATER.XXXXXX") || return 0
-    trap 'rm -rf "$work"' EXIT
-    cd "$work" && mkdir -p lists/partial cache/archives/partial root
-    echo "deb [signed-by=$keys] ${mirror:-http://deb.debian.org/debian/} sid main" >sources.list
-    apt() {
-        apt-get -qq -o "Dir::State::Lists=$work/lists" -o "Dir::Cache=$work/cache" \
-            -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=/dev/null \
-            -o Dir::State::status=/dev/null -o APT::Sandbox::User=root "$@" >/dev/null
-    }
-    # shellcheck disable=SC2086
-    apt update && apt download $LATER_PACKAGES || return 0
-    for package in *.deb; do
-        dpkg-deb -x "$package" root || return 0
-    done
-    echo "$LATER_PACKAGES" >root/packages
-    rm -rf "$LATER"
-    mv root "$LATER"
-)
-
 # install_missing WHO...: installs what of their lines in NEEDED is missing; only then it must be root.
 install_missing() {
     local packages
@@ -173,9 +163,6 @@ install_missing() {
         [ "$(id -u)" = 0 ] || die "must be root to install ${packages[*]}"
         apt_install "${packages[@]}"
     fi
-    case " $* " in
-        *' hosts '*) patiently "unpacking later containerd and Docker" unpack_later ;;
-    esac
 }
 
 # The same, and exports JAVA_HOME.
