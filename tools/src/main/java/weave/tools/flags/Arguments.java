@@ -34,6 +34,7 @@ final class Arguments {
     /** A TAP's largest: 65535 less an Ethernet header. */
     private static final int MTU_MAX = 65_521;
 
+    private static final int TIME_SCALE_MAX = 10;
     private static final int PORT_MAX = 65_535;
     private static final int NICKNAME_LENGTH_MAX = 255;
     private static final long NAME_MULTICAST_BIT = 1L << 40;
@@ -87,6 +88,10 @@ final class Arguments {
             // Refused like any other.
         }
         throw wrong("--host", given, "an IPv4 address of this host, like 10.0.0.5");
+    }
+
+    int timeScale(String given) {
+        return isEmpty(given) ? 1 : number("--time-scale", given, 1, TIME_SCALE_MAX);
     }
 
     int port(String given) {

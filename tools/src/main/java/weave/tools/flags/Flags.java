@@ -49,11 +49,15 @@ public final class Flags {
 
     /** What there is to be given. */
     public static CommandSpec spec() {
-        return commandLine(new WeavedOptions()).getCommandSpec();
+        return commandLine().getCommandSpec();
     }
 
     public static String usage() {
         return WholeWords.in(commandLine(new WeavedOptions())).getUsageMessage();
+    }
+
+    private static CommandLine commandLine() {
+        return commandLine(new WeavedOptions());
     }
 
     private static CommandLine commandLine(WeavedOptions options) {

@@ -29,6 +29,7 @@ import weave.tools.http.HttpAddress;
  * @param topologyDeltas whether weaved neighbours are told what changed in the topology instead of
  *     whole records
  * @param minProtocolVersion 1 or 2
+ * @param timeScale divides the timers of the protocol
  * @param page who may look at it
  * @param databasePrefix what the paths of the state's files begin with
  * @param resume whether to go on with the last run's peers
@@ -60,6 +61,7 @@ public record NodeConfig(
         boolean discovery,
         boolean topologyDeltas,
         int minProtocolVersion,
+        int timeScale,
         HttpAddress httpAddress,
         HttpAddress statusAddress,
         HttpAddress metricsAddress,
@@ -99,6 +101,7 @@ public record NodeConfig(
                 .discovery(discovery)
                 .topologyDeltas(topologyDeltas)
                 .protocolMin(minProtocolVersion)
+                .timeScale(timeScale)
                 .sessions(sessions)
                 .build();
     }
@@ -143,6 +146,7 @@ public record NodeConfig(
                 !options.noDiscovery,
                 !options.noTopologyDeltas,
                 arguments.minProtocolVersion(options.minProtocolVersion),
+                arguments.timeScale(options.timeScale),
                 arguments.address("--http-addr", options.httpAddress, HTTP_ADDRESS_DEFAULT),
                 arguments.address("--status-addr", options.statusAddress, STATUS_ADDRESS_DEFAULT),
                 arguments.address("--metrics-addr", options.metricsAddress, ""),

@@ -187,6 +187,14 @@ final class WeavedOptions {
             description = "What the log has. [info]")
     String logLevel;
 
+    @Option(
+            names = "--time-scale",
+            paramLabel = "<factor>",
+            description =
+                    "For test networks: divide the protocol's heartbeat intervals and timeouts by"
+                            + " this, the same on every peer. [1]")
+    String timeScale;
+
     @Mixin IpamOptions ipam = new IpamOptions();
 
     @Mixin DnsOptions dns = new DnsOptions();

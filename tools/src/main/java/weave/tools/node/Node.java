@@ -179,7 +179,7 @@ public final class Node implements AutoCloseable {
                         config.mtu(),
                         Path.of(config.databasePrefix() + "counters"),
                         host.tuning(),
-                        1);
+                        config.timeScale());
         try {
             dataplane =
                     closer.add(
