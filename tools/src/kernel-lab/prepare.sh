@@ -10,7 +10,7 @@ ROOT_MODULES='virtio_pci virtio_console virtio-rng 9pnet_virtio 9p overlay'
 KEPT_MODULES='arch crypto lib net drivers/net/*.ko* drivers/net/bonding drivers/net/ipvlan
     drivers/net/team drivers/net/vxlan drivers/net/wireguard drivers/virtio drivers/block
     drivers/char drivers/ptp drivers/vhost fs/9p fs/ext4 fs/fscache fs/fuse fs/jbd2 fs/mbcache.ko**
-    fs/netfs fs/overlayfs'
+    fs/netfs fs/overlayfs drivers/net/ethernet/intel/igb drivers/dca drivers/i2c/algos drivers/pps'
 # Programs that the lab has and the machine need not.
 LAB_PACKAGES=(openvswitch-switch nftables bpftool)
 
@@ -23,28 +23,58 @@ lab_apt() {
         -o Dir::Cache::srcpkgcache= -o APT::Sandbox::User=root "$@"
 }
 
+# read_suites SUITE...: makes lab_apt use these suites of Debian.
+read_suites() {
+    local name archive
+    mkdir -p "$cache/apt/lists/partial"
+    for name; do
+        case $name in *-security) archive=debian-security ;; *) archive=debian ;; esac
+        echo "deb [signed-by=$KEYRING] $MIRROR/$archive $name main"
+    done >"$cache/apt/sources.list"
+    lab_apt apt-get update || die "cannot read Debian's package lists at $MIRROR"
+}
+
+# Sets `emulator` to a QEMU that emulates igb, as 8.0 and later do. On Debian 12 that is a backport,
+# which is unpacked into the cache.
+find_emulator_with_igb() {
+    local qemu=$cache/qemu stage
+    ! grep -q '"igb"' <<<"$(qemu-system-x86_64 -device help)" || return 0
+    if [ ! -d "$qemu" ]; then
+        say "downloading a QEMU that emulates igb"
+        stage=$(mktemp -d "$cache/qemu.XXXXXX")
+        read_suites bookworm-backports
+        (cd "$stage" && lab_apt apt-get download qemu-system-{x86,common,data} seabios) \
+            || die "cannot download QEMU: install version 8.0 or later"
+        unpack_packages "$stage"
+        mv "$stage/root" "$qemu"
+        rm -rf "$stage"
+    fi
+    touch "$qemu"
+    # shellcheck disable=SC2034 # tools/kernel-lab runs it
+    emulator=("$qemu/usr/bin/qemu-system-x86_64" -L "$qemu/usr/share/qemu" -L "$qemu/usr/share/seabios")
+}
+
 # fetch_kernel_package SUITE FOLDER: leaves the package of the kernel's image in the folder.
 fetch_kernel_package() {
-    local suite=$1 folder=$2 name
-    mkdir -p "$cache/apt/lists/partial"
+    local suite=$1 folder=$2 name parts
     case $suite in
-        stable)
-            echo "deb [signed-by=$KEYRING] $MIRROR/debian bookworm main"
-            echo "deb [signed-by=$KEYRING] $MIRROR/debian-security bookworm-security main"
-            ;;
-        process) echo "deb [signed-by=$KEYRING] $MIRROR/debian bookworm main" ;;
-        backports) echo "deb [signed-by=$KEYRING] $MIRROR/debian bookworm-backports main" ;;
-    esac >"$cache/apt/sources.list"
-    lab_apt apt-get update || die "cannot read Debian's package lists at $MIRROR"
+        stable) read_suites bookworm bookworm-security ;;
+        process) read_suites bookworm ;;
+        backports) read_suites bookworm-backports ;;
+        zero-copy) read_suites trixie-backports ;;
+    esac
     if [ "$suite" = process ]; then
         (cd "$folder" && lab_apt apt-get download user-mode-linux) || die "cannot download the kernel"
         return
     fi
     (cd "$folder" && lab_apt apt-get download linux-image-amd64) || die "cannot download the kernel"
-    name=$(dpkg-deb -f "$folder"/linux-image-amd64_*.deb Depends | sed 's/[ (,].*//')
+    name=$(dpkg-deb -f "$folder"/linux-image-amd64_*.deb Depends | grep -oE 'linux-image-[0-9][^ ,]*')
     rm "$folder"/linux-image-amd64_*.deb
     say "downloading $name"
-    (cd "$folder" && lab_apt apt-get download "$name") || die "cannot download $name"
+    # Recent kernels are split into several packages.
+    mapfile -t parts < <(lab_apt apt-cache depends "$name" \
+        | grep -oP 'Depends: \Klinux-(base|binary|modules)-[0-9].*')
+    (cd "$folder" && lab_apt apt-get download "$name" "${parts[@]}") || die "cannot download $name"
 }
 
 # Unpacks FOLDER/*.deb into FOLDER/root, with /lib and the like where Debian has them since 12.
@@ -132,7 +162,7 @@ prepare_kernel() {
     if [ "$suite" = process ]; then
         mv "$stage/root/usr/bin/linux.uml" "$stage/vmlinux"
     else
-        unpack_kernel "$stage/root/boot/vmlinuz-$release" "$stage/vmlinux"
+        unpack_kernel "$(find "$stage/root" -name 'vmlinuz*' -type f -size +1M -print -quit)" "$stage/vmlinux"
     fi
     rm -rf "$stage/root/boot" "$stage/root/usr/share/doc" "$stage/root/etc/init.d"
     make_initramfs "$stage/root" "$release" "$stage/initramfs"

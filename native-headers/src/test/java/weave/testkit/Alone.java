@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Measures time or the work of processors: runs while no other test does. All other tests with
- * hosts run several at a time.
+ * Runs while no other test does, because it needs both CPUs or reads counters of the whole machine.
+ * A test that asserts a time or a CPU cost is {@link Soak} as well.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
