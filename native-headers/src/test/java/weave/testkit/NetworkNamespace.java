@@ -57,18 +57,29 @@ public final class NetworkNamespace implements AutoCloseable {
 
     /** Makes a namespace with {@code lo} up; {@code hint} is a part of its name. */
     public static NetworkNamespace create(String hint) {
-        String name =
-                "weavetest-"
-                        + hint
-                        + "-"
-                        + ProcessHandle.current().pid()
-                        + "-"
-                        + COUNT.getAndIncrement();
-        NetworkNamespace namespace = new NetworkNamespace(name);
-        namespace.execute(List.of("ip", "netns", "add", name)).orFail();
+        NetworkNamespace namespace = new NetworkNamespace(uniqueName(hint));
+        namespace.execute(List.of("ip", "netns", "add", namespace.name)).orFail();
         OPEN.add(namespace);
         namespace.ip("link set lo up");
         return namespace;
+    }
+
+    /** Gives an existing namespace a name; closing the result removes only that name. */
+    public static NetworkNamespace attach(String hint, Path file) {
+        NetworkNamespace namespace = new NetworkNamespace(uniqueName(hint));
+        String attach = "ip netns attach " + namespace.name + " $$";
+        namespace.execute(List.of("nsenter", "--net=" + file, "sh", "-c", attach)).orFail();
+        OPEN.add(namespace);
+        return namespace;
+    }
+
+    private static String uniqueName(String hint) {
+        return "weavetest-"
+                + hint
+                + "-"
+                + ProcessHandle.current().pid()
+                + "-"
+                + COUNT.getAndIncrement();
     }
 
     /** Joins two by a veth pair whose ends are up and have these names of at most 15 characters. */

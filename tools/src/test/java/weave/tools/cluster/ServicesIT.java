@@ -1,0 +1,171 @@
+package weave.tools.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.tools.cluster.Endpoint.NO_RESPONSE;
+import static weave.tools.cluster.Endpoint.TCP_PORT;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+import weave.testkit.Await;
+
+/** Pods on three real nodes, directly and through kube-proxy's services in both of its modes. */
+@InCluster
+@ParameterizedClass
+@ValueSource(strings = {"iptables", "nftables"})
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ServicesIT {
+    private static final int HOST_PORT = 8080;
+    private static final String WEB = "web .*";
+
+    @Parameter String proxyMode;
+
+    private Cluster cluster;
+    private Workspace space;
+    private Endpoint web;
+    private Endpoint near;
+    private Endpoint far;
+    private Endpoint spare;
+    private Endpoint outside;
+    private List<Endpoint> clients;
+    private Workspace.Service service;
+    private Workspace.Service localService;
+
+    @BeforeAll
+    void deploy(Cluster shared) {
+        cluster = shared;
+        space = new Workspace(cluster, "services");
+        space.createPod("web", 1, "{containerPort: 80, hostPort: " + HOST_PORT + "}");
+        space.createPod("near", 1, "");
+        space.createPod("far", 2, "");
+        space.createPod("spare", 3, "");
+        service = space.createService("web", "web", "Cluster");
+        localService = space.createService("local", "web", "Local");
+        web = space.pod("web");
+        near = space.pod("near");
+        far = space.pod("far");
+        spare = space.pod("spare");
+        outside = space.outside();
+        clients = List.of(outside, space.node(1), space.node(2), near, far, web);
+    }
+
+    /** Waits until the service's rules are this mode's alone, on every node. */
+    @BeforeParameterizedClassInvocation
+    void switchProxyMode() {
+        cluster.useProxyMode(proxyMode);
+        String modesWithRules =
+                """
+                if iptables-save | grep -qF -- '-d %1$s/32'; then echo iptables; fi
+                if nft list table ip kube-proxy 2>&1 | grep -qF '%1$s . tcp'; then echo nftables; fi
+                """
+                        .formatted(service.address());
+        for (int node : List.of(1, 2, 3)) {
+            Await.until(
+                    "node" + node + " has rules of " + proxyMode + " only",
+                    Endpoint.SOON,
+                    () -> cluster.onNode(node, modesWithRules).equals(proxyMode + "\n"));
+        }
+    }
+
+    @AfterAll
+    void remove() throws IOException {
+        if (space != null) {
+            space.close();
+        }
+    }
+
+    private static String response(Endpoint server, Endpoint client) {
+        return Pattern.quote(server.name() + " " + client.address());
+    }
+
+    @Test
+    void shouldKeepSourceAddressesWhenPodsTalkDirectly() {
+        List<Endpoint> pods = List.of(web, near, far, spare);
+        for (Endpoint client : pods) {
+            for (Endpoint server : pods) {
+                client.awaitTcp(server.address(), TCP_PORT, response(server, client));
+                client.awaitUdp(server.address(), 1, response(server, client));
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepSourceAddressesWhenPodsUseAClusterIp() {
+        for (Endpoint client : List.of(near, far, spare)) {
+            client.awaitTcp(service.address(), TCP_PORT, response(web, client));
+            client.awaitUdp(service.address(), 1, response(web, client));
+        }
+    }
+
+    @Test
+    void shouldReachTheBackendWhenTheClientIsANodeOrTheBackendItself() {
+        for (Endpoint client : clients.subList(1, clients.size())) {
+            client.awaitTcp(service.address(), TCP_PORT, WEB);
+            client.awaitUdp(service.address(), 1, WEB);
+        }
+    }
+
+    @Test
+    void shouldReachTheBackendWhenAnyClientUsesANodePortOrHostPort() {
+        for (Endpoint client : clients) {
+            client.awaitTcp(Cluster.nodeAddress(1), service.nodePort(), WEB);
+            client.awaitTcp(Cluster.nodeAddress(2), service.nodePort(), WEB);
+            client.awaitTcp(Cluster.nodeAddress(1), localService.nodePort(), WEB);
+            client.awaitTcp(Cluster.nodeAddress(1), HOST_PORT, WEB);
+        }
+    }
+
+    @Test
+    void shouldShowTheOutsideClientWhenTrafficStaysOnTheNode() {
+        outside.awaitTcp(Cluster.nodeAddress(1), localService.nodePort(), response(web, outside));
+        outside.awaitTcp(Cluster.nodeAddress(1), HOST_PORT, response(web, outside));
+        assertEquals(NO_RESPONSE, outside.tcp(Cluster.nodeAddress(2), localService.nodePort()));
+    }
+
+    @Test
+    void shouldDeliverADatagramWhenItIsFragmented() {
+        far.awaitUdp(service.address(), 9_000, response(web, far));
+    }
+
+    @Test
+    void shouldReachTheApiServerWhenAPodUsesItsService() {
+        far.await(
+                "the API server",
+                "(?s).*\"major\".*",
+                () ->
+                        far.namespace()
+                                .run("curl", "-skm5", "--noproxy", "*", "https://10.96.0.1/version")
+                                .stdout());
+    }
+
+    @Test
+    void shouldReachAServiceWhenAPodsOwnProgramUsesItsName() {
+        far.awaitTcp(service.address(), TCP_PORT, WEB);
+        String response = space.kubectl("exec far -- nc -w 60 web " + TCP_PORT);
+        assertTrue(response.matches(response(web, far)), response);
+    }
+
+    @Test
+    void shouldMoveAUdpSocketWhenItsBackendIsDeleted() {
+        String pod = "old-" + proxyMode;
+        space.createPod(pod, 1, "");
+        Workspace.Service moving = space.createService(pod, pod, "Cluster");
+        Endpoint old = space.pod(pod);
+        try (DatagramSocket socket = far.udpSocket(moving.address())) {
+            far.await("the old backend", response(old, far), () -> Endpoint.exchange(socket, 1));
+            space.kubectl("delete pod " + pod);
+            space.kubectl("label --overwrite pod spare app=" + pod);
+            far.await("the new backend", response(spare, far), () -> Endpoint.exchange(socket, 1));
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package weave.tools.cluster;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import weave.testkit.Await;
+
+/** A Kubernetes namespace of one test class, with its pods and services. */
+final class Workspace implements AutoCloseable {
+    private final Cluster cluster;
+    private final String name;
+    private final List<Endpoint> endpoints = new ArrayList<>();
+
+    Workspace(Cluster cluster, String hint) {
+        this.cluster = cluster;
+        this.name = hint + "-" + ProcessHandle.current().pid();
+        cluster.kubectl("create namespace " + name);
+        Await.until(
+                "the namespace has its service account",
+                Endpoint.SOON,
+                () -> cluster.tryKubectl("-n " + name + " get serviceaccount default").exit() == 0);
+    }
+
+    String kubectl(String arguments) {
+        return cluster.kubectl("-n " + name + " " + arguments);
+    }
+
+    void apply(String manifest) {
+        cluster.apply(name, manifest);
+    }
+
+    /**
+     * Creates a pod with the label {@code app=<pod>}, without waiting for it.
+     *
+     * @param ports the container's {@code ports}, in YAML
+     */
+    void createPod(String pod, int node, String ports) {
+        apply(
+                """
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: %1$s, labels: {app: %1$s}}
+                spec:
+                  nodeName: node%2$d
+                  terminationGracePeriodSeconds: 1
+                  containers: [{name: main, image: "%3$s", ports: [%4$s]}]
+                """
+                        .formatted(pod, node, Cluster.IMAGE, ports));
+    }
+
+    /** Waits until the pod is ready, and starts its server. */
+    Endpoint pod(String pod) {
+        kubectl("wait --for=condition=Ready --timeout=180s pod/" + pod);
+        String address = kubectl("get pod " + pod + " -o jsonpath={.status.podIP}");
+        Endpoint endpoint = endpoint(pod, address, name + "/" + pod);
+        endpoint.serve();
+        return endpoint;
+    }
+
+    Endpoint node(int node) {
+        return endpoint("node" + node, Cluster.nodeAddress(node), "node" + node);
+    }
+
+    Endpoint outside() {
+        return endpoint("outside", Cluster.OUTSIDE_ADDRESS, "outside");
+    }
+
+    private Endpoint endpoint(String label, String address, String where) {
+        Endpoint endpoint = new Endpoint(label, address, cluster.namespace(where));
+        endpoints.add(endpoint);
+        return endpoint;
+    }
+
+    /** A service's cluster IP, and the node port of its TCP port. */
+    record Service(String address, int nodePort) {}
+
+    /**
+     * Creates a NodePort service for the pods with the label {@code app=<app>}.
+     *
+     * @param trafficPolicy its {@code externalTrafficPolicy}
+     */
+    Service createService(String service, String app, String trafficPolicy) {
+        apply(
+                """
+                apiVersion: v1
+                kind: Service
+                metadata: {name: %s}
+                spec:
+                  type: NodePort
+                  externalTrafficPolicy: %s
+                  selector: {app: %s}
+                  ports: [{name: tcp, port: %d}, {name: udp, port: %d, protocol: UDP}]
+                """
+                        .formatted(
+                                service, trafficPolicy, app, Endpoint.TCP_PORT, Endpoint.UDP_PORT));
+        String fields = "{.spec.clusterIP},{.spec.ports[0].nodePort}";
+        String[] found = kubectl("get service " + service + " -o jsonpath=" + fields).split(",");
+        return new Service(found[0], Integer.parseInt(found[1]));
+    }
+
+    /** Returns when the pods are gone, so that the next test finds their host ports free. */
+    @Override
+    public void close() throws IOException {
+        for (Endpoint endpoint : endpoints) {
+            endpoint.close();
+        }
+        kubectl("delete pods --all --timeout=180s");
+        cluster.kubectl("delete namespace --wait=false " + name);
+    }
+}
