@@ -73,13 +73,18 @@ public final class WeaveBench implements Runnable {
         System.exit(run(arguments, out, err));
     }
 
-    static int run(String[] arguments, PrintWriter out, PrintWriter err) {
+    private static CommandLine commandLine() {
         CommandLine line = new CommandLine(new WeaveBench());
         for (Scenario scenario : Scenario.values()) {
             CommandLine verb = new CommandLine(new ScenarioCommand(scenario));
             verb.getCommandSpec().usageMessage().description("Times " + scenario.summary() + ".");
             line.addSubcommand(scenario.verb(), verb);
         }
+        return line;
+    }
+
+    static int run(String[] arguments, PrintWriter out, PrintWriter err) {
+        CommandLine line = commandLine();
         line.setOut(out).setErr(err);
         line.setParameterExceptionHandler((e, _) -> refuse(e));
         line.setExecutionExceptionHandler((e, command, _) -> fail(e, command));

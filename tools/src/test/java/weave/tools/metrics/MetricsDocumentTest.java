@@ -5,11 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import weave.core.peer.PeerName;
 
 /**
  * Keeps docs/operating/metrics.md as the code has it. With {@code -Dmetrics.write=true} it writes
@@ -17,19 +14,6 @@ import weave.core.peer.PeerName;
  */
 class MetricsDocumentTest {
     private static final Path PAGE = Path.of("../docs/operating/metrics.md");
-
-    private static final List<MetricGroup> GROUPS =
-            List.of(
-                    new MeshMetrics(() -> null),
-                    new DataplaneMetrics(() -> null),
-                    new FastDatapathMetrics(() -> null),
-                    new UplinkMetrics(() -> null),
-                    new IpamMetrics(PeerName.NONE, () -> null),
-                    new DnsMetrics(() -> 0, () -> 0, Optional.empty()),
-                    new ClusterMetrics(() -> null),
-                    new PolicyMetrics(() -> null),
-                    new ContainerMetrics(List::of),
-                    new ProcessMetrics());
 
     @Test
     void shouldBeAsTheCodeHasIt() throws IOException {
@@ -50,7 +34,7 @@ class MetricsDocumentTest {
                         of its HTTP addresses: `curl http://127.0.0.1:6782/metrics`. Series that
                         Weave Net had keep their names and labels. This page is made from the code.
                         """);
-        for (MetricGroup group : GROUPS) {
+        for (MetricGroup group : AllMetrics.GROUPS) {
             page.append("\n## ").append(group.title()).append("\n\n");
             if (group instanceof ContainerMetrics) {
                 page.append("On a page of their own, `" + ContainerMetrics.PATH);

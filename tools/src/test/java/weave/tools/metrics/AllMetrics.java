@@ -1,0 +1,23 @@
+package weave.tools.metrics;
+
+import java.util.List;
+import java.util.Optional;
+import weave.core.peer.PeerName;
+
+/** Every group of metrics, for its series only: none can collect values. */
+public final class AllMetrics {
+    public static final List<MetricGroup> GROUPS =
+            List.of(
+                    new MeshMetrics(() -> null),
+                    new DataplaneMetrics(() -> null),
+                    new FastDatapathMetrics(() -> null),
+                    new UplinkMetrics(() -> null),
+                    new IpamMetrics(PeerName.NONE, () -> null),
+                    new DnsMetrics(() -> 0, () -> 0, Optional.empty()),
+                    new ClusterMetrics(() -> null),
+                    new PolicyMetrics(() -> null),
+                    new ContainerMetrics(List::of),
+                    new ProcessMetrics());
+
+    private AllMetrics() {}
+}
