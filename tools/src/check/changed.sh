@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
 # Read by tools/check for --changed: which tests a change asks for. `top` is set by the reader, with say
 # and die of tools/setup.sh.
 
@@ -46,4 +47,28 @@ tests_of_others() {
 tests_of_pages() {
     grep -rlE --include='*Test.java' '^[^*]*"[^"]*(docs/|\.md")' "$top"/*/src/test/java \
         | sed 's|.*/||; s|\.java$||'
+}
+
+# Restricts the run to the tests that the changes since `since` concern.
+select_changed_tests() {
+    local files=$work/files touched=$work/touched names pages
+    changed_files "$since" >"$files"
+    touched_modules <"$files" >"$touched"
+    if [ -s "$touched" ]; then
+        say "$(wc -l <"$files") files changed since this branch left $since:"
+        sed 's/^\([^ ]*\) \(.*\)/    \1 is tested: \2/' "$touched"
+        mapfile -t names < <(cut -d' ' -f1 "$touched")
+        tests_of_others "${names[@]}" >>"$work/excluded"
+        return
+    fi
+    pages=$(tests_of_pages | paste -sd,)
+    if [ -s "$files" ]; then
+        say "since this branch left $since no module changed, only:"
+        sed 's/^/    /' "$files"
+    else
+        say "nothing changed since this branch left $since"
+    fi
+    say "only the tests that read pages run: $pages"
+    arguments+=("-Dtest=$pages")
+    mode=fast named=yes
 }

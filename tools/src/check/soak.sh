@@ -1,0 +1,60 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
+# Part of tools/check: the parts of --soak. A part is a function soak_NAME; most select tests by tags.
+
+SOAK_PARTS=(seeds long timing sid kernels nics install)
+SID_PACKAGES=(containerd containernetworking-plugins docker.io docker-compose)
+WITH_SOAK=-Dexcluded.tests=kernel-lab
+
+run_soak() {
+    local part
+    stage "compiler"
+    maven -T 1C test-compile "${arguments[@]}" && build_distribution || return
+    for part in "${soak_parts[@]}"; do
+        stage "soak: $part"
+        "soak_$part" || complain "--soak $part failed"
+    done
+}
+
+# A -Dtest.seed among the caller's arguments comes later, and wins.
+soak_seeds() { unit_tests -Pprivileged "-Dtest.seed=$SRANDOM" -Dsurefire.reportNameSuffix=seeds; }
+
+soak_long() {
+    local tags='-Dgroups=soak&!alone&!sid'
+    unit_tests -Pprivileged "$WITH_SOAK" "$tags" && parallel_tests "$WITH_SOAK" "$tags"
+}
+
+soak_timing() {
+    local tags='soak&alone&!guest'
+    run_tests -Pprivileged surefire:test "$WITH_SOAK" "-Dgroups=$tags" -Dsurefire.reportNameSuffix=timing \
+        && serial_tests "$WITH_SOAK" "-Dalone.tests=$tags" -Dsurefire.reportNameSuffix=timing
+}
+
+soak_sid() {
+    patiently "downloading from Debian sid" unpack_sid "$work/sid" || return
+    WEAVED_SID=$work/sid/root/usr parallel_tests "$WITH_SOAK" -Dgroups=sid -Dsurefire.reportNameSuffix=sid
+}
+
+soak_kernels() {
+    kernel_tests --kernel process --soak
+    kernel_tests --kernel backports
+}
+
+soak_nics() { serial_tests "$WITH_SOAK" '-Dalone.tests=soak&guest'; }
+
+soak_install() { "$top/tools/package-lab" && echo package-lab >>"$work/scripts-passed"; }
+
+# unpack_sid FOLDER: unpacks today's packages into FOLDER/root. apt checks the signatures, with lists
+# and settings of its own; nothing is installed.
+unpack_sid() (
+    mirror=$(debian_mirror)
+    mkdir -p "$1"/{lists/partial,cache/archives/partial,root} && cd "$1" || exit
+    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${mirror:-http://deb.debian.org/debian/} sid main" \
+        >sources.list
+    options=(-qq -o "Dir::State::Lists=$1/lists" -o "Dir::Cache=$1/cache" -o "Dir::Etc::SourceList=$1/sources.list"
+        -o Dir::Etc::SourceParts=/dev/null -o Dir::State::status=/dev/null -o APT::Sandbox::User=root)
+    apt-get "${options[@]}" update && apt-get "${options[@]}" download "${SID_PACKAGES[@]}" || exit
+    for package in *.deb; do
+        say "from sid: $package"
+        dpkg-deb -x "$package" root || exit
+    done
+)

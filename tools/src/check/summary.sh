@@ -1,0 +1,68 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
+# Part of tools/check: reads the tests' reports, prints the summary and decides the exit status.
+
+# Reports a problem now; any problem fails the run. It is a file because stages run in subshells.
+complain() { say "$*" | tee -a "$work/problems"; }
+
+reports() {
+    find "$top"/*/target/{surefire,failsafe,kernel-lab}-reports -name 'TEST-*.xml' "$@" 2>/dev/null || true
+}
+
+# Prints the classes that started and did not finish. When Maven ignores failures, it says nothing of a
+# JVM that died or hung, and that JVM's other classes are missing from the sum.
+unfinished_classes() {
+    [ ! -e "$work/maven.log" ] || awk '
+        /^\[INFO\] Running / { started[$3]++ }
+        /^\[[A-Z]+\] .*Tests run: .* in / { started[$NF]-- }
+        END { for (name in started) if (started[name] > 0) print name }' "$work/maven.log"
+}
+
+# Prints the classes that took longest, with their seconds.
+longest_classes() {
+    # shellcheck disable=SC2016 # the dollar is awk's
+    reports -exec awk '
+        function of(name) {
+            return match($0, " " name "=\"[^\"]*") \
+                ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
+        }
+        FILENAME !~ /kernel-lab/ && /<testsuite / { seconds[of("name")] += of("time") }
+        # One report for all classes.
+        FILENAME ~ /kernel-lab/ && /<testcase / {
+            kernel = FILENAME
+            gsub(/.*TEST-|\.xml$/, "", kernel)
+            seconds[of("classname") " (kernel " kernel ")"] += of("time")
+        }
+        END { for (name in seconds) printf "%7.0f  %s\n", seconds[name], name }' {} + | sort -rn | sed 11,\$d
+}
+
+# tests_with ELEMENT: prints the tests whose report has such an XML element, given as a regular expression.
+tests_with() {
+    # shellcheck disable=SC2016 # the dollar is awk's
+    reports -exec awk -v "element=<($1)[ >/]" '
+        /<testcase / {
+            match($0, / name="[^"]*/); test = substr($0, RSTART + 7, RLENGTH - 7)
+            match($0, / classname="[^"]*/); test = substr($0, RSTART + 12, RLENGTH - 12) " " test
+        }
+        $0 ~ element { print test }' {} + | sort -u
+}
+
+summarize() {
+    local tests failed skipped line
+    read -r tests failed skipped < <(reports -exec grep -h -m1 -A3 '<testsuite ' {} + | counts_of_reports)
+    if [ "$tests" != 0 ]; then
+        say "the longest classes, in seconds:"
+        longest_classes
+    fi
+    [ ! -e "$work/scripts-passed" ] || tests=$((tests + $(wc -l <"$work/scripts-passed")))
+    tests_with 'failure|error' | while read -r line; do say "failed: $line"; done
+    tests_with skipped | while read -r line; do say "skipped: $line"; done
+    while read -r line; do say "omitted: $line"; done <"$work/omitted"
+    for line in $(unfinished_classes); do complain "hung or died, and with it the classes after it: $line"; done
+    if [ "${CI:-}" = true ] && { [ "$skipped" != 0 ] || [ -s "$work/omitted" ]; }; then
+        complain "with CI=true every test must run"
+    fi
+    [ "$tests" != 0 ] || complain "no test ran"
+    say "took $((SECONDS / 60)) min $((SECONDS % 60)) s"
+    echo "$((tests - failed - skipped)) passed, $failed failed, $skipped skipped"
+    [ "$failed" = 0 ] && [ ! -s "$work/problems" ]
+}
