@@ -23,7 +23,9 @@ import weave.bench.lab.Namespace;
 import weave.bench.traffic.Daemons;
 import weave.bench.traffic.Figures;
 import weave.bench.traffic.Probe;
+import weave.testkit.Alone;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** A comparison in its small form, the kernel's VXLAN in our place. */
 @Privileged
@@ -62,6 +64,8 @@ class ComparisonTest {
         }
     }
 
+    @Alone
+    @Soak
     @Test
     void shouldMeasureEverythingSideBySide() {
         Plan plan = new Plan(1, 0, 1, 1, Plan.MEASURES, List.of(64, 9000), 1500, 0.5);

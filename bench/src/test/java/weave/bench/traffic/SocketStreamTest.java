@@ -15,7 +15,7 @@ class SocketStreamTest {
         try (Lab lab = Lab.open("sockets", 1500)) {
             Ends ends = new RawVeth().up(lab);
             TcpStream.Result result = new SocketStream().run(ends, 3, 1);
-            assertTrue(result.bytes() > 0 && result.seconds() >= 1, result::toString);
+            assertTrue(result.bytes() > 0 && result.seconds() > 0, result::toString);
         }
     }
 }

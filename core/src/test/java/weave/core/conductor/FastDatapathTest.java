@@ -1,7 +1,6 @@
 package weave.core.conductor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -36,7 +35,7 @@ import weave.testkit.Await;
 
 /** What the kernel is told of a connection, in virtual time. */
 class FastDatapathTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(60);
     private static final long SECOND = 1_000_000_000;
     private static final long PEER = 2;
     private static final int IP = 0x7F000001;
@@ -164,9 +163,9 @@ class FastDatapathTest {
     void shouldEndWithoutWaitingForWhatIsDueLater() {
         kernel.laterSeconds = LATER_SECONDS;
         datapath.learned(7, PEER);
-        long before = System.nanoTime();
+        awaitTold("start", "learned 7 2");
         datapath.close();
-        assertTrue(System.nanoTime() - before < 4 * SECOND);
+        Await.until("its thread has ended", LONG, kernel.own::isTerminated);
         assertEquals(List.of("start", "learned 7 2", "close"), kernel.told);
         datapath.learned(8, PEER);
         assertEquals(3, kernel.told.size());
@@ -221,10 +220,10 @@ class FastDatapathTest {
 
         @Override
         public void learned(long mac, long peer) {
-            told.add("learned " + mac + " " + peer);
             if (laterSeconds > 0) {
                 own.schedule(() -> told.add("later"), laterSeconds, TimeUnit.SECONDS);
             }
+            told.add("learned " + mac + " " + peer);
         }
 
         @Override

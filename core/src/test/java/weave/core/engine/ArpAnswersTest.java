@@ -20,7 +20,7 @@ import weave.testkit.Await;
 @ParameterizedClass
 @ValueSource(ints = {1, 3})
 class ArpAnswersTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(60);
     private static final int MTU = 1438;
     private static final long BROADCAST = 0xFFFF_FFFF_FFFFL;
     private static final long MAC_A1 = 0x02_0000_0000_A1L;

@@ -33,7 +33,7 @@ import weave.testkit.Seed;
 @ParameterizedClass
 @ValueSource(ints = {1, 4})
 class ChecksumsLeftTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(60);
     private static final int MTU = 1438;
     private static final int HEADERS = 14 + 20 + 20;
     private static final int GSO_SIZE = 1336;

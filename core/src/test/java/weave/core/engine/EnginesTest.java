@@ -30,7 +30,7 @@ import weave.testkit.Seed;
 @ParameterizedClass
 @ValueSource(ints = {1, 2, 3, 8})
 class EnginesTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(60);
     private static final int MTU = 1438;
     private static final long MAC_A = 0x02_0000_0000_0AL;
     private static final long MAC_C = 0x02_0000_0000_0CL;

@@ -41,7 +41,7 @@ import weave.testkit.Seed;
 @ParameterizedClass
 @ValueSource(ints = {1, 3})
 class FastPathsTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(60);
     private static final int PATIENCE_MILLIS = 10_000;
     private static final int LOOPBACK = 0x7F000001;
     private static final int FRAME_LENGTH_MAX = 1390;

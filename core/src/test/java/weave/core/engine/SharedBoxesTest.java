@@ -20,7 +20,7 @@ import weave.testkit.Seed;
 
 /** Neighbours a and b, each with helpers that seal and open datagrams. */
 class SharedBoxesTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(60);
     private static final int QUEUES = 3;
     private static final int MTU = 1438;
     private static final int HEADERS = 14 + 20 + 20;

@@ -29,7 +29,7 @@ import weave.testkit.Seed;
 @ParameterizedClass
 @ValueSource(ints = {1, 2, 3, 8})
 class UplinkQueuesTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(60);
     private static final int MTU = 1438;
     private static final int FRAMES = 60;
     private static final int TURNS_MAX = 100_000;

@@ -34,7 +34,7 @@ import weave.testkit.Seed;
  * and c's kernels send it and receive it.
  */
 class VxlanReaderTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(60);
     private static final int PATIENCE_MILLIS = 10_000;
     private static final int LOOPBACK = 0x7F000001;
     private static final int FRAME_LENGTH_MAX = 1390;

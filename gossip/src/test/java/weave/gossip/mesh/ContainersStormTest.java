@@ -27,7 +27,7 @@ class ContainersStormTest {
     private static final double LOOK_SECONDS = 1;
     private static final long EPOCH_SECONDS = 1_700_000_000L;
 
-    private final Random random = new Random(Seed.next(ContainersStormTest.class));
+    private final Random random = new Random(Seed.successive(ContainersStormTest.class));
     private final VirtualLoop loop = new VirtualLoop();
     private final InMemoryNetwork network = new InMemoryNetwork(loop, random);
     private final List<Site> sites = new ArrayList<>();

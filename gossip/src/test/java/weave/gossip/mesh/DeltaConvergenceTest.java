@@ -23,7 +23,7 @@ class DeltaConvergenceTest {
     private static final int EVENTS = 80;
     private static final double SETTLED_SECONDS = 900;
 
-    private final Random random = new Random(Seed.next(DeltaConvergenceTest.class));
+    private final Random random = new Random(Seed.successive(DeltaConvergenceTest.class));
     private final VirtualLoop loop = new VirtualLoop();
     private final InMemoryNetwork network = new InMemoryNetwork(loop, random);
     private final TestPeer[] peers = new TestPeer[PEERS];

@@ -33,7 +33,7 @@ class NamesStormTest {
     private static final double LOOK_SECONDS = 1;
     private static final long EPOCH_SECONDS = 1_700_000_000L;
 
-    private final Random random = new Random(Seed.next(NamesStormTest.class));
+    private final Random random = new Random(Seed.successive(NamesStormTest.class));
     private final VirtualLoop loop = new VirtualLoop();
     private final InMemoryNetwork network = new InMemoryNetwork(loop, random);
     private final List<Site> sites = new ArrayList<>();

@@ -137,14 +137,14 @@ class StateStoreTest {
     void shouldStartEmptyWhenTheChecksumIsRightButTheLengthsAreNot() throws IOException {
         byte[] whole = filled();
         Random random = new Random(Seed.next(StateStoreTest.class));
-        for (int offset = 8; offset < 40; offset++) {
+        // The format, the entry count and the first key's length; after "name", its value's length.
+        for (int offset : new int[] {8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 22, 23, 24, 25}) {
             byte[] forged = whole.clone();
             forged[offset] ^= (byte) (1 + random.nextInt(255));
             CRC32C crc = new CRC32C();
             crc.update(forged, 0, forged.length - 4);
             ByteBuffer.wrap(forged).putInt(forged.length - 4, (int) crc.getValue());
-            Files.write(file(), forged);
-            open(); // whatever it holds, the start goes on
+            assertReportedAndKept(forged, "byte " + offset + " changed");
         }
     }
 

@@ -21,7 +21,7 @@ class ConvergenceTest {
 
     @RepeatedTest(4)
     void shouldAgreeOnPeersAndRoutesWhenLinksComeAndGo() throws TopologyException {
-        ModelMesh mesh = new ModelMesh(PEERS, new Random(Seed.next(ConvergenceTest.class)));
+        ModelMesh mesh = new ModelMesh(PEERS, new Random(Seed.successive(ConvergenceTest.class)));
         for (int round = 0; round < ROUNDS; round++) {
             for (int step = 0; step < STEPS; step++) {
                 mesh.step();

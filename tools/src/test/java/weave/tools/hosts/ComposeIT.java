@@ -13,17 +13,20 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /**
- * The services of one compose file on two hosts, of which one has today's Docker and compose, and
- * the other the next ones.
+ * The services of one compose file on two hosts, the second with the Docker and Compose of {@link
+ * Sid} in a soak run.
  */
 @Privileged
+@Tag(Sid.TAG)
 class ComposeIT {
     /**
      * Each says its name by HTTP. 172.17.0.1 is Docker's bridge, where weaved answers for names.
@@ -84,7 +87,7 @@ class ComposeIT {
         two = lab.host("two").keepMounts();
         lab.cable(one, two);
         first = Docker.installed(one, flags);
-        second = Docker.later(two, flags);
+        second = Docker.newest(two, flags);
         startWeaved(one);
         startWeaved(two);
         one.awaitConnectedTo(two);
@@ -112,10 +115,7 @@ class ComposeIT {
             List<String> command = new ArrayList<>();
             command.add("env");
             command.add("DOCKER_HOST=" + docker.endpoint());
-            command.add(
-                    docker == first
-                            ? "docker-compose"
-                            : Containerd.LATER.resolve("bin/docker-compose").toString());
+            command.add(docker == first ? "docker-compose" : Sid.COMPOSE);
             command.add("--file=" + file);
             command.addAll(List.of(arguments));
             return (docker == first ? one : two).namespace().run(command.toArray(String[]::new));
@@ -194,6 +194,7 @@ class ComposeIT {
     }
 
     /** Docker does not have its networks made again. */
+    @Soak
     @Test
     void shouldJoinThemAgainWhoeverStartsAnewInWhateverOrder() throws IOException {
         startHosts();
@@ -210,6 +211,7 @@ class ComposeIT {
                 });
     }
 
+    @Soak
     @Test
     void shouldKeepThemJoinedWhileDockerIsAway() throws IOException {
         startHosts("--live-restore");
@@ -266,6 +268,7 @@ class ComposeIT {
         }
     }
 
+    @Soak
     @Test
     void shouldStartManyAtOnce() throws Exception {
         startHosts();

@@ -35,9 +35,6 @@ final class Containerd implements AutoCloseable {
             tar -C "$1" -cf "$1/image.tar" manifest.json config.json layer.tar
             """;
 
-    /** Where Debian's next release has its programs; {@code tools/setup.sh} unpacks them. */
-    static final Path LATER = later();
-
     private final Host host;
     private final String programs;
     private final Path folder;
@@ -91,15 +88,6 @@ final class Containerd implements AutoCloseable {
         host.run(List.of("sh", "-c", MAKE_IMAGE, "sh", folder.resolve("image").toString()))
                 .orFail();
         ctr("-n=k8s.io", "images", "import", folder.resolve("image/image.tar").toString()).orFail();
-    }
-
-    private static Path later() {
-        String cache = System.getenv("XDG_CACHE_HOME");
-        Path folder =
-                cache == null || cache.isEmpty()
-                        ? Path.of(System.getProperty("user.home"), ".cache")
-                        : Path.of(cache);
-        return folder.resolve("weaved/later/usr");
     }
 
     private List<String> command(String program, String... arguments) {

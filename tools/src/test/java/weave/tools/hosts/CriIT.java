@@ -3,17 +3,18 @@ package weave.tools.hosts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Pods of Kubernetes' runtime interface, as containerd starts them. */
 @Privileged
@@ -58,18 +59,21 @@ class CriIT {
     }
 
     /** containerd 2 asks for the state of the network whenever kubelet asks for its own. */
+    @Tag(Sid.TAG)
+    @Soak
     @Test
     void shouldTellOfTheNetworksStateWhenTheRuntimeAsksForIt() throws IOException {
-        assumeTrue(Files.exists(Containerd.LATER), "no containerd 2 was unpacked");
+        Path sid =
+                Sid.USR.orElseThrow(() -> new AssertionError("run it with tools/check --soak sid"));
         Host one = lab.host("one").keepMounts();
         one.start();
-        CniRuntime installed = new CniRuntime(one, Containerd.LATER.resolve("lib/cni"));
+        CniRuntime installed = new CniRuntime(one, sid.resolve("lib/cni"));
         try (Containerd runtime =
                 new Containerd(
                         one,
                         installed.programs(),
                         installed.configurations(),
-                        Containerd.LATER.resolve("bin").toString())) {
+                        sid.resolve("bin").toString())) {
             String pod = runtime.run("web-1", Map.of());
             assertTrue(one.weave("ps").orFail().contains(runtime.address(pod)));
             String top = one.weave("top", "--containers", "-c1", "-i0.1").orFail();

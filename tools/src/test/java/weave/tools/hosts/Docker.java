@@ -1,7 +1,5 @@
 package weave.tools.hosts;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -78,11 +76,10 @@ final class Docker implements AutoCloseable {
         return installed(host, "", flags);
     }
 
-    /** The same with that of Debian's next release, which {@code tools/setup.sh} unpacks. */
-    static Docker later(Host host, String... flags) throws IOException {
-        Path program = Containerd.LATER.resolve("sbin/dockerd");
-        assumeTrue(Files.exists(program), "no later Docker was unpacked");
-        return installed(host, Containerd.LATER + "/sbin:" + Containerd.LATER + "/bin:", flags);
+    /** The same with the programs of {@link Sid}, if this run has them. */
+    static Docker newest(Host host, String... flags) throws IOException {
+        return installed(
+                host, Sid.USR.map(usr -> usr + "/sbin:" + usr + "/bin:").orElse(""), flags);
     }
 
     private static Docker installed(Host host, String programs, String... flags)

@@ -15,8 +15,8 @@ import weave.testkit.Privileged;
 /** Containers of a real Docker. */
 @Privileged
 class DockerIT {
-    /** Much less than for one that may come back. */
-    private static final Duration AT_ONCE = Duration.ofSeconds(10);
+    /** Shorter than the 30 s for which a container that may be restarted keeps its address. */
+    private static final Duration AT_ONCE = Duration.ofSeconds(25);
 
     @RegisterExtension final Lab lab = new Lab();
 

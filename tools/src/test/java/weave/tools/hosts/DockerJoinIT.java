@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
@@ -128,13 +129,14 @@ class DockerJoinIT {
         }
     }
 
+    @Tag(Sid.TAG)
     @Test
     void shouldGiveContainersNamesOnAllHosts() throws Exception {
         Host one = lab.host("one").keepMounts();
         Host two = lab.host("two").keepMounts();
         lab.cable(one, two);
         try (Docker first = Docker.installed(one);
-                Docker second = Docker.later(two)) {
+                Docker second = Docker.newest(two)) {
             start(one, first, "--proxy", DNS);
             start(two, second, "--proxy", DNS, "--peers=" + one.address());
             one.awaitConnectedTo(two);

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.NetworkNamespace;
@@ -283,6 +285,7 @@ class DockerProxyIT {
     }
 
     /** Newer clients build by way of connections that turn into another protocol. */
+    @Tag(Sid.TAG)
     @Test
     void shouldBuildAndAttachServicesOfAComposeFile() throws Exception {
         Host host = lab.host("one").keepMounts();
@@ -298,10 +301,9 @@ class DockerProxyIT {
                     environment:
                       - WEAVE_CIDR=10.2.0.1/16
                 """);
-        try (Docker _ = Docker.later(host)) {
+        try (Docker _ = Docker.newest(host)) {
             host.start("--docker-api=unix:///run/docker.sock", "--proxy");
-            String later = Containerd.LATER.resolve("bin/docker-compose").toString();
-            for (String compose : List.of(later, "docker-compose")) {
+            for (String compose : Stream.of(Sid.COMPOSE, "docker-compose").distinct().toList()) {
                 String command =
                         "cd $folder && eval $($weave env) && $compose up --build 2>&1"
                                 + " && $compose down 2>&1";

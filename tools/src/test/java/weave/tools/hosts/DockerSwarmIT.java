@@ -10,15 +10,20 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.packaged.BuiltPackage;
 
-/** A swarm of two, with today's Docker and the next one, and the plugin that they manage. */
+/**
+ * A swarm of two with the managed plugin; in a soak run the worker has the Docker of {@link Sid}.
+ */
 @Privileged
+@Tag(Sid.TAG)
 class DockerSwarmIT {
     private static final String PLUGIN = "weaved";
 
@@ -58,7 +63,7 @@ class DockerSwarmIT {
         two = lab.host("two").keepMounts();
         lab.cable(one, two);
         manager = Docker.installed(one);
-        worker = Docker.later(two);
+        worker = Docker.newest(two);
         install(manager, one);
         install(worker, two);
     }
@@ -145,6 +150,7 @@ class DockerSwarmIT {
         }
     }
 
+    @Soak
     @Test
     void shouldConnectToWhoeverIsAManager() {
         formSwarm();
@@ -157,6 +163,7 @@ class DockerSwarmIT {
         Await.until("it is none any more", Host.SOON, () -> one.get("/status/targets").isEmpty());
     }
 
+    @Soak
     @Test
     void shouldLeaveAHostToTheDaemonThatItHas() {
         one.start();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.InKernelLab;
+import weave.testkit.Soak;
 
 /**
  * The fast datapath of two hosts with a password, on a kernel with ESP: by VXLAN, at last with Open
@@ -228,7 +229,22 @@ class EspIT {
     /** As an upgrade does it. */
     @Test
     @Order(8)
-    void shouldCarryAStreamOnWhenTheDaemonIsReplaced() throws Exception {
+    void shouldCarryAStreamOnWhenTheDaemonIsAwayAndBack() throws Exception {
+        try (SteadyStream stream = SteadyStream.between(left, right)) {
+            stream.awaitMore(BLOCKS, Host.SOON);
+            one.terminate();
+            stream.awaitMore(BLOCKS, Host.SOON);
+            one.start(PASSWORD, VXLAN);
+            awaitCarriedBy("fastdp");
+            stream.awaitMore(BLOCKS, Host.SOON);
+        }
+        assertNothingInClear();
+    }
+
+    @Soak
+    @Test
+    @Order(8)
+    void shouldNotStallAStreamWhenTheDaemonIsReplaced() throws Exception {
         try (SteadyStream stream = SteadyStream.between(left, right)) {
             stream.awaitMore(BLOCKS, Host.SOON);
             stream.longestPause();

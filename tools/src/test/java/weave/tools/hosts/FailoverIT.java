@@ -6,22 +6,16 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import weave.testkit.Alone;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
 
 /** A path of the kernel's that breaks while a TCP stream uses it, and is mended. */
-@Alone
 @Privileged
 class FailoverIT {
-    /** What is promised is a second; this machine may be busy with other things. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-
     @RegisterExtension final Lab lab = Lab.vxlan();
 
     private Host one;
@@ -67,10 +61,7 @@ class FailoverIT {
     private void breakAndMend(String breaking, String mending) {
         awaitProgress("before");
         two.namespace().run(breaking.split(" ")).orFail();
-        long began = System.nanoTime();
         awaitProgress("while broken by " + breaking);
-        System.out.printf(
-                "%s: 16 MB after %d ms%n", breaking, (System.nanoTime() - began) / 1_000_000);
         one.awaitCarriedBy("sleeve", two);
         awaitProgress("by sleeve");
         two.namespace().run(mending.split(" ")).orFail();
@@ -81,7 +72,7 @@ class FailoverIT {
     /** 16 MB more, of what is not yet on its way. */
     private void awaitProgress(String when) {
         long wanted = arrived.get() + 16_000_000;
-        Await.until("the stream goes on " + when, PATIENCE, () -> arrived.get() >= wanted);
+        Await.until("the stream goes on " + when, Host.SOON, () -> arrived.get() >= wanted);
     }
 
     private interface Work {

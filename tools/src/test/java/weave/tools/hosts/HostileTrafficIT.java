@@ -13,7 +13,6 @@ import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -191,7 +190,7 @@ class HostileTrafficIT {
                                 "udp and dst port 6783 and src host " + two.address());
         Await.until(
                 "tcpdump listens",
-                Duration.ofSeconds(20),
+                Host.SOON,
                 () -> Files.exists(log) && text(log).contains("listening"));
         left.namespace().run("ping", "-q", "-c", "" + RECORDED * 2, "-i", "0.01", right.ip());
         Await.until("enough was recorded", Host.SOON, () -> !tcpdump.isAlive());

@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import weave.testkit.Alone;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Two hosts with nothing to do. */
+@Alone
+@Soak
 @Privileged
 class IdleIT extends IdleHosts {
     // An idle daemon's share of one processor is 1 %, while others are running tests on the

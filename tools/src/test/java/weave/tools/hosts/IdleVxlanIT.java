@@ -5,13 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import weave.testkit.Alone;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /**
  * Two hosts with nothing to do but to know that the kernel's way between them works. Counts how
  * often threads wake, which others on the machine do not change, as they do processor time.
  */
+@Alone
+@Soak
 @Privileged
 class IdleVxlanIT extends IdleHosts {
     /** Heartbeats rest where nobody uses the way; most of this is what a JVM does for itself. */

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.InKernelLab;
 import weave.testkit.NetworkNamespace;
+import weave.testkit.Soak;
 
 /** What the kernel lab is for: each of these the kernel of an ordinary machine may lack. */
 @InKernelLab
@@ -61,6 +62,7 @@ class KernelLabIT {
                         .formatted(from, to, sends ? "out" : "in"));
     }
 
+    @Soak
     @Test
     void shouldCarryWhatADamagedCableLeaves() {
         Host one = lab.host("one");

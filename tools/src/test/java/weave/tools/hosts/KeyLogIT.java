@@ -53,7 +53,7 @@ class KeyLogIT {
         assertTrue(said.contains("gossip topology from one"), said);
         assertEquals("", read(capture, keys, "_ws.lua.error || weave.unreadable"));
         assertSecret(one, keys);
-        assertNothingIsShownWithout(capture, keys);
+        assertNothingIsShownWithout(Tshark.snapshot(capture), keys);
     }
 
     /** The warning is there, and the keys are nowhere else. */

@@ -30,6 +30,9 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
     /** The MTU of bridge and containers when {@code --mtu} is not given. */
     static final int CONTAINER_MTU = 1376;
 
+    /** For tests that wait for a protocol timeout: the minute of heartbeats becomes 20 seconds. */
+    static final String SHORT_TIMERS = "--time-scale=3";
+
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private final List<Host> hosts = new ArrayList<>();
     private final List<String> flags;

@@ -16,9 +16,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Alone;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Two hosts with more to do than they can. */
 @Alone
+@Soak
 @Privileged
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LoadIT {

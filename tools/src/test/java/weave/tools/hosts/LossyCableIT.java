@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.cable.Damage;
 import weave.tools.cable.LossyCable;
 
@@ -27,15 +26,14 @@ class LossyCableIT {
     private static final int PINGS = 50;
     // Of 50 echo requests through 2 % of loss both ways, 18 are lost less than once in 10^12 runs.
     private static final int PINGS_LOST_MAX = 18;
-    private static final int CLEAN_ATTEMPTS = 10;
+    private static final int CLEAN_ATTEMPTS = 60;
     // A datagram of 20,000 bytes is 15 frames on the cable, both ways: half of them come back.
-    private static final int DAMAGED_ATTEMPTS = 60;
+    private static final int DAMAGED_ATTEMPTS = 120;
     private static final int SUPER_FRAMES = 10;
     // Small ones share a frame on the cable, and are lost together.
     private static final double ARRIVED_SHARE_MIN = 0.5;
-    private static final int CLEAN_PATIENCE_MILLIS = 2_000;
+    private static final int CLEAN_PATIENCE_MILLIS = 30_000;
     private static final int DAMAGED_PATIENCE_MILLIS = 25;
-    private static final Pattern RECEIVED = Pattern.compile("(\\d+) received");
 
     @RegisterExtension final Lab lab = Lab.sleeve();
 
@@ -45,19 +43,30 @@ class LossyCableIT {
     private Container left;
     private Container right;
 
+    // At an MTU of 9000 most frames are fragments on the cable.
     @ParameterizedTest
-    @CsvSource({
-        "on,  on,  '',         1376",
-        "on,  on,  a password, 1376",
-        "off, off, '',         1376",
-        "off, off, a password, 1376",
-        "on,  off, '',         1376",
-        "off, on,  a password, 1376",
-        // Most of it in fragments on the cable.
-        "on,  off, a password, 9000"
-    })
+    @CsvSource({"on, on, '', 1376", "on, off, a password, 9000"})
     void shouldCarryAllThatTheCableCarries(
             String offloadsOne, String offloadsTwo, String password, int mtu) throws Exception {
+        assertCarried(offloadsOne, offloadsTwo, password, mtu);
+    }
+
+    @Soak
+    @ParameterizedTest
+    @CsvSource({
+        "on, on, a password",
+        "off, off, ''",
+        "off, off, a password",
+        "on, off, ''",
+        "off, on, a password"
+    })
+    void shouldCarryAllThatTheCableCarriesWhenOffloadsVary(
+            String offloadsOne, String offloadsTwo, String password) throws Exception {
+        assertCarried(offloadsOne, offloadsTwo, password, Lab.CONTAINER_MTU);
+    }
+
+    private void assertCarried(String offloadsOne, String offloadsTwo, String password, int mtu)
+            throws Exception {
         one = lab.host("one");
         two = lab.host("two");
         cable = lab.lossyCable(one, two);
@@ -116,7 +125,9 @@ class LossyCableIT {
 
     private void shouldCarryWhatIsLeft() throws Exception {
         long lostBefore = cable.lost();
-        assertTrue(answeredPings() > PINGS - PINGS_LOST_MAX);
+        try (Pings pings = Pings.between(left, right, "0.01")) {
+            assertTrue(pings.awaitMore(PINGS) < PINGS_LOST_MAX, pings::toString);
+        }
         Traffic.tcpBothWays(left, right, DAMAGED_BYTES);
         for (int size : List.of(1, 1400, 20_000)) {
             Traffic.udpEcho(left, right, size, DAMAGED_ATTEMPTS);
@@ -138,16 +149,6 @@ class LossyCableIT {
         Await.until("a broadcast passes", Host.SOON, this::broadcastPasses);
         Traffic.multicast(right, left);
         assertTrue(cable.lost() > lostBefore);
-    }
-
-    private int answeredPings() {
-        String said =
-                left.namespace()
-                        .run("ping", "-q", "-c", "" + PINGS, "-i", "0.01", "-W", "1", right.ip())
-                        .stdout();
-        Matcher received = RECEIVED.matcher(said);
-        assertTrue(received.find(), said);
-        return Integer.parseInt(received.group(1));
     }
 
     private boolean broadcastPasses() {

@@ -1,6 +1,5 @@
 package weave.tools.hosts;
 
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -11,8 +10,6 @@ import weave.testkit.Privileged;
 @Privileged
 class NatIT {
     private static final long TRANSFER_BYTES = 20_000_000;
-    // Established connections send a heartbeat every ten seconds.
-    private static final Duration HEARTBEATS = Duration.ofSeconds(40);
 
     @RegisterExtension final Lab lab = Lab.sleeve();
 
@@ -29,8 +26,8 @@ class NatIT {
         inside.namespace().ip("route add default via 10.98.0.1");
         translate(router, "-A", "20000-20999");
 
-        outside.start();
-        inside.start("--peers=" + outside.address());
+        outside.start(Lab.SHORT_TIMERS);
+        inside.start(Lab.SHORT_TIMERS, "--peers=" + outside.address());
         inside.awaitConnectedTo(outside);
         Container left = lab.container(inside);
         Container right = lab.container(outside);
@@ -41,8 +38,8 @@ class NatIT {
         for (String ports : List.of("30000-30999", "40000-40999")) {
             translate(router, "-R", ports);
             router.run("conntrack", "-D", "-p", "udp").orFail();
-            right.awaitReaches(left, HEARTBEATS);
-            left.awaitReaches(right, HEARTBEATS);
+            right.awaitReaches(left, Host.SOON);
+            left.awaitReaches(right, Host.SOON);
             Traffic.tcpBothWays(right, left, TRANSFER_BYTES);
             inside.awaitConnectedTo(outside);
         }

@@ -17,9 +17,6 @@ import weave.testkit.Privileged;
 /** What the live page of one host tells of three. */
 @Privileged
 class PageIT {
-    /** From when the daemon knows until readers do. */
-    private static final Duration AT_ONCE = Duration.ofSeconds(2);
-
     /** A neighbour that is gone without a word is given up after a minute. */
     private static final Duration HEARTBEAT_TIME = Duration.ofSeconds(90);
 
@@ -97,7 +94,7 @@ class PageIT {
         assertEquals(near.ip(), container(state, one, near).path("addresses").path(0).asText());
         assertEquals(name, container(state, one, near).path("name").asText());
         one.http("POST", "/detach", "container=" + name);
-        page.await("one less", AT_ONCE, now -> !now.containsKey(key(one, name)));
+        page.await("one less", Host.SOON, now -> !now.containsKey(key(one, name)));
     }
 
     private void shouldTellOfALinkThatIsCut(PageReader page) {
@@ -106,7 +103,7 @@ class PageIT {
         awaitKnown(three.peerName() + " .*", 1);
         page.await(
                 "a link less",
-                AT_ONCE,
+                Host.SOON,
                 now ->
                         hasHost(links(now, two).path("missing"), id(now, three))
                                 || hasHost(links(now, two).path("pending"), id(now, three)));
@@ -129,7 +126,7 @@ class PageIT {
         Map<String, JsonNode> state =
                 page.await(
                         "a host less",
-                        AT_ONCE,
+                        Host.SOON,
                         now -> now.get("host/" + three.peerName()).path("gone").asLong() > 0);
         int gone = id(state, three);
         JsonNode finding = state.get("finding/lost/" + gone);

@@ -9,14 +9,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.policy.PolicyCase;
 
 /**
- * The public cases of Kubernetes' network policy, a third of them, by connections between the pods,
+ * A third of the network policy cases that our own model computed, by connections between the pods,
  * nodes and neighbours of a cluster with two hosts.
  */
 @Privileged
@@ -35,9 +37,18 @@ class PolicyClusterIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"vxlan, vxlan", "sleeve, sleeve", "vxlan, sleeve"})
-    void shouldLetPassWhatTheClusterAllowsAndNothingElse(String left, String right)
-            throws Exception {
+    @ValueSource(strings = {"vxlan", "sleeve"})
+    void shouldLetPassWhatTheClusterAllowsAndNothingElse(String datapath) throws Exception {
+        assertVerdicts(datapath, datapath);
+    }
+
+    @Soak
+    @Test
+    void shouldGiveTheSameVerdictsWhenDatapathsDiffer() throws Exception {
+        assertVerdicts("vxlan", "sleeve");
+    }
+
+    private void assertVerdicts(String left, String right) throws Exception {
         cluster = new PolicyCluster(lab, left, right);
         List<String> wrong = new ArrayList<>();
         Set<String> cases = new HashSet<>();

@@ -14,7 +14,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -194,7 +193,7 @@ class PolicyIT {
         assertFalse(connects(friend, subject, SHUT));
         Await.until(
                 "drops are counted",
-                Duration.ofSeconds(30),
+                Host.SOON,
                 () ->
                         two.get("/metrics")
                                 .contains(

@@ -34,7 +34,7 @@ import weave.tools.policy.PolicyCase.Probe;
  * been answered, they have had as much time, and a moment more.
  */
 final class PolicyProbes implements AutoCloseable {
-    private static final Duration ALLOWED = Duration.ofSeconds(15);
+    private static final Duration ALLOWED = Duration.ofSeconds(60);
     private static final Duration MOMENT = Duration.ofMillis(60);
     private static final Duration AGAIN = Duration.ofMillis(250);
     private static final int FIRST_PORT = 10_000;

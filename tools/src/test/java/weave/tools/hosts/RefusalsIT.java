@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /**
  * Peers that cannot join, or leave without a word: a clear line in the log and in status, and the
@@ -17,8 +17,8 @@ import weave.testkit.Privileged;
 @Privileged
 class RefusalsIT {
     private static final String PASSWORD = "one long sentence for all of us";
-    // The heartbeat time of the protocol is a minute; this is where it is tested as it is.
-    private static final Duration HEARTBEAT_TIME = Duration.ofSeconds(90);
+    private static final String REAL_TIMERS = "--time-scale=1";
+    private static final Duration HEARTBEAT_TIME = Duration.ofSeconds(180);
 
     @RegisterExtension final Lab lab = new Lab();
 
@@ -29,14 +29,13 @@ class RefusalsIT {
     private Container right;
     private ConnectionLine before;
 
-    @BeforeEach
-    void startTwoThatAreWell() {
+    private void startTwoThatAreWell(String timers) {
         one = lab.host("one").with("WEAVE_PASSWORD", PASSWORD);
         two = lab.host("two").with("WEAVE_PASSWORD", PASSWORD);
         other = lab.host("other");
         lab.network(Lab.ETHERNET_MTU, one, two, other);
-        one.start();
-        two.start("--peers=" + one.address());
+        one.start(timers);
+        two.start(timers, "--peers=" + one.address());
         one.awaitConnectedTo(two);
         left = lab.container(one);
         right = lab.container(two);
@@ -56,16 +55,27 @@ class RefusalsIT {
     }
 
     @Test
-    void shouldRefuseAPeerWithAnothersName() {
+    void shouldRefuseAPeerWhenItsPasswordOrNameIsWrong() {
+        startTwoThatAreWell(REAL_TIMERS);
+        assertRefusedWithoutThePassword();
+        other.terminate();
+        assertRefusedWithAWrongPassword();
+        other.terminate();
+        assertRefusedWithAnothersName();
+    }
+
+    private void assertRefusedWithAnothersName() {
         other.with("WEAVE_PASSWORD", PASSWORD)
-                .startNameless("--name=" + one.peerName(), "--peers=" + one.address());
+                .startNameless(
+                        "--name=" + one.peerName(),
+                        "--db-prefix=" + other.folder().resolve("namesake"),
+                        "--peers=" + one.address());
         other.awaitConnection("failed", "collision", Host.SOON);
         one.awaitLog("collision", Host.SOON);
         other.awaitLog("collision", Host.SOON);
     }
 
-    @Test
-    void shouldRefuseAWrongPassword() {
+    private void assertRefusedWithAWrongPassword() {
         other.with("WEAVE_PASSWORD", "not that sentence").start("--peers=" + one.address());
         other.awaitConnection(
                 "failed|retrying", "(?i)decrypt|password|reset|EOF|closed", Host.SOON);
@@ -73,8 +83,7 @@ class RefusalsIT {
         assertFalse(one.connectedTo(other));
     }
 
-    @Test
-    void shouldRefuseAPeerWithoutThePassword() {
+    private void assertRefusedWithoutThePassword() {
         other.start("--peers=" + one.address());
         other.awaitConnection("failed|retrying", "(?i)password", Host.SOON);
         one.awaitLog("(?i)password specified", Host.SOON);
@@ -82,8 +91,19 @@ class RefusalsIT {
     }
 
     @Test
-    void shouldGiveUpAPeerThatStopsAnsweringAndTakeItBack() {
-        other.with("WEAVE_PASSWORD", PASSWORD).start("--peers=" + one.address());
+    void shouldGiveUpAPeerAndTakeItBackWhenItStopsAnswering() {
+        assertGivenUpAndTakenBack(Lab.SHORT_TIMERS);
+    }
+
+    @Soak
+    @Test
+    void shouldGiveUpAPeerAndTakeItBackWhenTimersAreReal() {
+        assertGivenUpAndTakenBack(REAL_TIMERS);
+    }
+
+    private void assertGivenUpAndTakenBack(String timers) {
+        startTwoThatAreWell(timers);
+        other.with("WEAVE_PASSWORD", PASSWORD).start(timers, "--peers=" + one.address());
         other.awaitConnectedTo(one, two);
         Container third = lab.container(other);
         third.awaitReaches(left, Host.SOON);

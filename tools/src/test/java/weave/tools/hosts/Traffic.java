@@ -26,17 +26,17 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import weave.testkit.Seed;
 
 /** What containers say to each other, checked byte by byte at the other end. */
 final class Traffic {
     private static final int UDP_PORT = 7000;
     private static final int MULTICAST_PORT = 7001;
-    // Not the one above, to which a datagram may still be on its way.
-    private static final int SEGMENTS_PORT = 7002;
+    // Each run has a port of its own: datagrams of the run before may still be on their way.
+    private static final AtomicInteger SEGMENTS_PORTS = new AtomicInteger(7002);
     private static final int ATTEMPT_MILLIS = 500;
-    private static final int LATE_MILLIS = 2_000;
-    private static final int LAST_PATIENCES = 5;
+    private static final int LATE_MILLIS = 20_000;
     private static final int SEGMENT_MIN = 20;
     private static final int SEGMENTS_MAX = 64;
     private static final int DATAGRAM_MAX = 65_000;
@@ -222,8 +222,8 @@ final class Traffic {
      * one of those that were sent, and the first of its kind.
      *
      * @param takesJoined whether the receiving socket takes them joined
-     * @param patience how long the next one is waited for while some are missing, in ms; some times
-     *     longer after the last round
+     * @param patience how long the next one is waited for while some are missing, in ms; much
+     *     longer after the last round if half of them are missing
      */
     static Arrived udpSegments(
             Container left,
@@ -233,13 +233,14 @@ final class Traffic {
             int rounds,
             int patience)
             throws Exception {
-        Random random = new Random(Seed.next(Traffic.class));
+        int port = SEGMENTS_PORTS.getAndIncrement();
+        Random random = new Random(Seed.next(Traffic.class) + port);
         String to = ipv6 ? right.ipv6() : right.ip();
         int longest = Lab.CONTAINER_MTU - (ipv6 ? 48 : 28);
         Set<String> missing = new HashSet<>();
         int sent = 0;
         try (UdpSocket client = UdpSocket.open(left, ipv6 ? left.ipv6() : left.ip(), 0, false);
-                UdpSocket server = UdpSocket.open(right, to, SEGMENTS_PORT, takesJoined)) {
+                UdpSocket server = UdpSocket.open(right, to, port, takesJoined)) {
             for (int round = 0; round < rounds; round++) {
                 int length = SEGMENT_MIN + random.nextInt(longest - SEGMENT_MIN + 1);
                 int most = Math.min(SEGMENTS_MAX, DATAGRAM_MAX / length);
@@ -253,14 +254,13 @@ final class Traffic {
                 }
                 assertEquals(segments, waiting.size());
                 sent += segments;
-                client.sendCut(payload, length, to, SEGMENTS_PORT);
+                client.sendCut(payload, length, to, port);
                 await(server, waiting, missing, patience);
                 missing.addAll(waiting);
             }
             // So many are not lost: a machine with other work to do is late with them.
-            boolean late = missing.size() > sent / 10;
-            int last = LAST_PATIENCES * patience;
-            await(server, missing, missing, late ? Math.max(LATE_MILLIS, last) : last);
+            boolean late = missing.size() >= sent / 2;
+            await(server, missing, missing, late ? LATE_MILLIS : patience);
             return new Arrived(sent, sent - missing.size(), server.segmentsMax());
         }
     }

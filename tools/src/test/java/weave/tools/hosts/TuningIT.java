@@ -3,7 +3,6 @@ package weave.tools.hosts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +86,11 @@ class TuningIT {
                 !Files.readString(Path.of("/sys/kernel/mm/transparent_hugepage/enabled"))
                         .contains("[never]");
         String page = one.weave("status", "dataplane").orFail();
-        assumeFalse(page.contains("Pages: huge"), "huge pages are reserved on this machine");
+        if (page.contains("Pages: huge")) {
+            // This machine has some reserved.
+            assertFalse(String.join("\n", one.log()).contains("--huge-pages: not enough"));
+            return;
+        }
         one.awaitLog("--huge-pages: not enough pages of 2 MB are reserved", Host.SOON);
         one.awaitLogCount("--huge-pages: not enough", 1, Host.SOON);
         assertTrue(page.contains(transparent ? "Pages: transparent" : "Pages: small"), page);

@@ -56,8 +56,8 @@ class UplinkChangesIT {
         plug(two.namespace(), "uplink0", "two");
         two.address(TWO, "uplink0", Lab.ETHERNET_MTU);
 
-        one.start("--datapath=xdp", "--uplink=uplink0");
-        two.start("--datapath=xdp", "--uplink=uplink0", "--peers=" + ONE);
+        one.start(Lab.SHORT_TIMERS, "--datapath=xdp", "--uplink=uplink0");
+        two.start(Lab.SHORT_TIMERS, "--datapath=xdp", "--uplink=uplink0", "--peers=" + ONE);
         one.awaitConnectedTo(two);
         left = lab.container(one);
         right = lab.container(two);

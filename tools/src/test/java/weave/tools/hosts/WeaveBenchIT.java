@@ -12,9 +12,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Alone;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** What weave-bench measures, in its small forms. */
 @Alone
+@Soak
 @Privileged
 class WeaveBenchIT {
     @RegisterExtension final BenchRun bench = new BenchRun();

@@ -2,14 +2,13 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 
-/** The fast datapath of two hosts with a password, on a kernel that lacks ESP. */
+/** The fast datapath of two hosts with a password, on this machine's kernel, which may lack ESP. */
 @Privileged
 class WithoutEspIT {
     private static final String PASSWORD = "--password=unbreakable";
@@ -17,16 +16,19 @@ class WithoutEspIT {
     @RegisterExtension final Lab lab = new Lab();
 
     @Test
-    void shouldGoBySleeveAndSayWhy() {
+    void shouldUseSleeveAndSayWhyOnlyWhenTheKernelLacksEsp() {
         Host one = lab.host("one");
         Host two = lab.host("two");
-        assumeFalse(hasEsp(one.namespace()), "this kernel has ESP");
         lab.cable(one, two);
         one.start(PASSWORD, "--datapath=vxlan");
         two.start(PASSWORD, "--datapath=vxlan", "--peers=" + one.address());
 
         one.awaitConnectedTo(two);
 
+        if (hasEsp(lab.namespace("probe"))) {
+            one.awaitConnection("established", "fastdp.*encrypted=true", Host.SOON);
+            return;
+        }
         one.awaitConnection("established", "sleeve.*encrypted=true", Host.SOON);
         assertFalse(one.get("/status/connections").contains("fastdp"), "nothing is wrong");
         assertTrue(one.get("/report").contains("fastdp is dead: this kernel has no "));

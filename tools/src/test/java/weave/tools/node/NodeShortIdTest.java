@@ -48,7 +48,7 @@ class NodeShortIdTest {
         before.change(PREFERRED ^ 1);
         before.change(PREFERRED ^ 2);
         String last = SELF + " " + (PREFERRED ^ 2);
-        Await.until("it is on the disk", Duration.ofSeconds(10), () -> kept().equals(last));
+        Await.until("it is on the disk", Duration.ofSeconds(60), () -> kept().equals(last));
         restart();
         assertEquals(PREFERRED ^ 2, new NodeShortId(store, SELF).current());
         assertEquals(ShortIds.preferredBy(OTHER), new NodeShortId(store, OTHER).current());

@@ -25,7 +25,7 @@ import weave.testkit.Await;
 
 /** Chromium without a window, with nothing left of any other run. */
 final class Browser implements AutoCloseable {
-    static final Duration SOON = Duration.ofSeconds(20);
+    static final Duration SOON = Duration.ofSeconds(90);
 
     /** Says at each start that it does not know the newest protocol, which is not used. */
     private static final Logger CHATTER = Logger.getLogger("org.openqa.selenium.devtools");

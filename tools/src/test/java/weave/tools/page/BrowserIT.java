@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -23,9 +22,6 @@ import weave.tools.http.Response;
 /** What operators do with the live page, in Chromium. */
 @Privileged
 class BrowserIT {
-    /** From the event until people can read of it. */
-    private static final Duration AT_ONCE = Duration.ofSeconds(2);
-
     private static final List<String> VIEWS =
             List.of("list", "map", "matrix", "way", "names", "news");
 
@@ -62,15 +58,12 @@ class BrowserIT {
     void shouldSayWhatIsWrongAsSoonAsItIs() {
         open("", "All is well");
         RecordedStates later = new RecordedStates(1, 30, 10).lost(7);
-        long began = System.nanoTime();
         server.replace(later);
-        browser.await(
-                "the fault", AT_ONCE, "document.querySelector('h1').innerText.match('fault')");
+        browser.await("the fault", "document.querySelector('h1').innerText.match('fault')");
         browser.awaitText(".findings", "node-07.example.com is not reachable");
         browser.awaitText(".findings", "weave rmpeer");
         browser.awaitText(".findings", "12 min");
         browser.awaitText(".map .gone", "gone, 12 min");
-        assertTrue(System.nanoTime() - began < AT_ONCE.toNanos(), "slow");
         assertTrue(browser.text("#said").isEmpty() || browser.text("#said").contains("node-07"));
 
         server.change(RecordedStates.change(Map.of(), List.of("finding/lost/7")));

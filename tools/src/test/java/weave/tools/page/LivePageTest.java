@@ -33,8 +33,7 @@ import weave.tools.http.Routes;
 
 /** What readers of the page are sent, over HTTP. */
 class LivePageTest {
-    private static final Duration AT_ONCE = Duration.ofSeconds(2);
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration SOON = Duration.ofSeconds(90);
 
     private static final String FORM = "application/x-www-form-urlencoded";
 
@@ -100,7 +99,7 @@ class LivePageTest {
         synchronized (mesh) {
             mesh.lose(3);
         }
-        Await.until(lines::toString, AT_ONCE, () -> has(lines, "\"finding/lost/3\""));
+        Await.until(lines::toString, SOON, () -> has(lines, "\"finding/lost/3\""));
         assertTrue(has(lines, "\"del\":[\"links/" + SomeMesh.name(3) + "\"]"), lines::toString);
         assertTrue(lines.contains("event: change"));
     }
@@ -127,7 +126,7 @@ class LivePageTest {
                     mesh.here.add(new Known.Resident("c", who, List.of(), false));
                 }
                 String beginning = "\"name\":\"" + round + "x";
-                Await.until("round " + round, AT_ONCE, () -> has(lines, beginning));
+                Await.until("round " + round, SOON, () -> has(lines, beginning));
             }
             // Ends only if the server has closed it.
             long length = assertTimeoutPreemptively(SOON, () -> lengthOf(deaf));

@@ -10,9 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import weave.testkit.Alone;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Whether a large mesh is shown at once, and goes on being shown without effort. */
 @Alone
+@Soak
 @Privileged
 class PageSpeedIT {
     private static final int FIRST_MILLIS_MAX = 1_000;

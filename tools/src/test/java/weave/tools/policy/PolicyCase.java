@@ -21,7 +21,8 @@ import weave.testkit.Vectors;
 
 /**
  * A cluster, its policies, and which connections have to pass: a step of a case in {@code
- * netpol-cases.json}, whose first lines explain the signs.
+ * netpol-cases.json}, whose first lines explain the signs. The expected verdicts were computed by
+ * our own model of the NetworkPolicy specification, not taken from Kubernetes' conformance tests.
  *
  * @param cluster as the document has it at this step
  * @param written the policies as objects of the API server

@@ -15,7 +15,7 @@ import weave.core.policy.Remote;
 import weave.core.policy.Workload;
 import weave.tools.policy.PolicyCase.Probe;
 
-/** Kubernetes' rules by public cases, judged one by one and by the tables for the kernel. */
+/** The cases that our own policy model computed, evaluated directly and by the kernel's tables. */
 final class PolicyCasesTest {
     private static final int CASES = 122;
 

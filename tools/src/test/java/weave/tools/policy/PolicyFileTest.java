@@ -172,7 +172,7 @@ class PolicyFileTest {
             String text = mutant(random, words);
             read +=
                     assertTimeoutPreemptively(
-                            Duration.ofSeconds(10),
+                            Duration.ofSeconds(60),
                             () -> {
                                 try {
                                     read(text).forEach(PolicyWords::of);

@@ -20,7 +20,7 @@ import weave.linux.bpf.SkBuff;
 import weave.testkit.Privileged;
 import weave.tools.policy.PolicyCase.Probe;
 
-/** Kubernetes' rules by public cases, judged by the programs in the kernel. */
+/** The cases that our own policy model computed, evaluated by the BPF programs. */
 @Privileged
 final class PolicyProgramsTest {
     private static final int DROPPED = 2;

@@ -1,8 +1,8 @@
 package weave.kernel.vxlan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static weave.kernel.vxlan.VxlanHost.AT_LEFT;
 import static weave.kernel.vxlan.VxlanHost.AT_RIGHT;
@@ -16,6 +16,7 @@ import static weave.linux.bpf.Register.R0;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,18 +32,19 @@ import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.Tcx;
 import weave.linux.netlink.TcConstants;
 import weave.testkit.Await;
+import weave.testkit.InKernelLab;
 import weave.testkit.Privileged;
 
 /** Frames meet what others have for traffic control at the port of their container. */
 @Privileged
 @Timeout(600)
 class PortControlsTest extends OnVxlanHost {
-    /** In the kernel lab, all is slow. */
-    private static final int SLOWNESS = System.getenv("WEAVED_KERNEL_LAB") == null ? 1 : 10;
-
-    private static final Duration SOON = Duration.ofSeconds(10L * SLOWNESS);
+    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int MANY = 60;
-    private static final int PATIENCE_MILLIS = 300 * SLOWNESS;
+
+    /** How long a frame that must not arrive is waited for. */
+    private static final int SILENCE_MILLIS = 300;
+
     private static final String PORT = "box0";
 
     private BpfProgram drop;
@@ -91,30 +93,45 @@ class PortControlsTest extends OnVxlanHost {
     private void awaitPast() {
         Await.until(this::details, SOON, () -> !details().contains(PORT));
         Await.until("the program is there", SOON, () -> host.hasProgram(PORT));
-        assertEquals(MANY, delivered());
-        assertTrue(leaves());
+        assertDelivered(true);
+        assertLeaves(true);
         assertEquals(List.of(), host.datapath.status().troubles());
     }
 
-    /** How many of many frames from a neighbour reach the container. */
-    private int delivered() {
+    /**
+     * Sends many frames from a neighbour, and returns how many reach the container. Waits long for
+     * the {@code expected} ones, but only briefly for any others.
+     */
+    private int delivered(int expected) {
         host.take(host.box);
         for (int i = 0; i < MANY; i++) {
             host.sendFromLeft(ID_LEFT, ID_SELF, frame(BOX, AT_LEFT));
         }
-        int count = 0;
-        long deadline = System.nanoTime() + Duration.ofMillis(PATIENCE_MILLIS).toNanos();
-        while (count < MANY && System.nanoTime() - deadline < 0) {
-            count += host.take(host.box).size();
+        AtomicInteger count = new AtomicInteger();
+        Await.until(
+                () -> count + " of " + expected + " frames",
+                SOON,
+                () -> count.addAndGet(host.take(host.box).size()) >= expected);
+        long deadline = System.nanoTime() + Duration.ofMillis(SILENCE_MILLIS).toNanos();
+        while (count.get() < MANY && System.nanoTime() - deadline < 0) {
+            count.addAndGet(host.take(host.box).size());
         }
-        return count;
+        return count.get();
+    }
+
+    private void assertDelivered(boolean all) {
+        assertEquals(all ? MANY : 0, delivered(all ? MANY : 0));
+    }
+
+    private void assertLeaves(boolean expected) {
+        assertEquals(expected, leaves(expected ? (int) SOON.toMillis() : SILENCE_MILLIS));
     }
 
     /** Whether the container's frames reach a neighbour. */
-    private boolean leaves() {
+    private boolean leaves(int timeoutMillis) {
         try {
             host.sendFromBox(frame(AT_RIGHT, BOX));
-            return VxlanHost.receive(host.right, PATIENCE_MILLIS).length > 0;
+            return VxlanHost.receive(host.right, timeoutMillis).length > 0;
         } catch (Exception e) {
             throw new AssertionError(e);
         }
@@ -125,9 +142,9 @@ class PortControlsTest extends OnVxlanHost {
         awaitPast();
         tc("qdisc add dev box0 root tbf rate 8kbit burst 1600 limit 1600");
         awaitThrough("qdisc tbf");
-        int delivered = delivered();
-        assertTrue(delivered > 0 && delivered < MANY, delivered + " of " + MANY);
-        assertTrue(leaves());
+        int delivered = delivered(1);
+        assertTrue(delivered < MANY, delivered + " of " + MANY);
+        assertLeaves(true);
         tc("qdisc del dev box0 root");
         awaitPast();
     }
@@ -141,8 +158,8 @@ class PortControlsTest extends OnVxlanHost {
             });
             boolean isIngress = hook == Hook.INGRESS;
             awaitThrough((isIngress ? "ingress" : "egress") + " filter bpf");
-            assertEquals(isIngress ? MANY : 0, delivered());
-            assertEquals(!isIngress, leaves());
+            assertDelivered(isIngress);
+            assertLeaves(!isIngress);
             // On older kernels, this has our filter, too.
             tc("qdisc del dev box0 clsact");
             awaitPast();
@@ -156,7 +173,7 @@ class PortControlsTest extends OnVxlanHost {
         awaitPast();
         control((control, port) -> control.setFilter(port, Hook.INGRESS, 9, 1, "others", drop));
         awaitThrough("ingress filter bpf");
-        assertTrue(!leaves());
+        assertLeaves(false);
         tc("qdisc del dev box0 ingress");
         awaitPast();
         tc("qdisc add dev box0 ingress_block 7 clsact");
@@ -167,9 +184,11 @@ class PortControlsTest extends OnVxlanHost {
         awaitPast();
     }
 
+    /** From Linux 6.6 on, TCX always has room. */
+    @InKernelLab
     @Test
     void shouldGoThroughAPortThatHasNoRoomForOurProgram() {
-        assumeFalse(Bpf.hasTcx(), "there is always room");
+        assertFalse(Bpf.hasTcx(), "needs a kernel before 6.6");
         host.namespace.ip("link add box1 type dummy");
         tc("qdisc add dev box1 ingress");
         host.namespace.ip("link set box1 master weave up");
@@ -189,7 +208,7 @@ class PortControlsTest extends OnVxlanHost {
         String[] listen = {"tcpdump", "-s100", "-lni", PORT, "-c", count, fromLeft};
         Process tcpdump = host.namespace.start(log, listen);
         awaitThrough("a listener, such as tcpdump");
-        assertEquals(MANY, delivered());
+        assertDelivered(true);
         Await.until("tcpdump has seen them", SOON, () -> !tcpdump.isAlive());
         awaitPast();
     }
@@ -203,8 +222,8 @@ class PortControlsTest extends OnVxlanHost {
             return null;
         });
         awaitThrough("BPF program others");
-        assertEquals(0, delivered());
-        assertTrue(leaves());
+        assertDelivered(false);
+        assertLeaves(true);
         host.call(() -> {
             Tcx.detach(drop, index, false);
             return null;

@@ -22,7 +22,7 @@ import weave.testkit.Privileged;
 /** By which device VXLAN comes into the host, whatever else is on it. */
 @Privileged
 class SteeringTest extends OnVxlanHost {
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(60);
     private static final long UNKNOWN = 0x02_0000_0000_0FL;
 
     @Test

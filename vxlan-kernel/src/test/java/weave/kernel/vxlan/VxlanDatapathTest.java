@@ -34,7 +34,7 @@ import weave.testkit.Privileged;
 /** What becomes of VXLAN that arrives, and of frames of a container, over a real cable. */
 @Privileged
 class VxlanDatapathTest extends OnVxlanHost {
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(60);
     private static final int PATIENCE_MILLIS = 10_000;
     private static final int ID_NOBODY = 0x123;
     private static final long UNKNOWN = 0x02_0000_0000_0FL;
