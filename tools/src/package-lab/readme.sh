@@ -1,0 +1,78 @@
+# shellcheck shell=bash disable=SC2154,SC2016 # variables of the other parts; single quotes expand in the machine
+# Part of tools/package-lab: runs the README's own lines on a minimal Debian 13.
+
+CHECKOUT=/srv/weaved
+
+# readme_lines HEADING: prints the indented lines of a section of the committed README, without comments.
+readme_lines() {
+    git -C "$top" show HEAD:README.md | awk -v heading="$1" '
+        /^#/ { inside = $0 == heading }
+        inside && sub(/^    /, "") { sub(/  +# .*/, ""); print; found = 1 }
+        END { exit !found }' || die "the README has no commands under '$1'"
+}
+
+in_checkout() {
+    say "readme: $1"
+    online built "cd $CHECKOUT; $1" || die "failed: $1"
+}
+
+# Runs the first command and tools/install, then removes all that a host with only the package lacks.
+build_from_clone() {
+    say "readme: creating a minimal Debian 13"
+    make_disk built trixie git,ca-certificates
+    git clone --quiet --bare "$top" "$work/built/srv/origin.git"
+    printf '127.0.0.1 localhost\n192.0.2.1 host1\n192.0.2.2 host2\n' >"$work/built/etc/hosts"
+    # No service may start while the machine has this one's network.
+    online built "printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
+        git clone file:///srv/origin.git $CHECKOUT"
+    in_checkout "$(readme_lines '# weaved' | head -n 1)"
+    grep -q '^PING box2.weave.local' "$work/log" || die "the first command showed no ping by name"
+    # The line without a prompt is for every host. It runs once, before the disk is copied.
+    in_checkout "$(readme_lines '### Hosts' | grep -v '^host[12]# ')"
+    say "readme: removing the checkout and the JDK, installing Docker"
+    online built 'export DEBIAN_FRONTEND=noninteractive
+        rm -rf /srv/* /root/.m2
+        apt-get -qq purge maven "openjdk-*"
+        apt-get -qq install --no-install-recommends docker.io docker-cli busybox-static
+        rm /usr/sbin/policy-rc.d' || die "cannot prepare the hosts"
+}
+
+boot_hosts() {
+    local n
+    for n in 1 2; do
+        cp -a "$work/built" "$work/host$n"
+        echo "host$n" >"$work/host$n/etc/hostname"
+        tr -d - </proc/sys/kernel/random/uuid >"$work/host$n/etc/machine-id"
+        boot "host$n"
+    done
+    ip link add eth0 netns "$(init_of host1)" type veth peer name eth0 netns "$(init_of host2)"
+    for n in 1 2; do
+        # There is no registry to pull busybox from.
+        on "host$n" "ip address add 192.0.2.$n/24 dev eth0; ip link set eth0 up
+            mkdir -p /tmp/image/bin; cp /usr/bin/busybox /tmp/image/bin/
+            chroot /tmp/image /bin/busybox --install -s /bin
+            tar -C /tmp/image -c . | docker import - busybox"
+    done
+}
+
+# Runs each line of a section that has a host's prompt. A ping is repeated, as a person would while
+# the hosts connect.
+run_section() {
+    local lines host command seconds
+    lines=$(readme_lines "$1" | grep '^host[12]# ')
+    while read -r host command; do
+        say "readme: $host $command"
+        seconds=0
+        [[ $command != *' ping '* ]] || seconds=30
+        until_true $seconds on "${host%#}" "$command" || die "failed: $command"
+    done <<<"$lines"
+}
+
+test_readme() {
+    build_from_clone
+    boot_hosts
+    run_section '### Hosts'
+    run_section '### Docker'
+    halt_all
+    say "readme: ok"
+}
