@@ -23,7 +23,7 @@ import weave.tools.http.BareHttp;
 @Command(
         name = "setup-cni",
         description =
-                "Has containerd, CRI-O and others plug their containers into the switch: switches"
+                "Has containerd and other runtimes plug their containers into the switch: switches"
                     + " CNI on in the daemon, for good, and installs plugins and configuration.",
         footer = {
             "",
