@@ -143,6 +143,8 @@ read_package_lists() { apt_quietly update 2>/dev/null || true; }
 apt_install() {
     command -v apt-get >/dev/null || die "no apt-get here: install by hand: $*"
     say "installing $*"
+    # Slim images have no manual pages, and OpenJDK's packages fail without this folder.
+    mkdir -p /usr/share/man/man1
     patiently "reading the lists of packages" read_package_lists
     patiently "installing" apt_quietly install --no-install-recommends "$@" \
         || die "apt-get could not install $*"
