@@ -127,6 +127,7 @@ public final class Node implements AutoCloseable {
             node.services.begin();
             node.serveHttp();
             node.connectPeers();
+            node.services.awaitReady();
             return node;
         } catch (HostException refused) {
             node.closer.giveUp();

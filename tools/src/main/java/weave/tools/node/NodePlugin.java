@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import weave.gossip.ipam.Cidr;
+import weave.kernel.link.Links;
 import weave.tools.attach.AddressPool;
 import weave.tools.attach.ContainerListener;
 import weave.tools.attach.HostEnds;
@@ -35,6 +38,7 @@ import weave.tools.report.Report;
 final class NodePlugin implements Service {
     private static final Logger LOG = System.getLogger("weaved.plugin");
     private static final Duration BETWEEN_TRIES = Duration.ofSeconds(2);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(5);
 
     private final NodeParts parts;
     private final PluginSettings settings;
@@ -45,6 +49,7 @@ final class NodePlugin implements Service {
     private final Upkeep upkeep;
     private final List<HttpServer> servers = new ArrayList<>();
     private final Thread making = Thread.ofVirtual().name("weaved-network").unstarted(this::make);
+    private final CountDownLatch firstAttempt = new CountDownLatch(1);
     private volatile String trouble;
 
     private NodePlugin(
@@ -102,6 +107,27 @@ final class NodePlugin implements Service {
         upkeep.begin();
         if (driver().isPresent() && subnet().isPresent()) {
             making.start();
+        }
+    }
+
+    /**
+     * With Docker running, {@code docker run --network=weave} must work as soon as {@code systemctl
+     * start} returns. At boot Docker has no bridge yet, and a request would only wait on its
+     * socket, because Docker starts after this daemon.
+     */
+    @Override
+    public void awaitReady() {
+        if (networks.isEmpty()
+                || !making.isAlive()
+                || !Links.isThere(parts.config().dockerBridge())) {
+            return;
+        }
+        try {
+            if (!firstAttempt.await(READY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.log(Level.INFO, "Docker has not created the network yet; continuing");
+            }
+        } catch (InterruptedException end) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -164,12 +190,14 @@ final class NodePlugin implements Service {
     private boolean isMade(DockerNetworks docker) {
         try {
             Optional<String> obstacle = docker.make(driver().orElseThrow(), subnet().orElseThrow());
+            firstAttempt.countDown();
             obstacle.ifPresent(what -> LOG.log(Level.WARNING, what));
             trouble = obstacle.orElse(null);
             newcomers.orElseThrow().forgetEnded();
             docker.startGivenUp(driver().orElseThrow());
             return true;
         } catch (IOException notYet) {
+            firstAttempt.countDown();
             LOG.log(Level.DEBUG, "no network of Docker yet: {0}", notYet.getMessage());
             return false;
         }

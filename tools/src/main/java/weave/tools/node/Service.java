@@ -28,6 +28,9 @@ interface Service extends AutoCloseable {
      */
     default void begin() {}
 
+    /** Waits, for seconds at most, for work that should be done before the daemon reports ready. */
+    default void awaitReady() {}
+
     /** Adds what it answers to those who may change things on this host. */
     default void addRoutes(Routes routes) {}
 

@@ -52,6 +52,10 @@ final class Services implements AutoCloseable {
         forEach(Service::begin);
     }
 
+    void awaitReady() {
+        forEach(Service::awaitReady);
+    }
+
     void addRoutes(Routes routes) {
         forEach(service -> service.addRoutes(routes));
     }
