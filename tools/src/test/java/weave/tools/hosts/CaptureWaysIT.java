@@ -9,8 +9,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.InKernelLab;
+import weave.testkit.Soak;
 
 /** {@code weave capture} by the ways that only some kernels have: ESP, and Open vSwitch. */
+@Soak
 @InKernelLab
 class CaptureWaysIT {
     @RegisterExtension final Lab lab = new Lab();

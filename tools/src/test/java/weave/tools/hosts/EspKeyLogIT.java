@@ -11,8 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.InKernelLab;
+import weave.testkit.Soak;
 
 /** Wireshark reads what the kernel has encrypted, with the keys that one of two hosts wrote. */
+@Soak
 @InKernelLab
 class EspKeyLogIT {
     private static final String PASSWORD = "--password=unbreakable";

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Await;
 import weave.testkit.InKernelLab;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Network policy from a file, met by connections between containers of two hosts. */
 @Privileged
@@ -156,6 +157,7 @@ class PolicyIT {
     }
 
     /** There, containers are on a bridge in front of the datapath. */
+    @Soak
     @Test
     @InKernelLab
     void shouldLetPassOnlyWhatIsAllowedWhenOpenVswitchCarriesIt() throws Exception {
