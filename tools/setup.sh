@@ -7,8 +7,8 @@ NEEDED='
 git                             git                 clone releases
 mvn                             maven               build
 gcc                             gcc                 build tests lint
-/usr/include/string.h           libc6-dev           tests
-/usr/include/linux/if_tun.h     linux-libc-dev      tests
+/usr/include/string.h           libc6-dev           tests lint
+/usr/include/linux/if_tun.h     linux-libc-dev      tests lint
 libsodium.so.                   libsodium23         tests
 libcrypto.so.3                  libssl3             tests
 shellcheck                      shellcheck          lint
@@ -30,6 +30,7 @@ ipset                           ipset               hosts
 conntrack                       conntrack           hosts cluster
 openssl                         openssl             cluster
 dockerd                         docker.io           hosts
+docker                          docker-cli          docker-client
 docker-compose                  docker-compose      hosts
 /usr/bin/containerd             containerd          cluster
 podman                          podman              hosts

@@ -48,7 +48,7 @@ under_stream() {
         done
         kill -0 $stream
         kill -INT $stream; wait $stream || true'
-    awk -v what="$1 ($carrier)" -v program=$program '
+    awk -v what="$1 ($carrier)" -v program="$program" '
         !/bits\/sec/ || /sender|receiver/ { next }
         / 0.00 Kbits\/sec/ { if (++still > longest) longest = still; next }
         { still = 0 }

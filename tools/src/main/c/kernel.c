@@ -55,7 +55,7 @@ void sleep_millis(int millis) {
 
 int64_t seconds_since_written(const char *path) {
     enum { TIME_OF_WRITING = 0x40, ITS_SECONDS = 112 / 8 };
-    uint64_t found[256 / 8]; /* a struct statx */
+    uint64_t found[256 / 8] = {0}; /* a struct statx */
     long refused = kernel_call(CALL_STATX, HERE, (long)path, 0, TIME_OF_WRITING, (long)found);
     if (refused < 0) {
         return refused;

@@ -58,7 +58,7 @@ class ZeroCopyIT extends ZeroCopyCases {
         setMtu(Lab.ETHERNET_MTU);
         guest.run(
                         "weave-bench xdp rxdrop --device eth0 --program overlay --mode zero-copy"
-                                + " --queues 4 --seconds 600 >/run/weaved.log 2>&1 & echo $!"
+                                + " --queues 2 --seconds 600 >/run/weaved.log 2>&1 & echo $!"
                                 + " >/run/weaved.pid")
                 .orFail();
         // The sockets with which it probes for features have rings of 64 entries.
