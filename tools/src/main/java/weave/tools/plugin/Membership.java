@@ -15,6 +15,8 @@ import weave.gossip.ipam.Cidr;
  * @param names by which others on the network find it
  */
 record Membership(List<Cidr> addresses, Set<String> names) {
+    private static final int SHORT_ID_LENGTH = 12;
+
     /**
      * Reads it.
      *
@@ -46,8 +48,10 @@ record Membership(List<Cidr> addresses, Set<String> names) {
         Set<String> names = new LinkedHashSet<>();
         names.add(container.path("Name").asText().replaceFirst("^/", ""));
         network.path("Aliases").forEach(alias -> names.add(alias.asText()));
-        // Docker adds the beginning of the id, which nobody types.
-        names.removeIf(name -> name.isEmpty() || container.path("Id").asText().startsWith(name));
+        // Docker adds the short id as an alias. A name such as "db" can be a prefix of the id too.
+        String id = container.path("Id").asText();
+        names.removeIf(
+                name -> name.isEmpty() || name.length() == SHORT_ID_LENGTH && id.startsWith(name));
         return names;
     }
 }
