@@ -23,11 +23,13 @@
 #include <linux/if_xdp.h>
 #include <net/if.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <time.h>
@@ -347,6 +349,8 @@ int main(int count, char **arguments)
             : !strcmp(arguments[5], "zero-copy") ? XDP_ZEROCOPY : 0);
     if (!strcmp(arguments[11], "multi"))
         flags |= XDP_USE_SG;
+    /* Otherwise it would keep the queue after weave-bench has been ended. */
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
     cpu_set_t set;
     CPU_ZERO(&set);
     CPU_SET(processor, &set);

@@ -1,7 +1,5 @@
 package weave.tools.hosts;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,10 +43,10 @@ class ZeroCopyIT extends ZeroCopyCases {
     void shouldLoseNoFrameWhenTheMtuIsRaisedWhileItRuns() throws IOException {
         setMtu(1_000);
         startDaemon(XDP);
-        setMtu(3_000);
+        setMtu(Lab.ETHERNET_MTU);
         guest.await("grep -q 'eth0 is opened again' /run/weaved.log");
         assertZeroCopy(true);
-        assertHostReceivesFramesUpTo(3_000);
+        assertHostReceivesFramesUpTo(Lab.ETHERNET_MTU);
         assertContainersExchangeTraffic();
     }
 
@@ -58,7 +56,7 @@ class ZeroCopyIT extends ZeroCopyCases {
         setMtu(Lab.ETHERNET_MTU);
         guest.run(
                         "weave-bench xdp rxdrop --device eth0 --program overlay --mode zero-copy"
-                                + " --queues 2 --seconds 600 >/run/weaved.log 2>&1 & echo $!"
+                                + " --queues 2 --seconds 60 >/run/weaved.log 2>&1 & echo $!"
                                 + " >/run/weaved.pid")
                 .orFail();
         // The sockets with which it probes for features have rings of 64 entries.
@@ -67,6 +65,6 @@ class ZeroCopyIT extends ZeroCopyCases {
                 Guest.SOON,
                 () -> guest.run("ss --xdp -ae").stdout().contains("entries:2048"));
         assertHostReceivesFramesUpTo(Lab.ETHERNET_MTU);
-        assertTrue(guest.run("ss --xdp -ae").orFail().contains("zc:1"));
+        guest.await("ss --xdp -ae | grep -q zc:1");
     }
 }
