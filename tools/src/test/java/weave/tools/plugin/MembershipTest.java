@@ -32,4 +32,11 @@ class MembershipTest {
                 of("abcdef012"));
         assertEquals(Optional.empty(), of("fff000fff"));
     }
+
+    @Test
+    void shouldKeepANameWhenTheContainersIdBeginsWithIt() throws JsonProcessingException {
+        String named = CONTAINER.replace("/web", "/dead").replace("shop", "d");
+        Optional<Membership> found = Membership.of(new ObjectMapper().readTree(named), "abcdef012");
+        assertEquals(Set.of("dead", "d"), found.orElseThrow().names());
+    }
 }
