@@ -35,6 +35,7 @@ class SharedBoxesTest {
     private final EngineHost b = new EngineHost(0xB0B, QUEUES);
     private final XorCipher fromA = new XorCipher(a.engine.crewThreads());
     private final List<Thread> helping = new ArrayList<>();
+    private int superFrames;
     private volatile boolean isOver;
 
     @BeforeEach
@@ -108,13 +109,25 @@ class SharedBoxesTest {
     void shouldArriveWholeAndInOrderWhenSeveralThreadsSealAndOpen() {
         int rounds = Seed.rounds(200);
         for (int round = 0; round < rounds; round++) {
-            byte[] sent = TestFrames.superFrame(random, MAC_B, MAC_A, GSO_SIZE, PAYLOAD_LENGTH);
-            a.port.putWithHeader(sent);
-            assertArrayEquals(payload(sent), arriving(PAYLOAD_LENGTH));
+            assertSuperFrameArrives();
         }
+        // On a busy machine the helper threads may not have been scheduled yet.
+        Await.until(
+                "helpers have sealed some",
+                LONG,
+                () -> {
+                    assertSuperFrameArrives();
+                    return fromA.sealed[0] < DATAGRAMS * superFrames;
+                });
         assertEquals(0, b.read(DataplaneCounter.RECEIVE_FORGED));
-        assertEquals(DATAGRAMS * rounds, Arrays.stream(fromA.sealed).sum(), "once each");
-        assertTrue(fromA.sealed[0] < DATAGRAMS * rounds, "helpers have sealed some");
+        assertEquals(DATAGRAMS * superFrames, Arrays.stream(fromA.sealed).sum(), "once each");
+    }
+
+    private void assertSuperFrameArrives() {
+        byte[] sent = TestFrames.superFrame(random, MAC_B, MAC_A, GSO_SIZE, PAYLOAD_LENGTH);
+        a.port.putWithHeader(sent);
+        superFrames++;
+        assertArrayEquals(payload(sent), arriving(PAYLOAD_LENGTH));
     }
 
     @Test
