@@ -62,7 +62,7 @@ remove_abandoned() {
     local name
     [ -e "$work/network" ] || return 0
     new_network_objects | sed -n 's/^namespace \(weave\(test\|bench\)\)/\1/p' | xargs -rn1 ip netns delete || true
-    find /sys/fs/cgroup -type d -regextype egrep -regex '.*/weaved-(test|image|lab)-[0-9]+' -prune \
+    find /sys/fs/cgroup -type d -regextype egrep -regex '.*/weaved-(test|image|lab)-[0-9]+(-[^/]*)?' -prune \
         | while read -r name; do
             has_live_owner "${name##*/}" || find "$name" -depth -type d -exec rmdir {} + || true
         done
