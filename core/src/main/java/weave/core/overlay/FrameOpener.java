@@ -16,6 +16,11 @@ public interface FrameOpener {
      */
     boolean open(MutableDirectBuffer buffer, int offset, int length, long sequenceField);
 
+    /** The length of the tag in bytes; constant. An opener that wraps another must delegate it. */
+    default int expectedTagLength() {
+        return FrameSealer.TAG_LENGTH;
+    }
+
     /**
      * The number of a genuine datagram, which no other one has on its path.
      *

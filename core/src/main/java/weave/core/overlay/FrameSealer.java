@@ -8,13 +8,13 @@ import org.agrona.MutableDirectBuffer;
  * that owns the connection's encoder.
  *
  * <pre>
- *   | header (14), in clear | tag (16) | text |
- *                                      ^ offset
+ *   | header (14), in clear | tag (16 or 32) | text |
+ *                                            ^ offset
  *   header:  | sender name (6) | sequence field (8) |
  * </pre>
  */
 public interface FrameSealer {
-    /** Bytes that {@link #seal} puts in front of the text. */
+    /** The shortest tag in bytes, and the default of {@link #tagLength}. */
     int TAG_LENGTH = 16;
 
     /** Bytes in clear in front of the tag. */
@@ -22,7 +22,7 @@ public interface FrameSealer {
 
     /**
      * Seals {@code length} bytes at {@code offset} in place and writes the tag to the {@link
-     * #TAG_LENGTH} bytes before {@code offset}. The header must be there; some ciphers authenticate
+     * #tagLength} bytes before {@code offset}. The header must be there; some ciphers authenticate
      * it.
      *
      * @param buffer outside the heap
@@ -48,6 +48,33 @@ public interface FrameSealer {
             long sequenceField) {
         buffer.putBytes(offset + headLength, tail, tailOffset, tailLength);
         seal(buffer, offset, headLength + tailLength, sequenceField);
+    }
+
+    /**
+     * Seals a plaintext that lies contiguously in another buffer. The ciphertext is written to
+     * {@code offset} in {@code buffer}; header and tag precede it as in {@link #seal}.
+     *
+     * @param text off-heap and not overlapping the datagram; left unchanged
+     */
+    default void sealFrom(
+            MutableDirectBuffer buffer,
+            int offset,
+            DirectBuffer text,
+            int textOffset,
+            int length,
+            long sequenceField) {
+        buffer.putBytes(offset, text, textOffset, length);
+        seal(buffer, offset, length, sequenceField);
+    }
+
+    /** Whether {@link #sealFrom} encrypts without copying the plaintext first. */
+    default boolean sealsOutOfPlace() {
+        return false;
+    }
+
+    /** The length of the tag in bytes; constant. A sealer that wraps another must delegate it. */
+    default int tagLength() {
+        return TAG_LENGTH;
     }
 
     /**

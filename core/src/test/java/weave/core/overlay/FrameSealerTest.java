@@ -1,6 +1,7 @@
 package weave.core.overlay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -23,7 +24,9 @@ class FrameSealerTest {
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[] {9, 1, 2, 9, 9, 9, 9});
         UnsafeBuffer tail = new UnsafeBuffer(new byte[] {8, 3, 4, 5, 8});
         sealer.seal(buffer, 1, 2, tail, 1, 3, 77);
-        assertEquals(List.of("77 0102030405"), sealed);
+        sealer.sealFrom(buffer, 2, tail, 1, 3, 78);
+        assertEquals(List.of("77 0102030405", "78 030405"), sealed);
+        assertFalse(sealer.sealsOutOfPlace());
         assertEquals(0, sealer.epochField());
         assertTrue(sealer.renewKey(), "with one key there is nothing to run out");
     }
