@@ -67,7 +67,8 @@ final class ConductedConnection implements Conducted, SleeveLinkActions {
         // says nothing about where it listens.
         InetSocketAddress remote = request.outbound() ? request.remote() : null;
         sleeve.publishRemoteAddress(UdpAddress.pack(remote));
-        link = new SleeveLink(this, connectionUid, remote, cipher != null, timeScale);
+        int tagLength = cipher == null ? 0 : cipher.sealer().tagLength();
+        link = new SleeveLink(this, connectionUid, remote, tagLength, timeScale);
         boolean renews = cipher != null && cipher.renewsKeys();
         keyRenewalNanos = renews ? KEY_RENEWAL_NANOS / timeScale : NEVER;
     }

@@ -118,6 +118,11 @@ final class ExpectedBoxes implements Crew.Work {
         }
 
         @Override
+        public int expectedTagLength() {
+            return ofConnection.expectedTagLength();
+        }
+
+        @Override
         public long number(long sequenceField) {
             return ofConnection.number(sequenceField);
         }

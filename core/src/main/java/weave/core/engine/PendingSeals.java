@@ -120,6 +120,11 @@ final class PendingSeals implements Crew.Work {
         }
 
         @Override
+        public int tagLength() {
+            return sealer.tagLength();
+        }
+
+        @Override
         public long epochField() {
             return sealer.epochField();
         }

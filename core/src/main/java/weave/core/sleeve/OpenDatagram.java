@@ -28,7 +28,7 @@ final class OpenDatagram {
         this.self = self;
         this.sealer = sealer;
         this.sink = sink;
-        overhead = SleeveLayout.packetOverhead(sealer != null);
+        overhead = SleeveLayout.packetOverhead(sealer == null ? 0 : sealer.tagLength());
         sequence = firstSequence;
     }
 

@@ -34,6 +34,7 @@ public final class SleeveDecoder {
     public static final int RESULTS = 6;
 
     private final FrameOpener opener;
+    private final int overhead;
     private final ReplayWindow dfWindow;
     private final ReplayWindow nonDfWindow;
 
@@ -42,6 +43,7 @@ public final class SleeveDecoder {
      */
     public SleeveDecoder(FrameOpener opener) {
         this.opener = opener;
+        overhead = SleeveLayout.packetOverhead(opener == null ? 0 : opener.expectedTagLength());
         dfWindow = opener == null ? null : new ReplayWindow();
         nonDfWindow = opener == null ? null : new ReplayWindow();
     }
@@ -60,9 +62,7 @@ public final class SleeveDecoder {
             return deliver(buffer, offset + SleeveLayout.PACKET_OVERHEAD_PLAIN, end, handler);
         }
         int result = open(buffer, offset, length);
-        return result == OK
-                ? deliver(buffer, offset + SleeveLayout.PACKET_OVERHEAD_SEALED, end, handler)
-                : result;
+        return result == OK ? deliver(buffer, offset + overhead, end, handler) : result;
     }
 
     private int open(MutableDirectBuffer buffer, int offset, int length) {
@@ -72,7 +72,7 @@ public final class SleeveDecoder {
         }
         int tag = offset + length - sealed;
         long field = buffer.getLong(offset + SleeveLayout.SEQUENCE_OFFSET, ByteOrder.BIG_ENDIAN);
-        if (sealed < SleeveLayout.TAG_LENGTH || !opener.open(buffer, tag, sealed, field)) {
+        if (length < overhead || !opener.open(buffer, tag, sealed, field)) {
             return FORGED;
         }
         // Not earlier, because only a genuine datagram may move the window.

@@ -20,6 +20,8 @@ import org.agrona.MutableDirectBuffer;
  *   | sender name | sequence field | tag    | record | record | ...
  *   +-------------+----------------+--------+--------+--------+-----
  *
+ *   The connection's cipher sets the tag's length: 16 bytes as drawn, or 32.
+ *
  *   record
  *   0             6                  12       14
  *   +-------------+------------------+--------+----------------+
@@ -62,7 +64,7 @@ public final class SleeveLayout {
     /** Bytes that a datagram in clear has beside its records. */
     public static final int PACKET_OVERHEAD_PLAIN = NAME_LENGTH;
 
-    /** Bytes that a sealed datagram has beside its records. */
+    /** Bytes that a sealed datagram has beside its records, with a tag of {@link #TAG_LENGTH}. */
     public static final int PACKET_OVERHEAD_SEALED = NAME_LENGTH + SEQUENCE_LENGTH + TAG_LENGTH;
 
     /** Bytes of an IPv4 header without options and a UDP header. */
@@ -88,10 +90,28 @@ public final class SleeveLayout {
     }
 
     /**
+     * Bytes that a connection's datagrams have beside their records.
+     *
+     * @param tagLength of the connection's cipher; 0 if it is unencrypted
+     */
+    public static int packetOverhead(int tagLength) {
+        return tagLength == 0 ? PACKET_OVERHEAD_PLAIN : NAME_LENGTH + SEQUENCE_LENGTH + tagLength;
+    }
+
+    /**
+     * By how many bytes the underlay's MTU is larger than a connection's inner one.
+     *
+     * @param tagLength of the connection's cipher; 0 if it is unencrypted
+     */
+    public static int totalOverhead(int tagLength) {
+        return UDP_OVERHEAD + packetOverhead(tagLength) + FRAME_OVERHEAD + ETHERNET_HEADER_LENGTH;
+    }
+
+    /**
      * By how many bytes the underlay's MTU is larger than the inner one: 62 in clear, 86 sealed.
      */
     public static int totalOverhead(boolean sealed) {
-        return UDP_OVERHEAD + packetOverhead(sealed) + FRAME_OVERHEAD + ETHERNET_HEADER_LENGTH;
+        return totalOverhead(sealed ? TAG_LENGTH : 0);
     }
 
     /** Whether {@code length} more frame bytes fit where {@code used} bytes are taken already. */

@@ -9,10 +9,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import weave.core.overlay.FrameOpener;
+import weave.core.overlay.FrameSealer;
 import weave.testkit.Seed;
 
 final class SleeveEncoderTest {
@@ -43,6 +46,48 @@ final class SleeveEncoderTest {
         assertTrue(append(encoder, SleeveLayout.NON_DF, 65_487));
         encoder.flush();
         assertEquals(List.of(1_473, 1_472, 65_507), lengths());
+    }
+
+    @Test
+    void shouldLeaveRoomForTheTagWhenItIsLong() {
+        SleeveEncoder encoder = new SleeveEncoder(SELF, new LongTag(), sink);
+        encoder.maxPayload(1_472);
+        assertFalse(encoder.fits(1_413));
+        assertTrue(append(encoder, SleeveLayout.DF, 1_412));
+        encoder.flush();
+        assertEquals(List.of(1_472), lengths());
+        assertEquals(102, SleeveLayout.totalOverhead(LongTag.LENGTH));
+
+        Records records = new Records();
+        SleeveDecoder decoder = new SleeveDecoder(new LongTag());
+        assertEquals(SleeveDecoder.FORGED, records.decode(decoder, new byte[45]));
+        assertEquals(SleeveDecoder.OK, records.decode(decoder, sink.datagrams.getFirst().bytes()));
+        assertArrayEquals(new byte[1_412], records.delivered.getFirst().frame());
+    }
+
+    /** Encrypts nothing and accepts everything, with a tag of 32 bytes. */
+    private static final class LongTag implements FrameSealer, FrameOpener {
+        static final int LENGTH = 32;
+
+        @Override
+        public void seal(MutableDirectBuffer buffer, int offset, int length, long field) {
+            buffer.setMemory(offset - LENGTH, LENGTH, (byte) -1);
+        }
+
+        @Override
+        public boolean open(MutableDirectBuffer buffer, int offset, int length, long field) {
+            return true;
+        }
+
+        @Override
+        public int tagLength() {
+            return LENGTH;
+        }
+
+        @Override
+        public int expectedTagLength() {
+            return LENGTH;
+        }
     }
 
     @Test

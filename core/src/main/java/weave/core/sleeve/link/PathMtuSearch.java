@@ -44,9 +44,9 @@ final class PathMtuSearch {
     private int innerMtu = SleeveLayout.MTU_INITIAL;
     private int maxPayload = SleeveLayout.PAYLOAD_MAX;
 
-    PathMtuSearch(SleeveLinkActions actions, boolean sealed) {
+    PathMtuSearch(SleeveLinkActions actions, int tagLength) {
         this.actions = actions;
-        overhead = SleeveLayout.totalOverhead(sealed);
+        overhead = SleeveLayout.totalOverhead(tagLength);
     }
 
     /**

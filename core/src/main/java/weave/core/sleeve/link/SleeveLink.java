@@ -49,20 +49,20 @@ public final class SleeveLink {
     /**
      * @param connectionUid the number that this connection's heartbeats carry
      * @param remoteAddress where the neighbour listens, or {@code null} until its heartbeat tells
-     * @param sealed whether the connection is encrypted
+     * @param tagLength of the connection's cipher in bytes; 0 if it is unencrypted
      * @param timeScale divides all timers but those of probes: 1, or more in tests
      */
     public SleeveLink(
             SleeveLinkActions actions,
             long connectionUid,
             InetSocketAddress remoteAddress,
-            boolean sealed,
+            int tagLength,
             int timeScale) {
         this.actions = actions;
         this.connectionUid = connectionUid;
         this.remoteAddress = remoteAddress;
         this.timeScale = timeScale;
-        search = new PathMtuSearch(actions, sealed);
+        search = new PathMtuSearch(actions, tagLength);
         watch = new PathWatch(actions, search);
     }
 

@@ -20,7 +20,7 @@ final class SleevePmtuVectorsTest {
     void shouldTakeTheSameSteps(JsonNode vector) {
         RecordingActions actions = new RecordingActions();
         boolean sealed = vector.get("Encrypted").asBoolean();
-        PathMtuSearch search = new PathMtuSearch(actions, sealed);
+        PathMtuSearch search = new PathMtuSearch(actions, sealed ? SleeveLayout.TAG_LENGTH : 0);
         long now = 1_000;
         for (JsonNode step : vector.get("Steps")) {
             switch (step.get("Event").asText()) {
