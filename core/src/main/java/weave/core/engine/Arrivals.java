@@ -39,6 +39,9 @@ final class Arrivals {
     // Whether the frame at hand has a TCP checksum that was left to us.
     private boolean partial;
 
+    // Whether the last frame went whole to the local port, and nowhere else.
+    private boolean isExtensible;
+
     /**
      * @param memory where the frames lie
      * @param fromKernel whether they are here because a kernel datapath had no entry for them
@@ -77,6 +80,7 @@ final class Arrivals {
     void accept(long source, long destination, int offset, int length, boolean isPartial) {
         counters.increment(DataplaneCounter.FRAMES_RECEIVED);
         partial = isPartial;
+        isExtensible = false;
         boolean isLocal = macs.isLocal(Ethernet.destination(buffer, offset));
         long verdict = Forwarder.decideReceived(snapshot, source, destination, isLocal);
         if (partial && mustComplete(verdict, length) && !deliverer.complete(offset, length)) {
@@ -84,6 +88,17 @@ final class Arrivals {
             return;
         }
         execute(verdict, source, offset, length);
+    }
+
+    /**
+     * Joins the next segment to the frame that was accepted last, without another decision. The
+     * caller has checked that it has the same peers, and counts it. Equal MAC addresses are a
+     * condition for joining, so the decision would be the same and there is nothing to learn.
+     *
+     * @return false if the frame needs {@link #accept}
+     */
+    boolean extend(int offset, int length) {
+        return isExtensible && deliverer.extend(offset, length, partial);
     }
 
     /**
@@ -166,7 +181,9 @@ final class Arrivals {
 
     private void deliver(long sourcePeer, int offset, int length, boolean flooded) {
         if (!deliverer.isTooBig(length)) {
-            if (!deliverer.append(offset, length, partial)) {
+            if (deliverer.append(offset, length, partial)) {
+                isExtensible = !flooded;
+            } else {
                 counters.increment(DataplaneCounter.RECEIVE_BAD_FRAME);
             }
         } else if (!deliverer.appendInPieces(offset, length)) {

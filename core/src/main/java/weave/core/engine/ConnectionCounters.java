@@ -36,6 +36,12 @@ public final class ConnectionCounters implements AutoCloseable {
         bytesReceived.getAndAddRelease(length);
     }
 
+    /** Counts several such datagrams, of {@code bytes} together. */
+    void datagramsReceived(int count, int bytes) {
+        datagramsReceived.getAndAddRelease(count);
+        bytesReceived.getAndAddRelease(bytes);
+    }
+
     public long datagramsSent() {
         return datagramsSent.get();
     }

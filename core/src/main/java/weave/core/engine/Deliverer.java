@@ -71,14 +71,10 @@ final class Deliverer {
         if (batch.isFull()) {
             flush();
         }
-        if (joiner.isOpen()) {
-            if (joiner.extend(offset, length, partial)) {
-                int headers = joiner.headersLength();
-                batch.extend(offset + headers, length - headers);
-                return true;
-            }
-            joiner.close();
+        if (extend(offset, length, partial)) {
+            return true;
         }
+        joiner.close();
         VnetHeader.clear(buffer, offset);
         if (partial && !joiner.describePartial(buffer, offset, length)) {
             return false;
@@ -87,6 +83,20 @@ final class Deliverer {
         if (joins) {
             joiner.begin(buffer, offset, length, partial);
         }
+        return true;
+    }
+
+    /**
+     * Joins a frame to the one before it if it is the next segment of the same flow.
+     *
+     * @return false if it is not; nothing has changed then
+     */
+    boolean extend(int offset, int length, boolean partial) {
+        if (batch.isFull() || !joiner.isOpen() || !joiner.extend(offset, length, partial)) {
+            return false;
+        }
+        int headers = joiner.headersLength();
+        batch.extend(offset + headers, length - headers);
         return true;
     }
 

@@ -19,7 +19,8 @@ import weave.linux.call.CallState;
 /**
  * Moves frames from the wire to the containers. Each duty cycle takes batches of datagrams, finds
  * out which neighbour has sent each, and opens it. For every frame in it, it learns where the
- * sender lives, decides, and delivers the frame or passes it on ({@link Arrivals}).
+ * sender lives, decides, and delivers the frame or passes it on ({@link Arrivals}). Further
+ * segments of the same flow in a message share that decision ({@link SegmentRun}).
  *
  * <p>Where no kernel takes frames out of VXLAN, {@link VxlanReader} does. Last come the frames that
  * a kernel datapath leaves to user space ({@link UpcallReader}).
@@ -59,6 +60,7 @@ public final class IngressAgent implements Agent, RecordHandler {
     /** The port at which VXLAN comes in datagrams, or {@link #NO_PORT}. */
     private final int vxlanPort;
 
+    private final SegmentRun run;
     private final EventRing events;
     private final Doorbell conductor;
     private final DataplaneCounters counters;
@@ -95,6 +97,7 @@ public final class IngressAgent implements Agent, RecordHandler {
         events = parts.events();
         conductor = parts.conductorDoorbell();
         counters = parts.counters();
+        run = new SegmentRun(counters);
         upcalls = parts.vxlan() instanceof UpcallPort port ? new UpcallReader(parts, port) : null;
         vxlan = parts.vxlan() instanceof VxlanSocket ? new VxlanReader(parts) : null;
         vxlanPort = parts.vxlan() instanceof VxlanSocket socket ? socket.port() : NO_PORT;
@@ -189,9 +192,11 @@ public final class IngressAgent implements Agent, RecordHandler {
         if (boxes != null) {
             expect(isVxlan, offset, end - offset, segmentLength);
         }
+        connection = null;
+        int datagrams = 0;
         do {
             int length = Math.min(segmentLength, end - offset);
-            counters.increment(DataplaneCounter.DATAGRAMS_RECEIVED);
+            datagrams++;
             if (isVxlan) {
                 vxlan.accept(arrivals, buffer, source, offset, length);
             } else {
@@ -199,6 +204,8 @@ public final class IngressAgent implements Agent, RecordHandler {
             }
             offset += length;
         } while (offset < end);
+        run.end();
+        counters.add(DataplaneCounter.DATAGRAMS_RECEIVED, datagrams);
     }
 
     /** Opens what the neighbour that the first datagram names has sealed, if that is worth it. */
@@ -219,12 +226,21 @@ public final class IngressAgent implements Agent, RecordHandler {
             counters.increment(DataplaneCounter.RECEIVE_TOO_SHORT);
             return;
         }
-        connection = table.byNeighbour(SleeveLayout.senderName(buffer, offset));
+        long sender = SleeveLayout.senderName(buffer, offset);
+        if (connection == null || connection.remotePeer() != sender) {
+            connection = table.byNeighbour(sender);
+        }
         if (connection == null) {
             counters.increment(DataplaneCounter.RECEIVE_NO_CONNECTION);
             return;
         }
-        account(connection.decoder().decode(buffer, offset, length, this), length);
+        SleeveDecoder decoder = connection.decoder();
+        int result = decoder.open(buffer, offset, length);
+        if (result != SleeveDecoder.OK) {
+            account(result, length);
+        } else if (!run.extend(connection, buffer, offset, length)) {
+            account(decoder.deliver(buffer, offset, length, this), length);
+        }
     }
 
     private void account(int result, int length) {
@@ -255,6 +271,7 @@ public final class IngressAgent implements Agent, RecordHandler {
         boolean partial = connection.leavesChecksums() && SleeveLayout.isMarkedPartial(sourcePeer);
         long entered = partial ? SleeveLayout.unmarked(sourcePeer) : sourcePeer;
         arrivals.accept(entered, destinationPeer, offset, length, partial);
+        run.begin(arrivals, connection, sourcePeer, destinationPeer);
     }
 
     private void onSpecial(long sourcePeer, long destinationPeer, int offset, int length) {

@@ -48,6 +48,15 @@ public final class SegmentCutter {
     private int transport;
     private int payload;
 
+    // Computed once for all segments.
+    private int pseudoHeaderSum;
+    private int identification;
+    private int sequence;
+    private int tcpFlags;
+
+    /** The sum of the IPv4 header without its total length, identification and checksum. */
+    private int ipv4Sum;
+
     /**
      * Looks at a super-frame with its {@link VnetHeader} before it.
      *
@@ -59,6 +68,9 @@ public final class SegmentCutter {
         frameLength = length;
         gsoSize = VnetHeader.gsoSize(buffer, frameOffset);
         count = parse(VnetHeader.gsoType(buffer, frameOffset)) ? countSegments() : 0;
+        if (count > 0) {
+            readCommonFields();
+        }
         return count;
     }
 
@@ -109,7 +121,7 @@ public final class SegmentCutter {
     public void writeHeaders(int index, MutableDirectBuffer to, int at) {
         assert isPlainTcp();
         int length = putHeaders(index, to, at);
-        int partial = Checksum.add(pseudoHeader(to, at), length - transport);
+        int partial = Checksum.add(pseudoHeaderSum, length - transport);
         Ipv4.putWord(to, at + transport + Tcp.CHECKSUM_OFFSET, partial);
     }
 
@@ -133,10 +145,11 @@ public final class SegmentCutter {
         to.putBytes(at, buffer, frameOffset, payload);
         int length = payload + payloadLength(index);
         if (ipv4) {
-            int identification = Ipv4.identification(buffer, frameOffset + ip) + index;
+            int own = identification + index & 0xFFFF;
+            int sum = Checksum.add(Checksum.add(ipv4Sum, length - ip), own);
             Ipv4.putWord(to, at + ip + Ipv4.TOTAL_LENGTH_OFFSET, length - ip);
-            Ipv4.putWord(to, at + ip + Ipv4.IDENTIFICATION_OFFSET, identification);
-            Ipv4.putHeaderChecksum(to, at + ip);
+            Ipv4.putWord(to, at + ip + Ipv4.IDENTIFICATION_OFFSET, own);
+            Ipv4.putWord(to, at + ip + Ipv4.CHECKSUM_OFFSET, Checksum.complement(sum));
         } else {
             int ipv6Payload = length - ip - Ipv6.HEADER_LENGTH;
             Ipv4.putWord(to, at + ip + Ipv6.PAYLOAD_LENGTH_OFFSET, ipv6Payload);
@@ -241,11 +254,29 @@ public final class SegmentCutter {
         return tcp ? Ipv4.PROTOCOL_TCP : Ipv4.PROTOCOL_UDP;
     }
 
+    private void readCommonFields() {
+        int header = frameOffset + ip;
+        if (ipv4) {
+            pseudoHeaderSum = Checksum.pseudoHeaderIpv4(buffer, header, protocol());
+            identification = Ipv4.identification(buffer, header);
+            int sum = Checksum.sum(buffer, header, transport - ip);
+            sum = Checksum.subtract(sum, Ipv4.totalLength(buffer, header));
+            sum = Checksum.subtract(sum, identification);
+            ipv4Sum = Checksum.subtract(sum, Ipv4.word(buffer, header + Ipv4.CHECKSUM_OFFSET));
+        } else {
+            pseudoHeaderSum = Checksum.pseudoHeaderIpv6(buffer, header, protocol());
+        }
+        if (tcp) {
+            int segment = frameOffset + transport;
+            sequence = buffer.getInt(segment + Tcp.SEQUENCE_OFFSET, ByteOrder.BIG_ENDIAN);
+            tcpFlags = Tcp.flags(buffer, segment);
+        }
+    }
+
     // --- Finishing a frame whose IP header is in place.
 
     private void putTcp(int index, MutableDirectBuffer to, int header) {
-        int sequence = to.getInt(header + Tcp.SEQUENCE_OFFSET, ByteOrder.BIG_ENDIAN);
-        int flags = Tcp.flags(to, header);
+        int flags = tcpFlags;
         if (index > 0) {
             flags &= ~Tcp.FLAG_CWR;
         }
@@ -266,15 +297,8 @@ public final class SegmentCutter {
 
     /** The sum of the pseudo-header, the transport header and the payload. */
     private int transportSum(DirectBuffer frame, int at, int length) {
-        int pseudo = pseudoHeader(frame, at);
         int transportLength = length - transport;
         int sum = Checksum.sum(frame, at + transport, transportLength);
-        return Checksum.addInt(Checksum.add(pseudo, sum), transportLength);
-    }
-
-    private int pseudoHeader(DirectBuffer frame, int at) {
-        return ipv4
-                ? Checksum.pseudoHeaderIpv4(frame, at + ip, protocol())
-                : Checksum.pseudoHeaderIpv6(frame, at + ip, protocol());
+        return Checksum.addInt(Checksum.add(pseudoHeaderSum, sum), transportLength);
     }
 }

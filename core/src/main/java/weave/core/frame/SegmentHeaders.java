@@ -19,10 +19,6 @@ final class SegmentHeaders {
     private static final int IP = Ethernet.HEADER_LENGTH;
     private static final int IPV4_NO_OPTIONS = 0x45;
     private static final int IPV6_VERSION = 6;
-    private static final int ACKNOWLEDGMENT_OFFSET = 8;
-    private static final int WINDOW_OFFSET = 14;
-    private static final int URGENT_OFFSET = 18;
-    private static final int PORTS_LENGTH = 4;
 
     private MutableDirectBuffer buffer;
     private int frame;
@@ -124,58 +120,33 @@ final class SegmentHeaders {
      * @param frameLength at least {@link #length}
      */
     boolean areThoseOf(int offset, int frameLength, int index) {
-        return isEqual(offset, 0, IP)
-                && (ipv4 ? isNextIpv4(offset, frameLength, index) : isNextIpv6(offset, frameLength))
-                && (tcp ? isEqualTcp(offset) : isEqualUdp(offset, frameLength));
+        return differences(offset) == 0
+                && (ipv4
+                        ? isNextIpv4(offset, frameLength, index)
+                        : Ipv6.payloadLength(buffer, offset + IP) == frameLength - transport)
+                && (tcp || isWholeUdp(offset, frameLength));
+    }
+
+    /** Returns 0 if two frames differ only in the bytes that {@link HeaderMasks} masks out. */
+    private long differences(int offset) {
+        long[] masks = HeaderMasks.of(ipv4, tcp);
+        // The last word overlaps the one before it, so that nothing behind the headers is read.
+        int last = length - Long.BYTES;
+        long bits = (buffer.getLong(offset + last) ^ buffer.getLong(frame + last)) & masks[last];
+        for (int at = 0; at < last; at += Long.BYTES) {
+            bits |= (buffer.getLong(offset + at) ^ buffer.getLong(frame + at)) & masks[at];
+        }
+        return bits;
     }
 
     private boolean isNextIpv4(int offset, int frameLength, int index) {
         int header = offset + IP;
-        // Whoever cuts the super-frame again counts the identifications up from the first; with DF
-        // they do not matter.
+        // A kernel that segments the frame again counts the identifications up from the first; with
+        // DF they do not matter.
         int expected = Ipv4.identification(buffer, frame + IP) + index & 0xFFFF;
         return Ipv4.totalLength(buffer, header) == frameLength - IP
-                && isEqual(offset, IP, Ipv4.TOTAL_LENGTH_OFFSET)
-                && isEqual(offset, IP + Ipv4.FRAGMENT_OFFSET, 4)
-                && isEqual(offset, IP + Ipv4.SOURCE_OFFSET, 2 * Integer.BYTES)
                 && (Ipv4.dontFragment(buffer, header)
                         || Ipv4.identification(buffer, header) == expected);
-    }
-
-    private boolean isNextIpv6(int offset, int frameLength) {
-        int rest = Ipv6.HEADER_LENGTH - Ipv6.NEXT_HEADER_OFFSET;
-        return Ipv6.payloadLength(buffer, offset + IP) == frameLength - transport
-                && isEqual(offset, IP, Ipv6.PAYLOAD_LENGTH_OFFSET)
-                && isEqual(offset, IP + Ipv6.NEXT_HEADER_OFFSET, rest);
-    }
-
-    private boolean isEqualTcp(int offset) {
-        int options = transport + Tcp.HEADER_LENGTH_MIN;
-        return isEqual(offset, transport, Tcp.SEQUENCE_OFFSET)
-                && isEqual(offset, transport + ACKNOWLEDGMENT_OFFSET, Integer.BYTES + 1)
-                && isEqual(offset, transport + WINDOW_OFFSET, Short.BYTES)
-                && isEqual(offset, transport + URGENT_OFFSET, Short.BYTES)
-                && isEqual(offset, options, length - options);
-    }
-
-    private boolean isEqualUdp(int offset, int frameLength) {
-        return isEqual(offset, transport, PORTS_LENGTH) && isWholeUdp(offset, frameLength);
-    }
-
-    private boolean isEqual(int offset, int from, int bytes) {
-        int at = from;
-        int end = from + bytes;
-        for (; end - at >= Long.BYTES; at += Long.BYTES) {
-            if (buffer.getLong(offset + at) != buffer.getLong(frame + at)) {
-                return false;
-            }
-        }
-        for (; at < end; at++) {
-            if (buffer.getByte(offset + at) != buffer.getByte(frame + at)) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /**

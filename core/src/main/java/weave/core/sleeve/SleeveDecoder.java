@@ -1,6 +1,7 @@
 package weave.core.sleeve;
 
 import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import weave.core.overlay.FrameOpener;
 
@@ -33,6 +34,9 @@ public final class SleeveDecoder {
     /** The number of results, for tables of counters. */
     public static final int RESULTS = 6;
 
+    /** What {@link #soleFrame} returns for any other datagram. */
+    public static final int NO_FRAME = -1;
+
     private final FrameOpener opener;
     private final int overhead;
     private final ReplayWindow dfWindow;
@@ -54,18 +58,46 @@ public final class SleeveDecoder {
      * @param length untrusted; the caller has read the sender's name at the front
      */
     public int decode(MutableDirectBuffer buffer, int offset, int length, RecordHandler handler) {
+        int result = open(buffer, offset, length);
+        return result == OK ? deliver(buffer, offset, length, handler) : result;
+    }
+
+    /**
+     * The first half of {@link #decode}: authenticates and decrypts a datagram, if the connection
+     * is encrypted, and rejects a replay.
+     *
+     * @return {@link #OK} if its records may be read
+     */
+    public int open(MutableDirectBuffer buffer, int offset, int length) {
         if (length < SleeveLayout.NAME_LENGTH) {
             return TOO_SHORT;
         }
-        int end = offset + length;
-        if (opener == null) {
-            return deliver(buffer, offset + SleeveLayout.PACKET_OVERHEAD_PLAIN, end, handler);
-        }
-        int result = open(buffer, offset, length);
-        return result == OK ? deliver(buffer, offset + overhead, end, handler) : result;
+        return opener == null ? OK : openSealed(buffer, offset, length);
     }
 
-    private int open(MutableDirectBuffer buffer, int offset, int length) {
+    /**
+     * Finds the frame of an opened datagram that consists of one record with these peers.
+     *
+     * @return the frame's offset, or {@link #NO_FRAME}; the frame ends with the datagram
+     */
+    public int soleFrame(
+            DirectBuffer buffer, int offset, int length, long source, long destination) {
+        int record = offset + overhead;
+        int frameLength = length - overhead - SleeveLayout.FRAME_OVERHEAD;
+        boolean matches =
+                frameLength >= 0
+                        && frameLength(buffer, record) == frameLength
+                        && SleeveLayout.name(buffer, record + SleeveLayout.SOURCE_OFFSET) == source
+                        && SleeveLayout.name(buffer, record + SleeveLayout.DESTINATION_OFFSET)
+                                == destination;
+        return matches ? record + SleeveLayout.FRAME_OVERHEAD : NO_FRAME;
+    }
+
+    private static int frameLength(DirectBuffer buffer, int record) {
+        return buffer.getShort(record + SleeveLayout.LENGTH_OFFSET, ByteOrder.BIG_ENDIAN) & 0xFFFF;
+    }
+
+    private int openSealed(MutableDirectBuffer buffer, int offset, int length) {
         int sealed = length - SleeveLayout.NAME_LENGTH - SleeveLayout.SEQUENCE_LENGTH;
         if (sealed < 0) {
             return TOO_SHORT;
@@ -80,14 +112,13 @@ public final class SleeveDecoder {
         return window.accept(opener.number(field)) ? OK : REPLAYED;
     }
 
-    private static int deliver(
-            MutableDirectBuffer buffer, int first, int end, RecordHandler handler) {
-        int record = first;
+    /** The second half of {@link #decode}, for a datagram that {@link #open} has accepted. */
+    public int deliver(MutableDirectBuffer buffer, int offset, int size, RecordHandler handler) {
+        int end = offset + size;
+        int record = offset + overhead;
         while (end - record >= SleeveLayout.FRAME_OVERHEAD) {
             int frame = record + SleeveLayout.FRAME_OVERHEAD;
-            int length =
-                    buffer.getShort(record + SleeveLayout.LENGTH_OFFSET, ByteOrder.BIG_ENDIAN)
-                            & 0xFFFF;
+            int length = frameLength(buffer, record);
             if (length > end - frame) {
                 return TRUNCATED_RECORD;
             }
