@@ -1,7 +1,6 @@
 package weave.core.sleeve;
 
 import java.nio.ByteOrder;
-import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import weave.core.overlay.FrameSealer;
 
@@ -9,11 +8,17 @@ import weave.core.overlay.FrameSealer;
 final class OpenDatagram {
     private static final int NONE = -1;
 
+    /** A record's head, and the longest Ethernet, IPv6 and TCP headers. */
+    private static final int HEAD_LENGTH_MAX = 128;
+
     private final int path;
     private final long self;
     private final FrameSealer sealer;
     private final DatagramSink sink;
     private final int overhead;
+
+    /** Room for the bytes that {@link #sealFromTail} displaces; {@code null} if it is not used. */
+    private final byte[] displaced;
 
     private long sequence;
     private int offset = NONE;
@@ -30,6 +35,7 @@ final class OpenDatagram {
         this.sink = sink;
         overhead = SleeveLayout.packetOverhead(sealer == null ? 0 : sealer.tagLength());
         sequence = firstSequence;
+        displaced = sealer != null && sealer.sealsOutOfPlace() ? new byte[HEAD_LENGTH_MAX] : null;
     }
 
     boolean isOpen() {
@@ -80,22 +86,36 @@ final class OpenDatagram {
     }
 
     /** Seals and hands over a datagram whose last bytes lie elsewhere, outside the heap. */
-    void submitGathered(DirectBuffer tail, int tailOffset, int tailLength) {
+    void submitGathered(MutableDirectBuffer tail, int tailOffset, int tailLength) {
         int headLength = length - tailLength;
         if (sealer == null) {
             submit(headLength, tail.addressOffset() + tailOffset, tailLength);
             return;
         }
         long field = putSequenceField();
-        sealer.seal(
-                sink.buffer(),
-                offset + overhead,
-                headLength - overhead,
-                tail,
-                tailOffset,
-                tailLength,
-                field);
+        int head = headLength - overhead;
+        if (displaced != null && head <= displaced.length && head <= tailOffset) {
+            sealFromTail(tail, tailOffset - head, head, field);
+        } else {
+            sealer.seal(
+                    sink.buffer(), offset + overhead, head, tail, tailOffset, tailLength, field);
+        }
         submit(length, 0, 0);
+    }
+
+    /**
+     * Encrypts straight out of the GSO frame. A one-shot cipher needs contiguous plaintext, so the
+     * short head is put in front of the payload for the duration of the call, instead of copying
+     * the payload behind the head.
+     *
+     * @param text where the head is to begin in {@code tail}
+     */
+    private void sealFromTail(MutableDirectBuffer tail, int text, int head, long field) {
+        MutableDirectBuffer buffer = sink.buffer();
+        tail.getBytes(text, displaced, 0, head);
+        tail.putBytes(text, buffer, offset + overhead, head);
+        sealer.sealFrom(buffer, offset + overhead, tail, text, length - overhead, field);
+        tail.putBytes(text, displaced, 0, head);
     }
 
     private void submit(int headLength, long tailAddress, int tailLength) {

@@ -1,6 +1,7 @@
 package weave.core.sleeve;
 
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import weave.core.overlay.FrameSealer;
 
 /**
@@ -101,10 +102,11 @@ public final class SleeveEncoder {
 
     /**
      * Submits the datagram that {@link #claimGathered} began, with the payload, which lies
-     * elsewhere outside the heap. In clear, it must stay there until the sink has sent it.
+     * elsewhere outside the heap. In clear, it must stay there until the sink has sent it. The
+     * bytes before it may be overwritten during the call, and are restored.
      */
     public void submitGathered(
-            int path, DirectBuffer payload, int payloadOffset, int payloadLength) {
+            int path, MutableDirectBuffer payload, int payloadOffset, int payloadLength) {
         OpenDatagram datagram = path == SleeveLayout.DF ? df : nonDf;
         datagram.submitGathered(payload, payloadOffset, payloadLength);
     }

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -154,6 +155,58 @@ final class SleeveEncoderTest {
             copying.append(SleeveLayout.DF, SELF, 2, payload, 0, frame.length);
             copying.flush();
             assertArrayEquals(whole.datagrams.get(i).bytes(), sink.datagrams.get(i).bytes());
+        }
+    }
+
+    @Test
+    void shouldSealFromTheFrameAndRestoreItWhenTheCipherWorksOutOfPlace() {
+        Random random = new Random(Seed.next(SleeveEncoderTest.class));
+        MemorySink whole = new MemorySink();
+        OutOfPlace cipher = new OutOfPlace();
+        SleeveEncoder gathering = new SleeveEncoder(SELF, cipher, sink);
+        SleeveEncoder copying = new SleeveEncoder(SELF, new SecretBoxCipher(KEY, true), whole);
+        // The record's head needs 14 bytes before the frame; with fewer, the payload is copied.
+        for (int before = 0; before < 40; before++) {
+            int length = 55 + random.nextInt(1_400);
+            byte[] memory = new byte[before + length];
+            random.nextBytes(memory);
+            UnsafeBuffer frame = new UnsafeBuffer(memory.clone());
+            int at = gathering.claimGathered(SleeveLayout.DF, SELF, 2, 54, length);
+            sink.buffer().putBytes(at, memory, before, 54);
+            gathering.submitGathered(SleeveLayout.DF, frame, before + 54, length - 54);
+            assertArrayEquals(memory, frame.byteArray());
+            copying.append(SleeveLayout.DF, SELF, 2, frame, before, length);
+            copying.flush();
+            assertArrayEquals(whole.datagrams.getLast().bytes(), sink.datagrams.getLast().bytes());
+        }
+        assertEquals(40 - 14, cipher.sealedFrom);
+    }
+
+    /** Secretbox that claims to need no copy, and counts how often that is used. */
+    private static final class OutOfPlace implements FrameSealer {
+        private final SecretBoxCipher cipher = new SecretBoxCipher(KEY, true);
+        int sealedFrom;
+
+        @Override
+        public void seal(MutableDirectBuffer buffer, int offset, int length, long field) {
+            cipher.seal(buffer, offset, length, field);
+        }
+
+        @Override
+        public void sealFrom(
+                MutableDirectBuffer buffer,
+                int offset,
+                DirectBuffer text,
+                int at,
+                int length,
+                long field) {
+            sealedFrom++;
+            cipher.sealFrom(buffer, offset, text, at, length, field);
+        }
+
+        @Override
+        public boolean sealsOutOfPlace() {
+            return true;
         }
     }
 
