@@ -9,6 +9,7 @@ import weave.core.port.FramePort;
 import weave.core.tuning.Tuning;
 import weave.core.udp.DatagramSource;
 import weave.core.udp.DatagramTarget;
+import weave.core.udp.NeighbourSockets;
 import weave.linux.call.CallState;
 
 /**
@@ -18,6 +19,7 @@ import weave.linux.call.CallState;
  * @param localMtu the MTU of the containers behind the port, in bytes
  * @param sources where ingress's datagrams come from, in the order in which they are asked
  * @param sender sends egress's datagrams, calling the kernel with {@code egressState}
+ * @param neighbours limits what the sockets queue for each neighbour
  * @param connections the connections of sleeve that belong to this queue
  * @param fastPaths the connections of the fast datapath that belong to this queue
  * @param fastPathsOfAll the connections of the fast datapath, for each queue those that belong to
@@ -38,6 +40,7 @@ record AgentParts(
         Tuning tuning,
         List<DatagramSource> sources,
         DatagramTarget sender,
+        NeighbourSockets neighbours,
         ForwardingTable routes,
         Connections<SleeveConnection> connections,
         Connections<FastPath> fastPaths,

@@ -30,6 +30,7 @@ public enum DataplaneCounter {
     SEND_TOO_BIG_FOR_PATH("datagrams the kernel refused as longer than the path MTU"),
     SEND_BUFFER_FULL("dropped: datagrams while the socket buffer stayed full"),
     SEND_REFUSED("dropped: datagrams the kernel refused for another reason"),
+    SEND_NEIGHBOUR_BACKLOG("dropped: frames for a neighbour whose link is too slow for them"),
 
     DATAGRAMS_RECEIVED("datagrams received"),
     BYTES_RECEIVED("bytes of those datagrams"),

@@ -121,6 +121,7 @@ public final class EngineQueue implements AutoCloseable {
                         tuning,
                         withHandedOver(rings.datagramsTo(number), tuning.receiveBatch()),
                         sender,
+                        kernel.neighbours(),
                         routes,
                         connections,
                         fastPaths,

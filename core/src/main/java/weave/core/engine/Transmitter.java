@@ -16,6 +16,7 @@ import weave.core.sleeve.PathDecision;
 import weave.core.sleeve.SleeveEncoder;
 import weave.core.sleeve.SleeveLayout;
 import weave.core.udp.DatagramTarget;
+import weave.core.udp.NeighbourSockets;
 import weave.core.udp.UdpAddress;
 import weave.linux.call.CallState;
 
@@ -40,6 +41,7 @@ final class Transmitter {
     private final Connections<SleeveConnection> connections;
     private final FastTransmitter fast;
     private final DatagramTarget sender;
+    private final NeighbourSockets neighbours;
 
     /** {@code null} if datagrams are sealed when they are built. */
     private final PendingSeals seals;
@@ -60,6 +62,7 @@ final class Transmitter {
     Transmitter(AgentParts parts) {
         connections = parts.connections();
         sender = parts.sender();
+        neighbours = parts.neighbours();
         seals = parts.seals();
         port = parts.port();
         handOver = parts.fromEgress();
@@ -112,13 +115,15 @@ final class Transmitter {
             boolean flooded) {
         FastPath fastPath = fast.pathFor(source, destination, hop, length);
         if (fastPath != null) {
-            makeRoom();
-            fast.append(fastPath, source, destination, buffer, offset, length);
-            countFast(1);
+            if (admit(fastPath.remoteAddress(), length, 1)) {
+                makeRoom();
+                fast.append(fastPath, source, destination, buffer, offset, length);
+                countFast(1);
+            }
             return;
         }
         SleeveConnection connection = connection(hop);
-        if (connection == null) {
+        if (connection == null || !admit(connection.remoteAddress(), length, 1)) {
             return;
         }
         int decision = decide(connection, FrameClass.of(buffer, offset, length), length, flooded);
@@ -158,13 +163,15 @@ final class Transmitter {
         FastPath fastPath =
                 fast.pathFor(snapshot.self(), destination, hop, cutter.segmentLengthMax());
         if (fastPath != null) {
-            makeRoom();
-            fast.append(fastPath, destination, cutter);
-            countFast(segments);
+            if (admit(fastPath.remoteAddress(), length, segments)) {
+                makeRoom();
+                fast.append(fastPath, destination, cutter);
+                countFast(segments);
+            }
             return;
         }
         SleeveConnection connection = connection(hop);
-        if (connection == null) {
+        if (connection == null || !admit(connection.remoteAddress(), length, segments)) {
             return;
         }
         int frameClass = FrameClass.of(buffer, offset, length);
@@ -336,6 +343,15 @@ final class Transmitter {
             count(DataplaneCounter.SEND_NO_CONNECTION);
         }
         return connection;
+    }
+
+    /** Whether the neighbour's backlog has room; if not, the frames are counted as dropped. */
+    private boolean admit(long address, int length, int frames) {
+        if (neighbours.admit(address, length)) {
+            return true;
+        }
+        counters.add(DataplaneCounter.SEND_NEIGHBOUR_BACKLOG, frames);
+        return false;
     }
 
     private int decide(

@@ -32,6 +32,7 @@ public final class DatagramSender implements DatagramTarget {
     /** One queue for each {@link SendPath}, in their order. */
     private final SendQueue[] queues;
 
+    private final NeighbourSockets neighbours;
     private final CallState state;
     private long datagramsSent;
     private long bytesSent;
@@ -52,11 +53,19 @@ public final class DatagramSender implements DatagramTarget {
         block = new SendBlock(0, length);
         this.capacity = capacity;
         memory = new FrameMemory(1, length, hugePages);
+        neighbours = new NeighbourSockets(endpoint, state);
         int[] fds = {endpoint.dontFragmentFd(), endpoint.mainFd(), endpoint.markedFd()};
         queues = new SendQueue[fds.length];
-        for (int i = 0; i < fds.length; i++) {
-            queues[i] = new SendQueue(fds[i], endpoint.options().segments(), capacity, refusals);
+        boolean segments = endpoint.options().segments();
+        for (SendPath path : SendPath.values()) {
+            PathSockets sockets = new PathSockets(path, fds[path.ordinal()], neighbours);
+            queues[path.ordinal()] = new SendQueue(sockets, segments, capacity, refusals);
         }
+    }
+
+    /** The limits for each neighbour's backlog, to be asked before a frame is packed. */
+    public NeighbourSockets neighbours() {
+        return neighbours;
     }
 
     @Override
@@ -139,6 +148,7 @@ public final class DatagramSender implements DatagramTarget {
         for (SendQueue queue : queues) {
             flush(queue);
         }
+        neighbours.flushed();
         block.empty();
     }
 

@@ -3,6 +3,7 @@ package weave.core.udp;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import weave.core.tuning.Tuning;
 import weave.linux.LinuxException;
@@ -18,23 +19,36 @@ import weave.linux.socket.SocketConstants;
  *
  * <p>The main socket receives the datagrams of the queue's neighbours, as {@link PeerQueues} tells
  * the kernel, and sends what the kernel may fragment. Another one sends with DF, and a third, if
- * there is a mark, with DF and the mark.
+ * there is a mark, with DF and the mark. The spare sockets send for {@link NeighbourSockets}.
  */
 public final class Endpoint implements AutoCloseable {
     /** Says that there is no mark: packets are marked only by the packet filter. */
     public static final int NO_MARK = 0;
 
+    /** How many destinations of one queue can have a socket of their own at a time. */
+    static final int SPARE_SOCKETS = 16;
+
     private final int mainFd;
     private final int dontFragmentFd;
     private final int markedFd;
+    private final int[] spareFds;
+    private final int mark;
     private final int port;
     private final SocketOptions options;
 
     private Endpoint(
-            int mainFd, int dontFragmentFd, int markedFd, int port, SocketOptions options) {
+            int mainFd,
+            int dontFragmentFd,
+            int markedFd,
+            int[] spareFds,
+            int mark,
+            int port,
+            SocketOptions options) {
         this.mainFd = mainFd;
         this.dontFragmentFd = dontFragmentFd;
         this.markedFd = markedFd;
+        this.spareFds = spareFds;
+        this.mark = mark;
         this.port = port;
         this.options = options;
     }
@@ -58,6 +72,7 @@ public final class Endpoint implements AutoCloseable {
         refusePortInUse(state, ip, port);
         int queues = tuning.queues();
         List<Integer> opened = new ArrayList<>();
+        int[][] spares = new int[queues][SPARE_SOCKETS];
         SocketOptions options = new SocketOptions(state, tuning);
         try {
             for (int i = 0; i < queues; i++) {
@@ -73,6 +88,11 @@ public final class Endpoint implements AutoCloseable {
                 int fd = join(state, ip, port, SocketConstants.IP_PMTUDISC_DO, opened);
                 option(state, fd, SocketConstants.SOL_SOCKET, SocketConstants.SO_MARK, mark);
             }
+            for (int[] ofQueue : spares) {
+                Arrays.setAll(
+                        ofQueue,
+                        _ -> join(state, ip, port, SocketConstants.IP_PMTUDISC_DO, opened));
+            }
             // Sockets that never receive need the options, too: to decide whether to join what
             // comes from a network card, the kernel looks at any socket of the group, without
             // asking the program.
@@ -85,7 +105,9 @@ public final class Endpoint implements AutoCloseable {
         for (int i = 0; i < queues; i++) {
             int dontFragment = opened.get(queues + i);
             int marked = mark == NO_MARK ? dontFragment : opened.get(2 * queues + i);
-            endpoints.add(new Endpoint(opened.get(i), dontFragment, marked, port, options));
+            endpoints.add(
+                    new Endpoint(
+                            opened.get(i), dontFragment, marked, spares[i], mark, port, options));
         }
         return endpoints;
     }
@@ -163,6 +185,16 @@ public final class Endpoint implements AutoCloseable {
         return markedFd;
     }
 
+    /** Further sockets, which send with DF and without the mark until their user changes that. */
+    int[] spareFds() {
+        return spareFds.clone();
+    }
+
+    /** The mark of {@link SendPath#MARKED}, or {@link #NO_MARK}. */
+    int mark() {
+        return mark;
+    }
+
     public int port() {
         return port;
     }
@@ -175,6 +207,9 @@ public final class Endpoint implements AutoCloseable {
     @Override
     public void close() {
         CallState state = new CallState();
+        for (int fd : spareFds) {
+            Files.close(state, fd);
+        }
         if (markedFd != dontFragmentFd) {
             Files.close(state, markedFd);
         }

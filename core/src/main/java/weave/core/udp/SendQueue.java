@@ -11,10 +11,10 @@ import weave.linux.socket.Iovec;
 import weave.linux.socket.SocketConstants;
 
 /**
- * The datagrams that wait for one socket. When they are sent, consecutive ones to the same place
- * and of the same length leave as one message, which the kernel cuts ({@code UDP_SEGMENT} of {@code
- * udp(7)}): it then runs through its stack once for 64 KB. If a message is refused as too long, its
- * datagrams leave one by one.
+ * The datagrams that wait on one {@link SendPath}. When they are sent, consecutive ones to the same
+ * place and of the same length leave as one message, which the kernel cuts ({@code UDP_SEGMENT} of
+ * {@code udp(7)}): it then runs through its stack once for 64 KB. If a message is refused as too
+ * long, its datagrams leave one by one.
  *
  * <pre>
  *   datagrams:  | 1472 | 1472 | 1472 | 900 | 1472 | 80 |
@@ -22,7 +22,10 @@ import weave.linux.socket.SocketConstants;
  * </pre>
  */
 final class SendQueue implements AutoCloseable {
-    /** How long a full socket buffer may hold egress up; then datagrams are dropped. */
+    /**
+     * How long the shared socket's full buffer may hold egress up; then datagrams are dropped. A
+     * neighbour's own socket is never waited for.
+     */
     private static final int WAIT_MILLIS = 5;
 
     /**
@@ -37,7 +40,7 @@ final class SendQueue implements AutoCloseable {
     /** The most pieces of memory that make up one datagram. */
     private static final int PIECES_MAX = 2;
 
-    private final int fd;
+    private final PathSockets sockets;
     private final DatagramSender.Refusals refusals;
     private final Arena arena = Arena.ofShared();
     private final MemorySegment vectors;
@@ -65,13 +68,14 @@ final class SendQueue implements AutoCloseable {
      * @param segments whether the kernel may be asked to cut messages
      * @param capacity how many datagrams may wait
      */
-    SendQueue(int fd, boolean segments, int capacity, DatagramSender.Refusals refusals) {
-        this.fd = fd;
+    SendQueue(
+            PathSockets sockets, boolean segments, int capacity, DatagramSender.Refusals refusals) {
+        this.sockets = sockets;
         this.segments = segments;
         this.refusals = refusals;
         vectors = arena.allocate(PIECES_MAX * Iovec.SIZE * capacity, Long.BYTES);
         writable = arena.allocate(Pollfd.LAYOUT);
-        Pollfd.set(writable, 0, fd, Pollfd.POLLOUT);
+        Pollfd.set(writable, 0, sockets.sharedFd(), Pollfd.POLLOUT);
         messages = new SendMessages(arena, vectors.address(), capacity);
         lengths = new int[capacity];
         vectorFirsts = new int[capacity + 1];
@@ -121,18 +125,19 @@ final class SendQueue implements AutoCloseable {
         int messageCount = build(0);
         int next = 0;
         boolean waited = false;
+        boolean isShared = sockets.begin();
         while (next < messageCount) {
+            int fd = isShared ? sockets.sharedFd() : sockets.fdFor(destinations[firsts[next]]);
+            int batch = isShared ? messageCount - next : toOneDestination(next, messageCount);
             int result =
                     Datagrams.sendmmsg(
-                            state,
-                            fd,
-                            messages.address(next),
-                            messageCount - next,
-                            SocketConstants.MSG_DONTWAIT);
+                            state, fd, messages.address(next), batch, SocketConstants.MSG_DONTWAIT);
             if (result > 0) {
                 account(next, result);
                 next += result;
-            } else if (DatagramSender.isBufferFull(-result) && !waited) {
+            } else if (DatagramSender.isBufferFull(-result)
+                    && !waited
+                    && fd == sockets.sharedFd()) {
                 waited = true;
                 Polling.poll(state, writable.address(), 1, WAIT_MILLIS);
             } else if (cannotSegment(-result, next)) {
@@ -150,6 +155,16 @@ final class SendQueue implements AutoCloseable {
                 next++;
             }
         }
+        sockets.end(datagramsSent, bytesSent);
+    }
+
+    /** How many messages from {@code first} on have the same destination. */
+    private int toOneDestination(int first, int messageCount) {
+        int end = first + 1;
+        while (end < messageCount && destinations[firsts[end]] == destinations[firsts[first]]) {
+            end++;
+        }
+        return end - first;
     }
 
     /** Makes messages of the datagrams from {@code from} on; returns how many. */

@@ -133,6 +133,12 @@ public final class Sockets {
         return setsockopt(state, fd, level, option, state.scratch.address(), Integer.BYTES);
     }
 
+    /** {@code ioctl(2)} that yields an int that is never negative: the value. */
+    public static int ioctlInt(CallState state, int fd, long request) {
+        int result = Files.ioctl(state, fd, request, state.scratch.address());
+        return result < 0 ? result : state.scratch.getAtIndex(JAVA_INT, 0);
+    }
+
     /** {@code getsockopt(2)} of an int that is never negative: the value. */
     public static int getsockoptInt(CallState state, int fd, int level, int option) {
         state.scratch.setAtIndex(JAVA_INT, 1, Integer.BYTES);

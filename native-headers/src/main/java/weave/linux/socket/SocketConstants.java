@@ -41,6 +41,9 @@ public final class SocketConstants {
     public static final int SO_PREFER_BUSY_POLL = 69;
     public static final int SO_BUSY_POLL_BUDGET = 70;
 
+    /** The ioctl that reports the bytes in a socket's send queue; {@code <linux/sockios.h>}. */
+    public static final int SIOCOUTQ = 0x5411;
+
     public static final int SOL_PACKET = 263;
     public static final int SOL_XDP = 283;
 
