@@ -31,7 +31,7 @@ import weave.tools.rules.SavedRules;
  * that passes the bridge in any case.
  *
  * <pre>
- *   nftables    family bridge; netdev and ingress where a bridge or a veth is meant
+ *   nftables    family bridge; netdev and ingress on a bridge, a veth or a TAP
  *   ebtables    of the older kind
  *   if bridge-nf-call-iptables is on     PREROUTING, FORWARD and POSTROUTING of IPv4, but for the
  *                                        daemon's own rules, which let such frames pass
@@ -118,7 +118,7 @@ public final class BridgeFilters implements WatchedFilters {
     /** Which bridge a veth is on may change any time. */
     private static boolean isPort(Links links, String name) {
         return links.byName(name)
-                .filter(link -> Set.of("veth", "bridge").contains(link.kind()))
+                .filter(link -> Set.of("veth", "bridge", "tun").contains(link.kind()))
                 .isPresent();
     }
 

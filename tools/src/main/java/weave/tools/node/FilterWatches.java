@@ -2,6 +2,8 @@ package weave.tools.node;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Optional;
+import weave.kernel.vxlan.BridgeBypass;
 import weave.kernel.vxlan.VxlanDatapath;
 import weave.tools.firewall.BridgeFilters;
 import weave.tools.firewall.FilterThread;
@@ -10,28 +12,22 @@ import weave.tools.firewall.OutputFilters;
 import weave.tools.flags.NodeConfig;
 
 /**
- * Who looks for rules that frames in VXLAN could go past, and has the datapath not let them.
+ * Watches for netfilter rules that a bypass would skip, and turns the bypass off while there are
+ * any.
  *
- * @param bridge about those that frames meet on the bridge
- * @param output about those that VXLAN meets in the host's IP
+ * @param bridge watches the rules for bridged frames
+ * @param output watches the rules that VXLAN meets in the host's IP stack; empty without VXLAN
  * @param thread of both
  */
-record FilterWatches(FilterWatch bridge, FilterWatch output, FilterThread thread)
+record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThread thread)
         implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved");
 
     private static final String ON_BRIDGE = "containers stay on the bridge: ";
     private static final String THROUGH_IP = "VXLAN leaves through this host's IP: ";
 
-    static FilterWatches start(NodeConfig config, VxlanDatapath vxlan) {
-        FilterWatch bridge =
-                new FilterWatch(
-                        new BridgeFilters(config.bridge(), config.dockerBridge()),
-                        reason -> heedBridge(vxlan, reason));
-        if (!bridge.reason().isEmpty()) {
-            LOG.log(Level.INFO, ON_BRIDGE + bridge.reason());
-        }
-        vxlan.bypass(bridge.reason().isEmpty());
+    static FilterWatches ofVxlan(NodeConfig config, VxlanDatapath vxlan) {
+        FilterWatch bridge = watchBridge(config, vxlan);
         FilterWatch output =
                 new FilterWatch(new OutputFilters(), reason -> heedOutput(vxlan, reason));
         if (!output.reason().isEmpty()) {
@@ -39,16 +35,36 @@ record FilterWatches(FilterWatch bridge, FilterWatch output, FilterThread thread
         }
         vxlan.direct(output.reason().isEmpty());
         return new FilterWatches(
-                bridge, output, FilterThread.start(vxlan::lookForGuests, bridge, output));
+                bridge,
+                Optional.of(output),
+                FilterThread.start(vxlan::lookForGuests, bridge, output));
     }
 
-    private static void heedBridge(VxlanDatapath vxlan, String reason) {
+    static FilterWatches ofBridge(NodeConfig config, BridgeBypass bypass) {
+        FilterWatch bridge = watchBridge(config, bypass);
+        return new FilterWatches(
+                bridge, Optional.empty(), FilterThread.start(bypass::lookForGuests, bridge));
+    }
+
+    private static FilterWatch watchBridge(NodeConfig config, BridgeBypass bypass) {
+        FilterWatch bridge =
+                new FilterWatch(
+                        new BridgeFilters(config.bridge(), config.dockerBridge()),
+                        reason -> heedBridge(bypass, reason));
+        if (!bridge.reason().isEmpty()) {
+            LOG.log(Level.INFO, ON_BRIDGE + bridge.reason());
+        }
+        bypass.bypass(bridge.reason().isEmpty());
+        return bridge;
+    }
+
+    private static void heedBridge(BridgeBypass bypass, String reason) {
         LOG.log(
                 Level.INFO,
                 reason.isEmpty()
                         ? "frames of containers pass the bridge by: nobody filters there"
                         : ON_BRIDGE + reason);
-        vxlan.bypass(reason.isEmpty());
+        bypass.bypass(reason.isEmpty());
     }
 
     private static void heedOutput(VxlanDatapath vxlan, String reason) {

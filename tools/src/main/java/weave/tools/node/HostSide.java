@@ -92,7 +92,7 @@ record HostSide(
                         ? NodeDatapath.onBridge(config, self, tap, uplink.uplink().isPresent())
                         : NodeDatapath.inPlaceOfBridge(config, tap);
         LOG.log(Level.INFO, "Bridge type is " + datapath.type().text());
-        datapath.filters().ifPresent(closer::add);
+        closer.add(datapath.bypass());
         bridge.attach(datapath.bridgePort());
         LOG.log(Level.INFO, "Bridge " + config.bridge() + ", MTU " + config.mtu());
         return datapath;

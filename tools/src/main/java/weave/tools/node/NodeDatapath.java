@@ -3,7 +3,6 @@ package weave.tools.node;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.odp.OdpDatapath;
 import weave.kernel.odp.OdpSettings;
+import weave.kernel.vxlan.SleeveBypass;
 import weave.kernel.vxlan.VxlanConfig;
 import weave.kernel.vxlan.VxlanDatapath;
 import weave.linux.Errno;
@@ -35,19 +35,17 @@ import weave.tools.host.WeaveDatapath;
  * @param type how containers are plugged together
  * @param ports how they are plugged in
  * @param bridgePort the port of the bridge behind which all other hosts are
- * @param filters who looks for rules that frames would miss; empty if nobody does
+ * @param bypass the path that skips the bridge
  */
 record NodeDatapath(
         Optional<KernelDatapath> kernel,
         BridgeType type,
         SwitchPorts ports,
         String bridgePort,
-        Optional<FilterWatches> filters) {
+        NodeBypass bypass) {
     private static final Logger LOG = System.getLogger("weaved");
 
     private static final int PORT_MAX = 65_535;
-    private static final String CONTAINERS = "Containers";
-    private static final String NO_BYPASS = "--no-bypass";
 
     /**
      * Prepares the best that works, or takes over what a predecessor has left. The bridge is there.
@@ -76,7 +74,12 @@ record NodeDatapath(
             Optional<KernelDatapath> odp = odp(config, tap, refusals);
             if (odp.isPresent()) {
                 String bridgeEnd = OdpNames.of(config.bridge()).bridgeEnd();
-                return chosen(bridged(odp, BridgeType.BRIDGED_FASTDP, bridgeEnd, Optional.empty()));
+                return chosen(
+                        bridged(
+                                odp,
+                                BridgeType.BRIDGED_FASTDP,
+                                bridgeEnd,
+                                NodeBypass.none(config)));
             }
         }
         removeOdp(config);
@@ -87,15 +90,13 @@ record NodeDatapath(
             case AUTO -> LOG.log(Level.WARNING, "Datapath: sleeve alone: " + reason);
             default -> throw new HostException("--datapath: " + reason);
         }
-        return bridged(Optional.empty(), BridgeType.BRIDGE, tap, Optional.empty());
+        return bridged(
+                Optional.empty(), BridgeType.BRIDGE, tap, NodeBypass.ofUserSpace(config, tap));
     }
 
     private static NodeDatapath bridged(
-            Optional<KernelDatapath> kernel,
-            BridgeType type,
-            String port,
-            Optional<FilterWatches> filters) {
-        return new NodeDatapath(kernel, type, SwitchPorts.ofBridge(), port, filters);
+            Optional<KernelDatapath> kernel, BridgeType type, String port, NodeBypass bypass) {
+        return new NodeDatapath(kernel, type, SwitchPorts.ofBridge(), port, bypass);
     }
 
     private static NodeDatapath chosen(NodeDatapath datapath) {
@@ -127,7 +128,7 @@ record NodeDatapath(
                             BridgeType.FASTDP,
                             portsOf(odp),
                             tap,
-                            Optional.empty()));
+                            NodeBypass.none(config)));
         } catch (LinuxException refused) {
             throw new HostException("--no-bridged-fastdp: " + refused.getMessage(), refused);
         }
@@ -164,18 +165,15 @@ record NodeDatapath(
                                     WeaveBridge.upcallTapName(config.bridge()),
                                     config.port() + VxlanLayout.PORT_OFFSET));
             return Optional.of(
-                    bridged(Optional.of(vxlan), BridgeType.BRIDGE, tap, filters(config, vxlan)));
+                    bridged(
+                            Optional.of(vxlan),
+                            BridgeType.BRIDGE,
+                            tap,
+                            NodeBypass.ofVxlan(config, vxlan)));
         } catch (LinuxException refused) {
             refusals.add("no vxlan: " + refused.getMessage());
             return Optional.empty();
         }
-    }
-
-    /** Frames go past the bridge and the host's IP only while nobody filters them there. */
-    private static Optional<FilterWatches> filters(NodeConfig config, VxlanDatapath vxlan) {
-        return config.datapath().bypass()
-                ? Optional.of(FilterWatches.start(config, vxlan))
-                : Optional.empty();
     }
 
     /** Whether there is one for VXLAN. */
@@ -239,31 +237,14 @@ record NodeDatapath(
 
     /** The same, into which containers are plugged in another way. */
     NodeDatapath withPorts(SwitchPorts other) {
-        return new NodeDatapath(kernel, type, other, bridgePort, filters);
+        return new NodeDatapath(kernel, type, other, bridgePort, bypass);
     }
 
     /** Which way frames go, and why, as status shows it; nothing where there is no choice. */
     Map<String, String> ways() {
-        if (!type.isBridged()) {
-            return Map.of(CONTAINERS, "on the datapath, without a bridge");
-        }
-        if (kernel.filter(one -> one.name().equals("vxlan")).isEmpty()) {
-            return Map.of();
-        }
-        String bridge = filters.map(watches -> watches.bridge().reason()).orElse(NO_BYPASS);
-        String output = filters.map(watches -> watches.output().reason()).orElse(NO_BYPASS);
-        Map<String, String> ways = new LinkedHashMap<>();
-        ways.put(
-                CONTAINERS,
-                bridge.isEmpty()
-                        ? "past the bridge: nobody filters there"
-                        : "over the bridge: " + bridge);
-        ways.put(
-                "Sending",
-                output.isEmpty()
-                        ? "past this host's IP what is in clear: nobody filters there"
-                        : "through this host's IP: " + output);
-        return ways;
+        return type.isBridged()
+                ? bypass.paths()
+                : Map.of(NodeBypass.CONTAINERS, "on the datapath, without a bridge");
     }
 
     /** What nobody tells any more would go on as it was. */
@@ -290,7 +271,8 @@ record NodeDatapath(
      * @throws LinuxException if the kernel refuses
      */
     static void silence(NodeConfig config) {
-        remove(config);
+        VxlanDatapath.remove(config.bridge());
+        takeOdpAway(config);
         if (WeaveDatapath.isThere(config.bridge())) {
             OdpDatapath.removeTunnels(config.bridge());
         }
@@ -302,6 +284,7 @@ record NodeDatapath(
      * @throws LinuxException if the kernel refuses
      */
     static void remove(NodeConfig config) {
+        SleeveBypass.remove(config.bridge());
         VxlanDatapath.remove(config.bridge());
         takeOdpAway(config);
     }

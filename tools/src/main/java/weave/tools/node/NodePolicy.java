@@ -15,7 +15,6 @@ import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.policy.PolicyEnforcer;
-import weave.kernel.vxlan.VxlanDatapath;
 import weave.linux.LinuxException;
 import weave.tools.api.PolicyRoutes;
 import weave.tools.attach.ContainerListener;
@@ -64,10 +63,9 @@ final class NodePolicy implements Service {
                     refused);
         }
         parts.host()
-                .kernel()
-                .filter(VxlanDatapath.class::isInstance)
-                .map(VxlanDatapath.class::cast)
-                .ifPresent(vxlan -> vxlan.guardBy(enforcer.pastPort()));
+                .datapath()
+                .flatMap(datapath -> datapath.bypass().programs())
+                .ifPresent(bypass -> bypass.guardBy(enforcer.pastPort()));
         control = new PolicyControl(enforcer, sources);
         drops = new DropWatch(enforcer::drops, control::state);
     }

@@ -77,6 +77,9 @@ public record DatapathReport(
             overlays.put("fastdp", fast);
         }
         Map<String, String> sleeve = new LinkedHashMap<>(dataplane.tuning());
+        if (kernel == null) {
+            sleeve.putAll(ways);
+        }
         crowd(dataplane.macs(), mesh.peers()).ifPresent(text -> sleeve.put("MAC addresses", text));
         overlays.put("sleeve", sleeve);
         if (!uplink.isEmpty()) {

@@ -17,15 +17,15 @@ import weave.linux.netlink.TcConstants;
 
 /**
  * Tells the BPF programs what is on the bridge: each MAC address that the bridge knows gets an
- * entry in their map. Each port of the bridge gets the program that sends frames past the bridge,
+ * entry in their maps. Each port of the bridge gets the program that sends frames past the bridge,
  * unless frames have to go by the bridge, or others have traffic control at the port. Used by one
  * thread.
  */
 final class BridgePorts implements AutoCloseable {
-    private final VxlanConfig config;
-    private final Devices devices;
-    private final MacEntries macs;
-    private final MacRoom room;
+    private final String bridge;
+    private final String tap;
+    private final PortHooks hooks;
+    private final List<MacMirror> mirrors;
     private final Refusals refusals;
     private final PortControls controls;
     private final Fdb fdb = new Fdb();
@@ -52,16 +52,16 @@ final class BridgePorts implements AutoCloseable {
     private int bridgeIndex;
 
     BridgePorts(
-            VxlanConfig config,
-            Devices devices,
-            MacEntries macs,
-            MacRoom room,
+            String bridge,
+            String tap,
+            PortHooks hooks,
+            List<MacMirror> mirrors,
             Refusals refusals,
             PortControls controls) {
-        this.config = config;
-        this.devices = devices;
-        this.macs = macs;
-        this.room = room;
+        this.bridge = bridge;
+        this.tap = tap;
+        this.hooks = hooks;
+        this.mirrors = mirrors;
         this.refusals = refusals;
         this.controls = controls;
     }
@@ -80,9 +80,9 @@ final class BridgePorts implements AutoCloseable {
         refusals.attempt(
                 "look at the bridge",
                 () -> {
-                    serve(devices.links().all());
+                    serve(hooks.links().all());
                     List<FdbEntry> entries = fdb.entries();
-                    macs.removeLocals();
+                    mirrors.forEach(MacMirror::removeAll);
                     entries.forEach(this::program);
                 });
     }
@@ -97,10 +97,10 @@ final class BridgePorts implements AutoCloseable {
                 "look at the links",
                 () -> {
                     int before = bridgeIndex;
-                    Set<Integer> added = serve(devices.links().all());
+                    Set<Integer> added = serve(hooks.links().all());
                     boolean isOther = before != bridgeIndex;
                     if (isOther) {
-                        macs.removeLocals();
+                        mirrors.forEach(MacMirror::removeAll);
                     }
                     // The bridge may have reported a MAC address behind a port before we knew of
                     // the port.
@@ -112,7 +112,7 @@ final class BridgePorts implements AutoCloseable {
                     }
                     // Entries that were not written anew are out of date.
                     if (isTurned && !direct) {
-                        macs.removeDirect();
+                        mirrors.forEach(MacMirror::removeDirect);
                     }
                 });
     }
@@ -131,16 +131,15 @@ final class BridgePorts implements AutoCloseable {
                     refusals.attempt(
                             service(served.get(index)),
                             unlessGone(() ->
-                                    devices.links()
-                                            .byIndex(index)
-                                            .ifPresent(this::lookAtControl))));
+                                    hooks.links().byIndex(index).ifPresent(this::lookAtControl))));
         }
     }
 
     private void lookAtControl(Link port) {
-        Surroundings surroundings = devices.surroundings();
+        Surroundings surroundings = hooks.surroundings();
         boolean isOther = controls.look(port, surroundings);
-        boolean isLost = !controls.isForeign(port.index()) && !devices.isPortAttached(port);
+        boolean isLost =
+                !controls.isForeign(port.index()) && !isTap(port) && !hooks.isAttached(port);
         if (isOther || isLost || pending.contains(port.index())) {
             serve(port, surroundings);
         }
@@ -169,13 +168,17 @@ final class BridgePorts implements AutoCloseable {
     private Set<Integer> serve(List<Link> all) {
         bridgeIndex =
                 all.stream()
-                        .filter(link -> link.name().equals(config.bridge()))
+                        .filter(link -> link.name().equals(bridge))
                         .mapToInt(Link::index)
                         .findFirst()
                         .orElse(0);
         List<Link> present = new ArrayList<>();
         if (bridgeIndex != 0) {
             all.stream().filter(this::isContainerPort).forEach(present::add);
+        }
+        if (!present.isEmpty()) {
+            // Without containers nothing is bypassed, and nothing has to be watched.
+            all.stream().filter(link -> isOnBridge(link) && isTap(link)).forEach(present::add);
         }
         forgetAllBut(present);
         Set<Integer> added = new HashSet<>();
@@ -188,7 +191,7 @@ final class BridgePorts implements AutoCloseable {
         if (pending.isEmpty()) {
             return added;
         }
-        Surroundings surroundings = devices.surroundings();
+        Surroundings surroundings = hooks.surroundings();
         for (Link link : present) {
             if (pending.contains(link.index())) {
                 refusals.attempt(
@@ -222,19 +225,30 @@ final class BridgePorts implements AutoCloseable {
      * may have attached one.
      */
     private void serve(Link port, Surroundings surroundings) {
+        if (isTap(port)) {
+            // Its program stays, and follows the entries for the addresses behind it.
+            pending.remove(port.index());
+            return;
+        }
         pending.add(port.index());
         if (direct && !controls.isForeign(port.index())) {
-            devices.attachPort(port, surroundings);
+            hooks.attach(port, surroundings);
         } else {
-            devices.detachPort(port);
+            hooks.detach(port);
         }
         pending.remove(port.index());
     }
 
     private boolean isContainerPort(Link link) {
-        return link.masterIndex() == bridgeIndex
-                && !link.name().equals(config.bridgeTap())
-                && !link.name().equals(Devices.standInName(config.udpPort()));
+        return isOnBridge(link) && !isTap(link) && !Devices.isStandIn(link);
+    }
+
+    private boolean isOnBridge(Link link) {
+        return link.masterIndex() == bridgeIndex;
+    }
+
+    private boolean isTap(Link link) {
+        return link.name().equals(tap);
     }
 
     private void forgetAllBut(List<Link> present) {
@@ -261,7 +275,7 @@ final class BridgePorts implements AutoCloseable {
         if (!change.isGone()) {
             program(entry);
         } else if (isOfInterest(entry)) {
-            macs.removeLocal(entry.mac());
+            remove(entry);
         }
     }
 
@@ -276,23 +290,27 @@ final class BridgePorts implements AutoCloseable {
         }
         int index = entry.linkIndex();
         boolean isBridges = index == bridgeIndex;
-        Optional<Link> port = isBridges ? Optional.empty() : devices.links().byIndex(index);
+        Optional<Link> port = isBridges ? Optional.empty() : hooks.links().byIndex(index);
         if (isBridges || port.filter(this::isServed).isPresent()) {
             int kind = kind(port);
             refusals.attempt(
-                    "program MACs", () -> room.put(() -> macs.putLocal(entry.mac(), kind, index)));
+                    "program MACs",
+                    () -> mirrors.forEach(mirror -> mirror.put(entry.mac(), kind, index)));
         } else {
-            macs.removeLocal(entry.mac());
+            remove(entry);
         }
     }
 
-    /**
-     * Tells whether the programs may deliver frames to this port. Frames to the bridge's TAP are
-     * for other hosts, and go to user space.
-     */
+    private void remove(FdbEntry entry) {
+        mirrors.forEach(mirror -> mirror.remove(entry.mac()));
+    }
+
+    /** Whether the addresses behind a port get entries. Those behind the TAP do for its bypass. */
     private boolean isServed(Link port) {
-        boolean isTap = port.name().equals(config.bridgeTap());
-        return !isTap && (!direct || served.containsKey(port.index()));
+        boolean isKnown = served.containsKey(port.index());
+        return isTap(port)
+                ? direct && isKnown && !controls.isForeign(port.index())
+                : !direct || isKnown;
     }
 
     /**
@@ -304,6 +322,9 @@ final class BridgePorts implements AutoCloseable {
             return DatapathMaps.LOCAL_BRIDGE;
         }
         int index = port.get().index();
+        if (isTap(port.get())) {
+            return TapBypass.BEHIND_TAP;
+        }
         if (port.get().peerNamespaceId() < 0 || controls.isForeign(index)) {
             return DatapathMaps.LOCAL_PORT;
         }

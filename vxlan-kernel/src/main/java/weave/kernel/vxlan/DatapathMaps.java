@@ -157,6 +157,11 @@ final class DatapathMaps implements AutoCloseable {
         return Optional.empty();
     }
 
+    /** The key of a MAC address. The programs load the first of its six bytes as the lowest. */
+    static long macKey(long mac) {
+        return Long.reverseBytes(mac) >>> Short.SIZE;
+    }
+
     BpfMap settings() {
         return byName.get("settings");
     }

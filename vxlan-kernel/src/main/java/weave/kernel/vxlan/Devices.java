@@ -11,6 +11,7 @@ import weave.kernel.tc.Hook;
 import weave.kernel.tc.TrafficControl;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
+import weave.linux.bpf.Bpf;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.BpfProgram;
@@ -45,6 +46,7 @@ final class Devices implements AutoCloseable {
     private final int keyLength;
     private final LifeSign daemon;
     private final GuardCall guard = new GuardCall();
+    private final TapBypass tap = new TapBypass();
     private final BpfProgram fromPort;
     private final BpfProgram fromBridge;
     private final BpfProgram delivery;
@@ -65,8 +67,8 @@ final class Devices implements AutoCloseable {
         this.maps = maps;
         this.keyLength = keyLength;
         daemon = new LifeSign(maps);
-        fromPort = load(guestName, OutboundProgram.assemble(maps, true, keyLength));
-        fromBridge = load("weave_bridge", OutboundProgram.assemble(maps, false, keyLength));
+        fromPort = load(guestName, OutboundProgram.assembleForPort(maps, tap, keyLength));
+        fromBridge = load("weave_bridge", OutboundProgram.assembleForTap(maps, keyLength));
         delivery = load("weave_deliver", DeliveryProgram.assemble(maps, guard));
     }
 
@@ -174,40 +176,30 @@ final class Devices implements AutoCloseable {
         return name(udpPort) + STAND_IN_END_SUFFIX;
     }
 
-    /**
-     * Attaches the {@link OutboundProgram} to a container's port, so that it sees the container's
-     * frames before the bridge does.
-     */
-    void attachPort(Link port, Surroundings surroundings) {
-        guests.attach(port, HANDLE, fromPort, surroundings.hasClsact(port));
+    /** The containers' ports, which get the {@link OutboundProgram}. */
+    PortHooks ports() {
+        return new PortHooks(links, control, guests, fromPort);
     }
 
-    /** Tells whether a container's port still has the program. */
-    boolean isPortAttached(Link port) {
-        return guests.isAttached(port, HANDLE);
-    }
-
-    /** Removes the program from a container's port, so that all its frames go to the bridge. */
-    void detachPort(Link port) {
-        guests.detach(port);
+    /** The bypass for the frames that are left to user space; idle until {@link #attachTap}. */
+    TapBypass tap() {
+        return tap;
     }
 
     /**
-     * Returns what others have for the frames of a container's port, in an operator's words; "" if
-     * there is nothing.
+     * Starts the {@link TapBypass} where the kernel has TCX.
+     *
+     * @throws LinuxException if the kernel refuses; everything else works without it
      */
-    String foreignControl(Link port, Surroundings surroundings) {
-        return guests.foreign(port, surroundings);
+    void attachTap(Link bridgeTap) {
+        if (Bpf.hasTcx()) {
+            tap.attach(bridgeTap, guests.programName(), guard);
+        }
     }
 
-    /** Tells whether network policy judges at a container's port what the container is sent. */
-    boolean isGuarded(Link port) {
-        return guests.isGuarded(port);
-    }
-
-    /** What is at all links now. */
-    Surroundings surroundings() {
-        return Surroundings.now(control);
+    /** The name of the tc filters of a bridge's daemon. */
+    static String filterName(String bridge) {
+        return NAME_PREFIX + bridge;
     }
 
     /**
@@ -265,13 +257,18 @@ final class Devices implements AutoCloseable {
 
     /**
      * Removes everything that any process has left for a bridge: programs, and the VXLAN devices
-     * and the stand-in that had them. Returns how many links had a program.
+     * and the stand-in that had them. The idle programs of a {@link SleeveBypass} stay. Returns how
+     * many links had a program.
      */
     static int removeAll(String bridge) {
         try (Links links = new Links();
                 TrafficControl control = new TrafficControl()) {
             GuestPrograms guests = new GuestPrograms(control, NAME_PREFIX + bridge);
-            List<Link> had = links.all().stream().filter(guests::detach).toList();
+            List<Link> had =
+                    links.all().stream()
+                            .filter(link -> !guests.hasTapCallOnly(link))
+                            .filter(guests::detach)
+                            .toList();
             // All programs go first: as soon as a device is deleted, somebody else may get its
             // port.
             had.stream()
@@ -281,7 +278,7 @@ final class Devices implements AutoCloseable {
         }
     }
 
-    private static boolean isStandIn(Link link) {
+    static boolean isStandIn(Link link) {
         return link.name().startsWith(VXLAN_PREFIX) && link.name().endsWith(STAND_IN_SUFFIX);
     }
 
@@ -326,6 +323,7 @@ final class Devices implements AutoCloseable {
         fromBridge.close();
         daemon.close();
         guard.close();
+        tap.close();
         control.close();
         links.close();
     }

@@ -54,6 +54,11 @@ final class GuestPrograms {
         return "weave_%08x".formatted(filterName.hashCode()).toLowerCase(Locale.ROOT);
     }
 
+    /** The name that this bridge's programs must have. */
+    String programName() {
+        return programName;
+    }
+
     /** Attaches a program in the place of the one that we or a predecessor had there. */
     void attach(Link link, int handle, BpfProgram program) {
         attach(link, handle, program, true);
@@ -97,6 +102,17 @@ final class GuestPrograms {
         Optional<BpfProgram> program = ours(link);
         program.ifPresent(BpfProgram::close);
         return program.isPresent();
+    }
+
+    /** Whether our program on a link is that of a {@link SleeveBypass}. */
+    boolean hasTapCallOnly(Link link) {
+        Optional<BpfProgram> program = ours(link);
+        if (program.isEmpty()) {
+            return false;
+        }
+        try (BpfProgram found = program.get()) {
+            return TapBypass.isCallOnly(found);
+        }
     }
 
     private Optional<BpfProgram> ours(Link link) {

@@ -16,8 +16,6 @@ import weave.linux.bpf.BpfMap;
  * #count}.
  */
 final class MacEntries implements AutoCloseable {
-    private static final int SPARE_BITS = 16;
-
     /** Offset of a number that is greater for entries that were written later. */
     private static final int ORDER = 8;
 
@@ -231,12 +229,8 @@ final class MacEntries implements AutoCloseable {
         }
     }
 
-    /**
-     * Sets the key. The programs load the first of the six bytes as the lowest, hence the reversed
-     * order.
-     */
     private void key(long mac) {
-        key.set(JAVA_LONG, 0, Long.reverseBytes(mac) >>> SPARE_BITS);
+        key.set(JAVA_LONG, 0, DatapathMaps.macKey(mac));
     }
 
     @Override

@@ -35,24 +35,31 @@ final class OutboundProgram {
     private OutboundProgram() {}
 
     /**
-     * @param isPort whether the program is for a container's own interface; if not, it is for the
-     *     bridge's TAP
+     * The program for the bridge's TAP.
+     *
      * @param keyLength the length of a tunnel key for this kernel
      */
-    static BpfCode assemble(DatapathMaps maps, boolean isPort, int keyLength) {
-        BpfAssembler asm = new BpfAssembler().mov(R6, R1);
-        return assemble(asm, maps, isPort, keyLength, TC_ACT_UNSPEC);
+    static BpfCode assembleForTap(DatapathMaps maps, int keyLength) {
+        return end(forward(new BpfAssembler().mov(R6, R1), maps, false, keyLength), TC_ACT_UNSPEC);
+    }
+
+    /** The program for a container's port; frames left to user space go to {@code tap} first. */
+    static BpfCode assembleForPort(DatapathMaps maps, TapBypass tap, int keyLength) {
+        BpfAssembler asm = forward(new BpfAssembler().mov(R6, R1), maps, true, keyLength);
+        tap.assembleCall(asm, R6);
+        return end(asm, TC_ACT_UNSPEC);
     }
 
     /** The same for the bridge's {@link StandIn}, behind which nobody takes what is not known. */
     static BpfCode assembleForStandIn(DatapathMaps maps, LifeSign daemon, int keyLength) {
         BpfAssembler asm = new BpfAssembler().mov(R6, R1);
         daemon.whileAlive(asm, R6, LifeSign.FROM_STAND_IN);
-        return assemble(asm, maps, false, keyLength, TC_ACT_SHOT);
+        return end(forward(asm, maps, false, keyLength), TC_ACT_SHOT);
     }
 
-    private static BpfCode assemble(
-            BpfAssembler asm, DatapathMaps maps, boolean isPort, int keyLength, int otherwise) {
+    /** Sends a known frame; what follows is run for all others. */
+    private static BpfAssembler forward(
+            BpfAssembler asm, DatapathMaps maps, boolean isPort, int keyLength) {
         Snippets.ethernet(asm, R6, R9, "pass");
         Snippets.destinationMac(asm, R7, R9);
         asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "pass");
@@ -79,12 +86,10 @@ final class OutboundProgram {
                 .or(R8, R1);
         DirectSending.assemble(asm, R6, R9, R8, R7);
         Snippets.send(asm, R6, R9, R8, keyLength, "pass");
-        return asm.label("pass")
-                .mov(R0, otherwise)
-                .exit()
-                .label("drop")
-                .mov(R0, TC_ACT_SHOT)
-                .exit()
-                .assemble();
+        return asm.label("pass");
+    }
+
+    private static BpfCode end(BpfAssembler asm, int otherwise) {
+        return asm.mov(R0, otherwise).exit().label("drop").mov(R0, TC_ACT_SHOT).exit().assemble();
     }
 }

@@ -19,7 +19,7 @@ import weave.linux.bpf.Tcx;
 final class PortControls {
     private static final Logger LOG = System.getLogger("weaved.fastdp");
 
-    private final Devices devices;
+    private final PortHooks hooks;
 
     /**
      * A port that was looked at.
@@ -34,8 +34,8 @@ final class PortControls {
     /** Stands for the programs and listeners that {@link #haveGuestsChanged} has seen. */
     private int guests;
 
-    PortControls(Devices devices) {
-        this.devices = devices;
+    PortControls(PortHooks hooks) {
+        this.hooks = hooks;
     }
 
     /**
@@ -44,8 +44,8 @@ final class PortControls {
      * @return whether it is otherwise than at the last look
      */
     boolean look(Link port, Surroundings surroundings) {
-        String foreign = devices.foreignControl(port, surroundings);
-        Port now = new Port(port.name(), foreign, devices.isGuarded(port));
+        String foreign = hooks.foreignControl(port, surroundings);
+        Port now = new Port(port.name(), foreign, hooks.isGuarded(port));
         Port before = ports.put(port.index(), now);
         boolean isOther = !foreign.equals(before == null ? "" : before.foreign);
         if (isOther) {

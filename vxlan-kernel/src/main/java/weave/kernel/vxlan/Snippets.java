@@ -74,10 +74,15 @@ final class Snippets {
      * Looks up a MAC address. Its entry is then in R0. Jumps to {@code unknown} if there is none.
      */
     static void findMac(BpfAssembler asm, DatapathMaps maps, Register mac, String unknown) {
+        findMac(asm, maps.macs(), mac, unknown);
+    }
+
+    /** The same in any map that has MAC addresses as keys. */
+    static void findMac(BpfAssembler asm, BpfMap macs, Register mac, String unknown) {
         asm.store64(R10, MAC_KEY, mac)
                 .mov(R2, R10)
                 .add(R2, MAC_KEY)
-                .loadMap(R1, maps.macs())
+                .loadMap(R1, macs)
                 .call(BPF_FUNC_map_lookup_elem)
                 .jumpIf(R0, EQUAL, 0, unknown);
     }

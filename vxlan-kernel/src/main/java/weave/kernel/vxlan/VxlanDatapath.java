@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import weave.core.control.ForwardingSnapshot;
@@ -16,7 +15,6 @@ import weave.core.fastdp.KernelDatapath;
 import weave.core.fastdp.KernelDatapathStatus;
 import weave.core.fastdp.UpcallPort;
 import weave.core.overlay.OverlayTraffic;
-import weave.kernel.link.FdbChange;
 import weave.kernel.link.Link;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
@@ -28,7 +26,7 @@ import weave.linux.netlink.TcConstants;
  * The fast datapath by VXLAN devices and tc-BPF programs. See docs/decisions/0016 and the drawing
  * in the package's description.
  */
-public final class VxlanDatapath implements KernelDatapath {
+public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private static final Logger LOG = System.getLogger("weaved.fastdp");
 
     /**
@@ -50,14 +48,6 @@ public final class VxlanDatapath implements KernelDatapath {
      */
     private static final int RUMOUR_SECONDS = 2;
 
-    /**
-     * So long a change of links is left to end. Each new container makes several, and all links are
-     * looked at: those who start at once would wait for that.
-     */
-    private static final int SETTLED_MILLIS = 50;
-
-    private static final int STALE_MILLIS_MAX = 500;
-
     private final VxlanConfig config;
     private final UpcallTap upcalls;
     private final DatapathMaps maps;
@@ -74,16 +64,9 @@ public final class VxlanDatapath implements KernelDatapath {
     private final BridgePorts bridgePorts;
     private final Uplinks uplinks;
 
-    private volatile ScheduledExecutorService thread;
+    private final KernelTasks tasks = new KernelTasks();
+
     private BridgeFollower follower;
-    private volatile boolean isClosed;
-    private boolean linksStale;
-
-    /** When links were last changed, and when they were first since the last look. */
-    private long changedNanos;
-
-    private long staleNanos;
-    private boolean routesStale;
 
     private VxlanDatapath(VxlanConfig config, DatapathMaps maps) {
         this.config = config;
@@ -97,8 +80,15 @@ public final class VxlanDatapath implements KernelDatapath {
         traffic = new NeighbourTraffic(peers);
         macs = new MacEntries(maps.macs());
         room = new MacRoom(macs, peers, devices.links());
-        controls = new PortControls(devices);
-        bridgePorts = new BridgePorts(config, devices, macs, room, refusals, controls);
+        controls = new PortControls(devices.ports());
+        bridgePorts =
+                new BridgePorts(
+                        config.bridge(),
+                        config.bridgeTap(),
+                        devices.ports(),
+                        List.of(devices.tap(), new LocalMacs(macs, room)),
+                        refusals,
+                        controls);
         uplinks = new Uplinks(config, devices, settings, peers, refusals);
     }
 
@@ -143,11 +133,7 @@ public final class VxlanDatapath implements KernelDatapath {
         }
     }
 
-    /**
-     * Has network policy judge frames for the containers that it guards before they are delivered.
-     *
-     * @param guard gets the index of a container's port in {@code cb[0]}, and delivers there
-     */
+    @Override
     public void guardBy(BpfProgram guard) {
         devices.guardBy(guard);
     }
@@ -167,6 +153,8 @@ public final class VxlanDatapath implements KernelDatapath {
     private void prepare() {
         devices.links().setUp(link(config.upcallTap()));
         devices.attachBridgePort(link(config.bridgeTap()));
+        refusals.attempt(
+                "bypass the bridge for sleeve", () -> devices.attachTap(link(config.bridgeTap())));
         standIn.adopt();
         vxlan(config.udpPort());
         uplinks.prepare();
@@ -185,44 +173,33 @@ public final class VxlanDatapath implements KernelDatapath {
 
     @Override
     public void start(ScheduledExecutorService own) {
-        thread = own;
+        tasks.start(own);
         // Both devices exist as long as this process, and the TAP is a port of the bridge by now.
         settings.devices(link(config.upcallTap()).index(), link(config.bridgeTap()).index());
         devices.begin();
         standIn.renew();
-        follower = new BridgeFollower(new Follower());
+        follower =
+                new BridgeFollower(
+                        new BridgeEvents(
+                                tasks, bridgePorts, this::lookAtLinks, uplinks::lookAtRoutes));
         follower.start();
         bridgePorts.look();
-        thread.scheduleWithFixedDelay(
-                guarded(this::sweep), SWEEP_SECONDS, SWEEP_SECONDS, TimeUnit.SECONDS);
-        thread.schedule(guarded(peers::dropAdopted), GRACE_SECONDS, TimeUnit.SECONDS);
-        thread.scheduleWithFixedDelay(
-                guarded(peers::age), GRACE_SECONDS, GRACE_SECONDS, TimeUnit.SECONDS);
+        tasks.repeat(this::sweep, SWEEP_SECONDS);
+        tasks.runAfter(peers::dropAdopted, GRACE_SECONDS, TimeUnit.SECONDS);
+        tasks.repeat(peers::age, GRACE_SECONDS);
     }
 
-    /**
-     * Sets whether frames between containers and other hosts may bypass the bridge. At first they
-     * may not, and the bridge's rules apply to them. No frame is lost in the change. May be called
-     * on any thread.
-     */
+    @Override
     public void bypass(boolean allowed) {
         bridgePorts.bypass(allowed);
-        // Before the start there is no thread to tell; it looks when it starts.
-        if (thread != null) {
-            tell(this::lookAtLinks);
-        }
+        // Before the start this is discarded; the start reads the links itself.
+        tasks.run(this::lookAtLinks);
     }
 
-    /**
-     * Looks whether others have attached BPF programs to ports or listen there, of which the kernel
-     * tells nobody. Frames then go through these ports. To be called every few seconds, always on
-     * the same thread in the host's network namespace.
-     *
-     * @return whether there are ports at all
-     */
+    @Override
     public boolean lookForGuests() {
-        if (thread != null && controls.haveGuestsChanged()) {
-            tell(() -> bridgePorts.lookAtControl(TcConstants.TCM_IFINDEX_MAGIC_BLOCK));
+        if (tasks.isStarted() && controls.haveGuestsChanged()) {
+            tasks.run(() -> bridgePorts.lookAtControl(TcConstants.TCM_IFINDEX_MAGIC_BLOCK));
         }
         return controls.arePresent();
     }
@@ -233,50 +210,7 @@ public final class VxlanDatapath implements KernelDatapath {
      */
     public void direct(boolean allowed) {
         uplinks.direct(allowed);
-        if (thread != null) {
-            tell(uplinks::lookAtRoutes);
-        }
-    }
-
-    /** Hands what the follower hears over to the datapath's thread. */
-    private final class Follower implements BridgeFollower.Listener {
-        @Override
-        public void linksChanged() {
-            tell(() -> {
-                changedNanos = System.nanoTime();
-                if (!linksStale) {
-                    linksStale = true;
-                    staleNanos = changedNanos;
-                    tell(VxlanDatapath.this::lookWhenSettled, SETTLED_MILLIS);
-                }
-            });
-        }
-
-        @Override
-        public void routesChanged() {
-            tell(() -> {
-                if (!routesStale) {
-                    routesStale = true;
-                    tell(VxlanDatapath.this::lookAtRoutes);
-                }
-            });
-        }
-
-        @Override
-        public void controlChanged(int linkIndex) {
-            tell(() -> bridgePorts.lookAtControl(linkIndex));
-        }
-
-        @Override
-        public void entryChanged(FdbChange change) {
-            tell(() -> bridgePorts.follow(change));
-        }
-
-        @Override
-        public void lostSomething() {
-            tell(bridgePorts::look);
-            tell(VxlanDatapath.this::lookAtRoutes);
-        }
+        tasks.run(uplinks::lookAtRoutes);
     }
 
     @Override
@@ -306,8 +240,8 @@ public final class VxlanDatapath implements KernelDatapath {
     public void forget(long peer) {
         int times = peers.forget(peer);
         uplinks.forget(peer);
-        thread.schedule(guarded(() -> peers.detour(peer, times)), RUMOUR_SECONDS, TimeUnit.SECONDS);
-        thread.schedule(guarded(() -> peers.drop(peer, times)), GRACE_SECONDS, TimeUnit.SECONDS);
+        tasks.runAfter(() -> peers.detour(peer, times), RUMOUR_SECONDS, TimeUnit.SECONDS);
+        tasks.runAfter(() -> peers.drop(peer, times), GRACE_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
@@ -354,31 +288,11 @@ public final class VxlanDatapath implements KernelDatapath {
 
     // --- The following runs on the datapath's thread.
 
-    /**
-     * While containers come one after the other, they go first: the kernel lets nobody change links
-     * while it attaches a program, which takes milliseconds.
-     */
-    private void lookWhenSettled() {
-        long now = System.nanoTime();
-        boolean isSettled = now - changedNanos >= TimeUnit.MILLISECONDS.toNanos(SETTLED_MILLIS);
-        if (isSettled || now - staleNanos >= TimeUnit.MILLISECONDS.toNanos(STALE_MILLIS_MAX)) {
-            lookAtLinks();
-        } else {
-            tell(this::lookWhenSettled, SETTLED_MILLIS);
-        }
-    }
-
     private void lookAtLinks() {
-        linksStale = false;
         bridgePorts.lookAtLinks();
         standIn.keep();
         uplinks.look();
         vxlanDevices().forEach(this::remakeIfGone);
-    }
-
-    private void lookAtRoutes() {
-        routesStale = false;
-        uplinks.lookAtRoutes();
     }
 
     /** Makes a VXLAN device again if somebody has deleted it. */
@@ -420,32 +334,6 @@ public final class VxlanDatapath implements KernelDatapath {
         }
     }
 
-    private void tell(Runnable what) {
-        tell(what, 0);
-    }
-
-    private void tell(Runnable what, int delayMillis) {
-        try {
-            thread.schedule(guarded(what), delayMillis, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            // The datapath is closed: nothing is to be written to the kernel any more.
-        }
-    }
-
-    private Runnable guarded(Runnable what) {
-        return () -> {
-            // A look that was put off may come after the end.
-            if (isClosed) {
-                return;
-            }
-            try {
-                what.run();
-            } catch (RuntimeException e) {
-                LOG.log(Level.ERROR, "fast datapath: " + e.getMessage(), e);
-            }
-        };
-    }
-
     private static int nowSeconds() {
         return (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
     }
@@ -457,7 +345,7 @@ public final class VxlanDatapath implements KernelDatapath {
 
     @Override
     public void close() {
-        isClosed = true;
+        tasks.close();
         if (follower != null) {
             follower.close();
         }

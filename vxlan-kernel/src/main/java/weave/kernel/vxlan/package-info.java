@@ -14,5 +14,8 @@
  *                                               ├─▶ vxlan-6784 ─▶ neighbour  passing through
  *                                               └─▶ upcall TAP ─▶ user space all else
  * </pre>
+ *
+ * <p>Frames that user space carries bypass the bridge, too: see {@code TapBypass}. {@link
+ * weave.kernel.vxlan.SleeveBypass} runs that part alone.
  */
 package weave.kernel.vxlan;

@@ -42,11 +42,12 @@ class DirectSendingTest {
     private final PeerEntries peers = new PeerEntries(maps, ForwardingSnapshot.alone(SELF));
     private final MacEntries macs = new MacEntries(maps.macs());
     private final SettingsEntry settings = new SettingsEntry(maps.settings());
+    private final TapBypass tap = new TapBypass();
     private final BpfProgram program =
             BpfProgram.load(
                     "weave_test",
                     BpfConstants.BPF_PROG_TYPE_SCHED_CLS,
-                    OutboundProgram.assemble(maps, true, (int) BpfTunnelKey.SIZE));
+                    OutboundProgram.assembleForPort(maps, tap, (int) BpfTunnelKey.SIZE));
 
     DirectSendingTest() {
         settings.self(ID_SELF);
@@ -65,6 +66,7 @@ class DirectSendingTest {
     @AfterEach
     void close() {
         program.close();
+        tap.close();
         settings.close();
         peers.close();
         macs.close();

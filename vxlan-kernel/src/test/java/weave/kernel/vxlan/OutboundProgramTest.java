@@ -42,6 +42,7 @@ class OutboundProgramTest {
     private final DatapathMaps maps = DatapathMaps.create();
     private final PeerEntries peers = new PeerEntries(maps, ForwardingSnapshot.alone(SELF));
     private final MacEntries macs = new MacEntries(maps.macs());
+    private final TapBypass tap = new TapBypass();
     private final List<BpfProgram> programs = new ArrayList<>();
     private final BpfProgram fromPort = load(true, (int) BpfTunnelKey.SIZE);
     private final BpfProgram fromBridge = load(false, (int) BpfTunnelKey.SIZE);
@@ -64,6 +65,7 @@ class OutboundProgramTest {
     @AfterEach
     void close() {
         programs.forEach(BpfProgram::close);
+        tap.close();
         peers.close();
         macs.close();
         maps.close();
@@ -75,7 +77,9 @@ class OutboundProgramTest {
                 BpfProgram.load(
                         "weave_test",
                         BpfConstants.BPF_PROG_TYPE_SCHED_CLS,
-                        OutboundProgram.assemble(maps, isPort, keyLength));
+                        isPort
+                                ? OutboundProgram.assembleForPort(maps, tap, keyLength)
+                                : OutboundProgram.assembleForTap(maps, keyLength));
         programs.add(program);
         return program;
     }

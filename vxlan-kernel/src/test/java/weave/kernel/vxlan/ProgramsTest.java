@@ -21,9 +21,10 @@ class ProgramsTest {
     void shouldBeAcceptedByTheVerifier(int keyLength) {
         try (DatapathMaps maps = DatapathMaps.create();
                 LifeSign daemon = new LifeSign(maps);
+                TapBypass tap = new TapBypass();
                 GuardCall guard = new GuardCall()) {
-            assertEquals(5, mapsOf(OutboundProgram.assemble(maps, true, keyLength)));
-            assertEquals(5, mapsOf(OutboundProgram.assemble(maps, false, keyLength)));
+            assertEquals(6, mapsOf(OutboundProgram.assembleForPort(maps, tap, keyLength)));
+            assertEquals(5, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
             assertEquals(6, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
             assertEquals(
                     7, mapsOf(InboundProgram.assemble(maps, daemon, guard, UDP_PORT, keyLength)));
@@ -47,7 +48,7 @@ class ProgramsTest {
     @ValueSource(ints = 44)
     void shouldBeFoundThroughAProgramWhenOnlyThatIsKnown(int keyLength) {
         try (DatapathMaps maps = DatapathMaps.create();
-                BpfProgram program = load(OutboundProgram.assemble(maps, true, keyLength))) {
+                BpfProgram program = load(OutboundProgram.assembleForTap(maps, keyLength))) {
             try (DatapathMaps adopted =
                     DatapathMaps.adopt(program.description().mapIds()).orElseThrow()) {
                 assertEquals(maps.macs().description().id(), adopted.macs().description().id());

@@ -1,0 +1,29 @@
+package weave.kernel.vxlan;
+
+/** Mirrors the addresses of this host's containers into the VXLAN datapath's map. */
+record LocalMacs(MacEntries macs, MacRoom room) implements MacMirror {
+    @Override
+    public void put(long mac, int kind, int linkIndex) {
+        if (kind == TapBypass.BEHIND_TAP) {
+            // It has moved to another host; user space reports which.
+            macs.removeLocal(mac);
+        } else {
+            room.put(() -> macs.putLocal(mac, kind, linkIndex));
+        }
+    }
+
+    @Override
+    public void remove(long mac) {
+        macs.removeLocal(mac);
+    }
+
+    @Override
+    public void removeAll() {
+        macs.removeLocals();
+    }
+
+    @Override
+    public void removeDirect() {
+        macs.removeDirect();
+    }
+}

@@ -1,0 +1,18 @@
+package weave.kernel.vxlan;
+
+/** A BPF map that {@link BridgePorts} keeps in step with the bridge's forwarding database. */
+interface MacMirror {
+    /**
+     * Notes the port behind which the bridge has learned an address.
+     *
+     * @param kind a local kind of {@link DatapathMaps}, or {@link TapBypass#BEHIND_TAP}
+     */
+    void put(long mac, int kind, int linkIndex);
+
+    void remove(long mac);
+
+    void removeAll();
+
+    /** Removes the addresses that are reached without the bridge. */
+    void removeDirect();
+}

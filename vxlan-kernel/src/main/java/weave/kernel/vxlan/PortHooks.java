@@ -1,0 +1,44 @@
+package weave.kernel.vxlan;
+
+import weave.kernel.link.Link;
+import weave.kernel.link.Links;
+import weave.kernel.tc.TrafficControl;
+import weave.linux.bpf.BpfProgram;
+
+/**
+ * Attaches our program to the containers' ports, and reports what others have there. The owner of
+ * the parts closes them. Used by one thread.
+ *
+ * @param program sees a container's frames before the bridge does
+ */
+record PortHooks(Links links, TrafficControl control, GuestPrograms guests, BpfProgram program) {
+    private static final int HANDLE = 1;
+
+    void attach(Link port, Surroundings surroundings) {
+        guests.attach(port, HANDLE, program, surroundings.hasClsact(port));
+    }
+
+    boolean isAttached(Link port) {
+        return guests.isAttached(port, HANDLE);
+    }
+
+    /** Removes the program from a port, so that all its frames go to the bridge. */
+    void detach(Link port) {
+        guests.detach(port);
+    }
+
+    /** Describes the foreign qdisc, filter, program or packet socket of a port; "" if none. */
+    String foreignControl(Link port, Surroundings surroundings) {
+        return guests.foreign(port, surroundings);
+    }
+
+    /** Whether a port has network policy's program for frames to the container. */
+    boolean isGuarded(Link port) {
+        return guests.isGuarded(port);
+    }
+
+    /** Reads the qdiscs and packet sockets of all links. */
+    Surroundings surroundings() {
+        return Surroundings.now(control);
+    }
+}
