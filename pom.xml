@@ -57,9 +57,10 @@
         <excluded.tests>privileged | kernel-lab | soak</excluded.tests>
         <!-- As the launchers have it: without, C2 leaves a system call here and there an object to make. -->
         <test.system-calls>@${maven.multiModuleProjectDirectory}/tools/src/main/dist/libexec/system-calls.options</test.system-calls>
+        <test.libraries>-Dweave.libraries=${maven.multiModuleProjectDirectory}/native-headers/target/libraries</test.libraries>
         <test.heap>1g</test.heap>
         <!-- A single test that takes ten minutes hangs. -->
-        <test.options>-ea -Djunit.jupiter.execution.timeout.default=600 -Djunit.jupiter.execution.timeout.threaddump.enabled=true -Xmx${test.heap} ${test.system-calls} --enable-native-access=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED</test.options>
+        <test.options>-ea -Djunit.jupiter.execution.timeout.default=600 -Djunit.jupiter.execution.timeout.threaddump.enabled=true -Xmx${test.heap} ${test.system-calls} ${test.libraries} --enable-native-access=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED</test.options>
         <vectors.dir/>
 
         <!-- Every check of Error Prone that is on by itself is an error here, but for these. -->

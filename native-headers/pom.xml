@@ -17,6 +17,27 @@
     <build>
         <plugins>
             <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>exec-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- target/libraries: for the tests of all modules, and for the distribution. -->
+                        <id>libsodium</id>
+                        <phase>generate-resources</phase>
+                        <goals>
+                            <goal>exec</goal>
+                        </goals>
+                        <configuration>
+                            <executable>${project.basedir}/src/main/build/fetch-libsodium</executable>
+                            <arguments>
+                                <argument>${project.build.directory}/libraries</argument>
+                                <argument>--offline=${settings.offline}</argument>
+                            </arguments>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
                 <!-- The test kit (namespaces, vectors, allocation) for the modules above. -->
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>

@@ -41,6 +41,14 @@
             <outputDirectory>libexec</outputDirectory>
             <fileMode>0755</fileMode>
         </fileSet>
+        <fileSet>
+            <directory>../native-headers/target/libraries</directory>
+            <outputDirectory>libexec</outputDirectory>
+            <includes>
+                <include>*/libsodium.*</include>
+            </includes>
+            <fileMode>0644</fileMode>
+        </fileSet>
     </fileSets>
     <files>
         <file>

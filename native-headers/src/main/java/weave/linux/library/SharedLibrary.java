@@ -6,6 +6,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -34,6 +35,23 @@ public final class SharedLibrary {
             }
         }
         return new SharedLibrary(null, null);
+    }
+
+    /**
+     * The file names to try for a library that the distribution may bundle: the bundled file, then
+     * the host's. The launchers set {@code weave.libraries} to a folder with a subfolder for each
+     * architecture.
+     *
+     * @param fileNames newest first; the bundled file has the first
+     */
+    public static List<String> bundledFirst(String... fileNames) {
+        List<String> names = new ArrayList<>(List.of(fileNames));
+        String folder = System.getProperty("weave.libraries", "");
+        if (!folder.isEmpty()) {
+            String architecture = System.getProperty("os.arch").replace("amd64", "x86_64");
+            names.addFirst(folder + "/" + architecture + "/" + fileNames[0]);
+        }
+        return names;
     }
 
     /** The name of the file; {@code null} if there is none. */

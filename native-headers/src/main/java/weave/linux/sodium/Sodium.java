@@ -24,7 +24,8 @@ public final class Sodium {
      * The library's file names, newest first. Both versions have the functions needed here,
      * unchanged.
      */
-    private static final List<String> LIBRARIES = List.of("libsodium.so.26", "libsodium.so.23");
+    private static final List<String> LIBRARIES =
+            SharedLibrary.bundledFirst("libsodium.so.26", "libsodium.so.23");
 
     private static final int INIT_FAILED = -1;
 
@@ -32,7 +33,7 @@ public final class Sodium {
             FunctionDescriptor.of(
                     JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
 
-    private static final SharedLibrary LIBRARY = SharedLibrary.find(LIBRARIES, Sodium::starts);
+    static final SharedLibrary LIBRARY = SharedLibrary.find(LIBRARIES, Sodium::starts);
     private static final MethodHandle SEAL =
             LIBRARY.link("crypto_secretbox_detached", SIX_ADDRESSES);
     private static final MethodHandle OPEN =

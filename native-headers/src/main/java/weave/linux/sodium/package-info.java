@@ -1,5 +1,5 @@
 /**
- * The library libsodium, where the host has it. HOT: a call allocates nothing and takes addresses
- * outside the heap.
+ * The library libsodium, from the distribution or the host. HOT: a call allocates nothing and takes
+ * addresses outside the heap.
  */
 package weave.linux.sodium;
