@@ -291,6 +291,52 @@ local function open_gcm(schedule, nonce, text)
     return table.concat(blocks):sub(1, #text)
 end
 
+-- AEGIS-128L's state is eight blocks of four words. An update puts each block through one AES round and
+-- adds it to the next; the eight words of `input` are added to the first and the fifth.
+local function aegis_update(state, input)
+    local updated = {}
+    for at = 1, 29, 4 do
+        local from = (at - 5) % 32 + 1
+        local a, b, c, d = state[from], state[from + 1], state[from + 2], state[from + 3]
+        updated[at], updated[at + 1] = mixed(a, b, c, d, state[at]), mixed(b, c, d, a, state[at + 1])
+        updated[at + 2], updated[at + 3] = mixed(c, d, a, b, state[at + 2]), mixed(d, a, b, c, state[at + 3])
+    end
+    for i = 1, 4 do
+        updated[i], updated[16 + i] = bxor(updated[i], input[i]), bxor(updated[16 + i], input[4 + i])
+    end
+    return updated
+end
+
+-- The Fibonacci numbers modulo 256.
+local AEGIS_CONSTANTS = { Struct.unpack(BIG_8,
+    "\0\1\1\2\3\5\8\13\21\34\55\89\144\233\121\98\219\61\24\85\109\194\47\241\32\17\49\66\115\181\40\221") }
+
+-- A text that AEGIS-128L has encrypted, with up to 32 bytes of associated data.
+local function open_aegis(key, nonce, header, text)
+    local start, state = { Struct.unpack(BIG_8, nonce .. key) }, {}
+    for i = 1, 4 do
+        local n, k, c0, c1 = start[i], start[4 + i], AEGIS_CONSTANTS[i], AEGIS_CONSTANTS[4 + i]
+        for block, word in ipairs({ bxor(k, n), c1, c0, c1, bxor(k, n), bxor(k, c0), bxor(k, c1), bxor(k, c0) }) do
+            state[4 * (block - 1) + i] = word
+        end
+    end
+    for _ = 1, 10 do
+        state = aegis_update(state, start)
+    end
+    state = aegis_update(state, { Struct.unpack(BIG_8, filled(header, 32)) })
+    local blocks = {}
+    for at = 1, #text, 32 do
+        local x = { Struct.unpack(BIG_8, filled(text:sub(at, at + 31), 32)) }
+        for i = 1, 4 do
+            x[i] = bxor(x[i], state[4 + i], state[24 + i], band(state[8 + i], state[12 + i]))
+            x[4 + i] = bxor(x[4 + i], state[8 + i], state[20 + i], band(state[24 + i], state[28 + i]))
+        end
+        blocks[#blocks + 1] = Struct.pack(BIG_8, unpack_words(x, 1, 8))
+        state = aegis_update(state, x)
+    end
+    return table.concat(blocks):sub(1, #text)
+end
+
 -- SHA-256's constants: 32 bits behind the point of roots of the first primes.
 local SHA_START, SHA_ROUND = {}, {}
 
@@ -353,6 +399,7 @@ end
 
 local KEY_LOG_MAX = 64 * 1024 * 1024
 local TAG_LENGTH = 16
+local AEGIS_TAG_LENGTH = 32
 
 -- An hour each; more would take seconds to compute.
 local EPOCHS_MAX = 4000
@@ -407,12 +454,12 @@ local function read_keys()
 end
 
 -- What the two sides of an epoch's key are made from: see docs/protocol/crypto.md.
-local function epoch_secret(session, sender, receiver, epoch)
-    local secrets = session.secrets[sender]
+local function epoch_secret(session, cipher, sender, receiver, epoch)
+    local secrets = session.secrets[cipher .. sender]
     if not secrets then
-        local extracted = hmac("weaved sleeve aes-256-gcm", session.key)
+        local extracted = hmac("weaved sleeve " .. cipher, session.key)
         secrets = { [0] = hmac(extracted, "first" .. sender .. receiver .. "\0\0\1"), known = 0 }
-        session.secrets[sender] = secrets
+        session.secrets[cipher .. sender] = secrets
     end
     for i = secrets.known, epoch - 1 do
         secrets[i + 1] = hmac(secrets[i], "next" .. sender .. receiver .. Struct.pack(">I2", i) .. "\1")
@@ -421,29 +468,46 @@ local function epoch_secret(session, sender, receiver, epoch)
     return secrets[epoch]
 end
 
-local function gcm_key(session, sender, receiver, epoch)
-    local name = sender .. epoch
-    if not session[name] then
-        local secret = epoch_secret(session, sender, receiver, epoch)
+-- The key material of the epoch in a sequence field, 64 bytes; nil if the epoch is too far ahead.
+local function epoch_key(session, cipher, sender, receiver, sequence)
+    local epoch = Struct.unpack(">I2", sequence) % 0x8000
+    local name = cipher .. sender .. epoch
+    if not session[name] and epoch <= EPOCHS_MAX then
+        local secret = epoch_secret(session, cipher, sender, receiver, epoch)
         local info = "key" .. sender .. receiver .. Struct.pack(">I2", epoch)
-        local key = hmac(secret, info .. "\1")
-        session[name] = { schedule = aes_schedule(key), start = hmac(secret, key .. info .. "\2"):sub(1, 12) }
+        local first = hmac(secret, info .. "\1")
+        session[name] = { material = first .. hmac(secret, first .. info .. "\2") }
     end
     return session[name]
 end
 
--- The ways in which sleeve's datagrams are sealed. Each takes the sequence field and the encrypted text.
+-- A start value with the sequence field XORed into its last eight bytes.
+local function nonce_of(start, sequence)
+    local s1, s2 = Struct.unpack(">i4i4", start:sub(-8))
+    local n1, n2 = Struct.unpack(">i4i4", sequence)
+    return start:sub(1, -9) .. Struct.pack(">i4i4", bxor(s1, n1), bxor(s2, n2))
+end
+
+-- The ways in which sleeve's datagrams are sealed. Each takes the sequence field and what follows the
+-- shortest tag, and returns the plaintext.
 local seals = {}
 
 function seals.gcm(session, sender, receiver, sequence, text)
-    local epoch = Struct.unpack(">I2", sequence) % 0x8000
-    if epoch > EPOCHS_MAX then
+    local key = epoch_key(session, "aes-256-gcm", sender, receiver, sequence)
+    if not key then
         return ""
     end
-    local key = gcm_key(session, sender, receiver, epoch)
-    local s1, s2, s3 = Struct.unpack(">i4i4i4", key.start)
-    local n2, n3 = Struct.unpack(">i4i4", sequence)
-    return open_gcm(key.schedule, Struct.pack(">i4i4i4", s1, bxor(s2, n2), bxor(s3, n3)), text)
+    key.schedule = key.schedule or aes_schedule(key.material:sub(1, 32))
+    return open_gcm(key.schedule, nonce_of(key.material:sub(33, 44), sequence), text)
+end
+
+function seals.aegis(session, sender, receiver, sequence, text)
+    local key = epoch_key(session, "aegis-128l", sender, receiver, sequence)
+    if not key then
+        return ""
+    end
+    return open_aegis(key.material:sub(1, 16), nonce_of(key.material:sub(17, 32), sequence), sender .. sequence,
+        text:sub(AEGIS_TAG_LENGTH - TAG_LENGTH + 1))
 end
 
 function seals.box(session, sender, _, sequence, text)
@@ -464,7 +528,7 @@ end
 
 -- The session and the seal of a datagram; nil if no key of the log fits.
 local function find_seal(sender, sequence, text)
-    local start = text:sub(1, 2 * NAME_LENGTH)
+    local start = text:sub(1, AEGIS_TAG_LENGTH - TAG_LENGTH + 2 * NAME_LENGTH)
     for i = #sessions, 1, -1 do
         local session = sessions[i]
         local receiver = sender == session.dialler and session.acceptor
@@ -472,7 +536,8 @@ local function find_seal(sender, sequence, text)
         if receiver then
             for _, seal in pairs(seals) do
                 if is_between(seal(session, sender, receiver, sequence, start), sender, receiver) then
-                    return { session = session, receiver = receiver, open = seal }
+                    local tag_length = seal == seals.aegis and AEGIS_TAG_LENGTH or TAG_LENGTH
+                    return { session = session, receiver = receiver, open = seal, tag_length = tag_length }
                 end
             end
         end
@@ -1287,11 +1352,11 @@ end
 local function open_datagram(buffer, flow)
     local sender, sequence = buffer(0, NAME_LENGTH):raw(), buffer(NAME_LENGTH, 8):raw()
     local text = buffer(BOX_OFFSET + TAG_LENGTH):raw()
-    local whole = buffer:reported_len() - BOX_OFFSET - TAG_LENGTH
     local last = seal_of[flow]
-    if last then
-        local opened = as_buffer(last.open(last.session, sender, last.receiver, sequence, text), "Decrypted frames")
-        if has_records(opened, 0, whole) then
+    local plain = last and last.open(last.session, sender, last.receiver, sequence, text) or ""
+    if plain ~= "" then
+        local opened = as_buffer(plain, "Decrypted frames")
+        if has_records(opened, 0, buffer:reported_len() - BOX_OFFSET - last.tag_length) then
             return opened
         end
     end
@@ -1304,8 +1369,8 @@ local function open_datagram(buffer, flow)
     return nil
 end
 
--- What is to be seen without the key.
-local function add_seal(buffer, pinfo, tree)
+-- What is to be seen without the key. The length of the text is 16 too high with AEGIS, unless it was opened.
+local function add_seal(buffer, pinfo, tree, tag_length)
     local sequence = buffer(NAME_LENGTH, 8)
     local df = sequence(0, 1):uint() >= 128 and 1 or 0
     local number = UInt64.new(sequence(4, 4):uint(), sequence(0, 4):uint() % 0x80000000)
@@ -1314,7 +1379,7 @@ local function add_seal(buffer, pinfo, tree)
     fields:add(s.number, sequence, number)
     if buffer:len() > BOX_OFFSET then
         tree:add(s.box, buffer(BOX_OFFSET))
-        local text = math.max(0, buffer:reported_len() - BOX_OFFSET - TAG_LENGTH)
+        local text = math.max(0, buffer:reported_len() - BOX_OFFSET - tag_length)
         pinfo.cols.info:append(", number " .. tostring(number) .. (df == 1 and " (DF)" or "")
             .. ", " .. text .. " bytes")
     end
@@ -1337,7 +1402,7 @@ function sleeve.dissector(buffer, pinfo, tree)
     end
     pinfo.cols.info = "[" .. short_shown(sender) .. "] encrypted"
     if length >= BOX_OFFSET then
-        add_seal(buffer, pinfo, item)
+        add_seal(buffer, pinfo, item, opened and seal_of[flow].tag_length or TAG_LENGTH)
     end
     if opened then
         add_records(opened, 0, pinfo, item)

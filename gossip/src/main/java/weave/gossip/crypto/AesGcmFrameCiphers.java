@@ -1,5 +1,6 @@
 package weave.gossip.crypto;
 
+import java.util.function.Supplier;
 import weave.core.overlay.SharedOpener;
 import weave.core.overlay.SharedSealer;
 import weave.core.peer.PeerName;
@@ -13,25 +14,25 @@ public final class AesGcmFrameCiphers {
     /** The name that neighbours know this cipher by. */
     public static final String NAME = "aes-256-gcm";
 
-    private final GcmKeys library;
+    private final Supplier<Aead> library;
 
-    AesGcmFrameCiphers(GcmKeys library) {
+    private AesGcmFrameCiphers(Supplier<Aead> library) {
         this.library = library;
     }
 
-    /** Makes ciphers of the fastest library on this host. */
+    /** Makes ciphers of the fastest library on this host, which is loaded on first use. */
     public static AesGcmFrameCiphers suited() {
-        return new AesGcmFrameCiphers(GcmKeys.suited());
+        return new AesGcmFrameCiphers(Aead::fastestGcm);
     }
 
     /** Makes ciphers of the JDK alone. */
     public static AesGcmFrameCiphers ofJdk() {
-        return new AesGcmFrameCiphers(GcmKeys.JDK);
+        return new AesGcmFrameCiphers(() -> Aead.GCM_JDK);
     }
 
     /** The library that does the work, for logs. */
     public String library() {
-        return library.library();
+        return library.get().library();
     }
 
     /**
@@ -39,8 +40,13 @@ public final class AesGcmFrameCiphers {
      * @param threads how many are to seal at the same time
      */
     public SharedSealer sealer(byte[] sessionKey, PeerName sender, PeerName receiver, int threads) {
-        return new AesGcmSealer(
-                library, threads, sessionKey, sender, receiver, AesGcmSealer.DATAGRAMS_PER_KEY_MAX);
+        return new EpochSealer(
+                library.get(),
+                threads,
+                sessionKey,
+                sender,
+                receiver,
+                EpochSealer.DATAGRAMS_PER_KEY_MAX);
     }
 
     /**
@@ -48,6 +54,6 @@ public final class AesGcmFrameCiphers {
      * @param threads how many are to open at the same time
      */
     public SharedOpener opener(byte[] sessionKey, PeerName sender, PeerName receiver, int threads) {
-        return new AesGcmOpener(library, threads, sessionKey, sender, receiver);
+        return new EpochOpener(library.get(), threads, sessionKey, sender, receiver);
     }
 }

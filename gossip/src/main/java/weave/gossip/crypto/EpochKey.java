@@ -9,15 +9,15 @@ import java.util.function.Function;
  */
 final class EpochKey {
     private final int epoch;
-    private final GcmKey[] ofThreads;
+    private final AeadKey[] ofThreads;
 
     /**
-     * @param maker {@link GcmKeys#forSealing} or {@link GcmKeys#forOpening} of a library
-     * @param material of {@link GcmKey#MATERIAL_LENGTH} bytes; wiped
+     * @param maker makes a cipher from key material
+     * @param material wiped
      */
-    EpochKey(Function<byte[], GcmKey> maker, int threads, int epoch, byte[] material) {
+    EpochKey(Function<byte[], AeadKey> maker, int threads, int epoch, byte[] material) {
         this.epoch = epoch;
-        ofThreads = new GcmKey[threads];
+        ofThreads = new AeadKey[threads];
         for (int i = 0; i < threads; i++) {
             ofThreads[i] = maker.apply(material.clone());
         }
@@ -28,13 +28,13 @@ final class EpochKey {
         return epoch;
     }
 
-    GcmKey of(int thread) {
+    AeadKey of(int thread) {
         return ofThreads[thread];
     }
 
     /** No thread must use it afterwards. */
     void wipe() {
-        for (GcmKey key : ofThreads) {
+        for (AeadKey key : ofThreads) {
             key.wipe();
         }
     }

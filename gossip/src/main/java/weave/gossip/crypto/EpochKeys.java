@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
-import java.util.function.Function;
 import javax.crypto.KDF;
 import javax.crypto.spec.HKDFParameterSpec;
 import weave.core.peer.PeerName;
@@ -26,7 +25,7 @@ final class EpochKeys {
     /** The last epoch, because epochs have 15 bits in the sequence field. */
     static final int EPOCH_MAX = (1 << 15) - 1;
 
-    private static final byte[] SALT = ascii("weaved sleeve aes-256-gcm");
+    private static final String SALT_PREFIX = "weaved sleeve ";
     private static final byte[] LABEL_FIRST = ascii("first");
     private static final byte[] LABEL_NEXT = ascii("next");
     private static final byte[] LABEL_KEY = ascii("key");
@@ -35,7 +34,8 @@ final class EpochKeys {
     private static final int NAME_LENGTH = 6;
     private static final int INFO_LENGTH_MAX = LABEL_LENGTH_MAX + 2 * NAME_LENGTH + Short.BYTES;
 
-    private final Function<byte[], GcmKey> maker;
+    private final Aead aead;
+    private final boolean sealing;
     private final int threads;
     private final PeerName sender;
     private final PeerName receiver;
@@ -47,22 +47,25 @@ final class EpochKeys {
     private EpochKey next;
 
     /**
+     * @param sealing whether the keys are for sealing or for opening
      * @param threads how many may use a key at the same time
      * @param sessionKey 32 bytes; not kept
      */
     EpochKeys(
-            Function<byte[], GcmKey> maker,
+            Aead aead,
+            boolean sealing,
             int threads,
             byte[] sessionKey,
             PeerName sender,
             PeerName receiver) {
-        this.maker = maker;
+        this.aead = aead;
+        this.sealing = sealing;
         this.threads = threads;
         this.sender = sender;
         this.receiver = receiver;
         HKDFParameterSpec extraction =
                 HKDFParameterSpec.ofExtract()
-                        .addSalt(SALT)
+                        .addSalt(ascii(SALT_PREFIX + aead.cipher))
                         .addIKM(sessionKey)
                         .thenExpand(info(LABEL_FIRST, 0), SECRET_LENGTH);
         secret = new SecretBytes(derive(extraction));
@@ -113,7 +116,11 @@ final class EpochKeys {
     }
 
     private EpochKey key() {
-        return new EpochKey(maker, threads, epoch, expand(LABEL_KEY, GcmKey.MATERIAL_LENGTH));
+        return new EpochKey(
+                material -> aead.key(sealing, material),
+                threads,
+                epoch,
+                expand(LABEL_KEY, aead.materialLength));
     }
 
     private void step() {

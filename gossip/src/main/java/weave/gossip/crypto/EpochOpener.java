@@ -7,26 +7,26 @@ import weave.core.overlay.SharedOpener;
 import weave.core.peer.PeerName;
 
 /**
- * Opens what {@link AesGcmSealer} sealed. Three keys are at hand: the current one, the one before
- * it for stragglers, and the one after it, which becomes current with the first genuine datagram.
- * So a forged one costs one attempt at most, whatever epoch it claims.
+ * Opens what {@link EpochSealer} sealed. Three keys are at hand: the current one, the one before it
+ * for stragglers, and the one after it, which becomes current with the first genuine datagram. So a
+ * forged one costs one attempt at most, whatever epoch it claims.
  */
-final class AesGcmOpener implements SharedOpener {
-    private static final int TAG_LENGTH = FrameSealer.TAG_LENGTH;
+final class EpochOpener implements SharedOpener {
     private static final int HEADER_LENGTH = FrameSealer.HEADER_LENGTH;
 
+    private final int tagLength;
     private final EpochKeys keys;
 
-    AesGcmOpener(
-            GcmKeys library, int threads, byte[] sessionKey, PeerName sender, PeerName receiver) {
-        keys = new EpochKeys(library::forOpening, threads, sessionKey, sender, receiver);
+    EpochOpener(Aead aead, int threads, byte[] sessionKey, PeerName sender, PeerName receiver) {
+        tagLength = aead.tagLength;
+        keys = new EpochKeys(aead, false, threads, sessionKey, sender, receiver);
         keys.wipeAfter(this);
     }
 
     @Override
     public boolean open(
             int thread, MutableDirectBuffer buffer, int offset, int length, long sequenceField) {
-        if (length < TAG_LENGTH || offset < HEADER_LENGTH || length > buffer.capacity() - offset) {
+        if (length < tagLength || offset < HEADER_LENGTH || length > buffer.capacity() - offset) {
             return false;
         }
         try {
@@ -39,6 +39,11 @@ final class AesGcmOpener implements SharedOpener {
     }
 
     @Override
+    public int expectedTagLength() {
+        return tagLength;
+    }
+
+    @Override
     public void opened(long sequenceField) {
         if (epoch(sequenceField) == keys.current().epoch() + 1) {
             keys.advance();
@@ -46,12 +51,12 @@ final class AesGcmOpener implements SharedOpener {
     }
 
     private static int epoch(long sequenceField) {
-        return (int) ((sequenceField & Long.MAX_VALUE) >>> AesGcmSealer.NUMBER_BITS);
+        return (int) ((sequenceField & Long.MAX_VALUE) >>> EpochSealer.NUMBER_BITS);
     }
 
     @Override
     public long number(long sequenceField) {
-        return sequenceField & AesGcmSealer.NUMBER_MASK;
+        return sequenceField & EpochSealer.NUMBER_MASK;
     }
 
     private EpochKey key(int epoch) {

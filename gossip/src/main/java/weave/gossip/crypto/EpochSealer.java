@@ -8,14 +8,14 @@ import weave.core.overlay.SharedSealer;
 import weave.core.peer.PeerName;
 
 /**
- * Seals with AES-256-GCM, under a new key when it is asked to and after 2^32 datagrams. The key's
- * epoch is in the sequence field, and numbers go on over epochs:
+ * Seals with an {@link Aead}, under a new key when it is asked to and after 2^32 datagrams. The
+ * key's epoch is in the sequence field, and numbers go on over epochs:
  *
  * <pre>
  *   | DF (1) | epoch (15) | number (48) |
  * </pre>
  */
-final class AesGcmSealer implements SharedSealer {
+final class EpochSealer implements SharedSealer {
     static final int NUMBER_BITS = 48;
     static final long NUMBER_MASK = (1L << NUMBER_BITS) - 1;
     static final long DATAGRAMS_PER_KEY_MAX = 1L << 32;
@@ -29,20 +29,22 @@ final class AesGcmSealer implements SharedSealer {
     private static final int PATHS = 2;
     private static final int NONE = -1;
 
+    private final Aead aead;
     private final EpochKeys keys;
     private final long datagramsPerKey;
     private final long[] lastNumber = new long[PATHS];
     private long datagrams;
 
-    AesGcmSealer(
-            GcmKeys library,
+    EpochSealer(
+            Aead aead,
             int threads,
             byte[] sessionKey,
             PeerName sender,
             PeerName receiver,
             long datagramsPerKey) {
+        this.aead = aead;
         this.datagramsPerKey = datagramsPerKey;
-        keys = new EpochKeys(library::forSealing, threads, sessionKey, sender, receiver);
+        keys = new EpochKeys(aead, true, threads, sessionKey, sender, receiver);
         keys.wipeAfter(this);
         Arrays.fill(lastNumber, NONE);
     }
@@ -85,6 +87,16 @@ final class AesGcmSealer implements SharedSealer {
             // Otherwise the cleaner might wipe the keys during the last call.
             Reference.reachabilityFence(this);
         }
+    }
+
+    @Override
+    public boolean sealsOutOfPlace() {
+        return aead.sealsOutOfPlace();
+    }
+
+    @Override
+    public int tagLength() {
+        return aead.tagLength;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package weave.gossip.crypto;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import weave.core.overlay.FrameCipher;
 import weave.core.overlay.FrameCipherFactory;
@@ -8,8 +9,10 @@ import weave.core.overlay.OverlayRequest;
 import weave.core.peer.PeerName;
 
 /**
- * Uses AES-256-GCM with neighbours that announce it, and XSalsa20-Poly1305 with all others. The
- * features travel under the session key, so nobody between the two can strike the announcement out.
+ * Uses the first of AEGIS-128L, AES-256-GCM and XSalsa20-Poly1305 that both ends announce; the last
+ * needs no announcement. That order is fixed, whatever the order of a neighbour's list, so both
+ * ends choose alike. The features are encrypted with the session key, so an attacker on the path
+ * cannot force a downgrade.
  */
 public final class NegotiatedFrameCiphers implements FrameCipherFactory {
     /** The key of the feature: names of ciphers, best first, blanks between; others are ignored. */
@@ -22,9 +25,24 @@ public final class NegotiatedFrameCiphers implements FrameCipherFactory {
     /** {@code null} if AES-256-GCM is not to be used. */
     private final AesGcmFrameCiphers aesGcm;
 
+    /** {@code null} if AEGIS-128L is not to be used. */
+    private final AegisFrameCiphers aegis;
+
+    /** Offers AES-256-GCM, but not AEGIS-128L. */
     public NegotiatedFrameCiphers(SecretBoxes secretBoxes, AesGcmFrameCiphers aesGcm) {
+        this(secretBoxes, aesGcm, null);
+    }
+
+    private NegotiatedFrameCiphers(
+            SecretBoxes secretBoxes, AesGcmFrameCiphers aesGcm, AegisFrameCiphers aegis) {
         this.secretBoxes = secretBoxes;
         this.aesGcm = aesGcm;
+        this.aegis = aegis;
+    }
+
+    /** Returns a factory that also offers AEGIS-128L. */
+    public NegotiatedFrameCiphers with(AegisFrameCiphers aegis) {
+        return new NegotiatedFrameCiphers(secretBoxes, aesGcm, aegis);
     }
 
     /** Uses XSalsa20-Poly1305 with everybody: announces nothing and ignores announcements. */
@@ -42,7 +60,14 @@ public final class NegotiatedFrameCiphers implements FrameCipherFactory {
 
     @Override
     public Map<String, String> features() {
-        return aesGcm != null ? Map.of(FEATURE, AesGcmFrameCiphers.NAME) : Map.of();
+        List<String> names = new ArrayList<>();
+        if (aegis != null) {
+            names.add(AegisFrameCiphers.NAME);
+        }
+        if (aesGcm != null) {
+            names.add(AesGcmFrameCiphers.NAME);
+        }
+        return names.isEmpty() ? Map.of() : Map.of(FEATURE, String.join(" ", names));
     }
 
     @Override
@@ -50,7 +75,15 @@ public final class NegotiatedFrameCiphers implements FrameCipherFactory {
         byte[] key = request.sessionKey();
         boolean outbound = request.outbound();
         PeerName remote = request.remotePeer();
-        return aesGcm != null && knowsAesGcm(request)
+        List<String> announced = List.of(request.features().getOrDefault(FEATURE, "").split(" "));
+        if (aegis != null && announced.contains(AegisFrameCiphers.NAME)) {
+            return new FrameCipher(
+                    AegisFrameCiphers.NAME,
+                    aegis.sealer(key, self, remote, threads),
+                    aegis.opener(key, remote, self, threads),
+                    true);
+        }
+        return aesGcm != null && announced.contains(AesGcmFrameCiphers.NAME)
                 ? new FrameCipher(
                         AesGcmFrameCiphers.NAME,
                         aesGcm.sealer(key, self, remote, threads),
@@ -63,21 +96,21 @@ public final class NegotiatedFrameCiphers implements FrameCipherFactory {
                         false);
     }
 
-    /** Says for logs which cipher is used with whom. */
+    /**
+     * Says for logs which cipher is used with which peers. Beside AEGIS-128L it does not name the
+     * library of AES-256-GCM, which is not loaded before a neighbour needs it.
+     */
     public String description() {
         String boxes = SECRET_BOX + " by " + secretBoxes.library();
+        if (aegis != null) {
+            String fallback =
+                    aesGcm == null ? "" : " (" + AesGcmFrameCiphers.NAME + " if they lack it)";
+            return "%s by %s with weaved peers%s, %s with others"
+                    .formatted(AegisFrameCiphers.NAME, aegis.library(), fallback, boxes);
+        }
         return aesGcm == null
                 ? boxes + " with all peers"
-                : AesGcmFrameCiphers.NAME
-                        + " by "
-                        + aesGcm.library()
-                        + " with weaved peers, "
-                        + boxes
-                        + " with others";
-    }
-
-    private static boolean knowsAesGcm(OverlayRequest request) {
-        String announced = request.features().getOrDefault(FEATURE, "");
-        return Arrays.asList(announced.split(" ")).contains(AesGcmFrameCiphers.NAME);
+                : "%s by %s with weaved peers, %s with others"
+                        .formatted(AesGcmFrameCiphers.NAME, aesGcm.library(), boxes);
     }
 }

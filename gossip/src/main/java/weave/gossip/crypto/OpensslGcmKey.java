@@ -54,7 +54,9 @@ final class OpensslGcmKey implements GcmKey {
         int filling = Math.min(-headLength & BLOCK_LENGTH - 1, tailLength);
         int whole = headLength + filling;
         buffer.putBytes(offset + headLength, tail, tailOffset, filling);
-        cipher.update(text, text, whole);
+        if (whole > 0) {
+            cipher.update(text, text, whole);
+        }
         if (filling < tailLength) {
             long rest = tail.addressOffset() + tailOffset + filling;
             cipher.update(text + whole, rest, tailLength - filling);

@@ -95,6 +95,11 @@ public final class SodiumFrameCiphers implements SecretBoxes {
         public void claim(long sequenceField) {}
 
         @Override
+        public boolean sealsOutOfPlace() {
+            return true;
+        }
+
+        @Override
         public void seal(
                 int thread,
                 MutableDirectBuffer buffer,
@@ -107,12 +112,19 @@ public final class SodiumFrameCiphers implements SecretBoxes {
             assert buffer.byteArray() == null : "libsodium sees no heap";
             int length = headLength + tailLength;
             buffer.boundsCheck(offset - TAG_LENGTH, TAG_LENGTH + length);
-            buffer.putBytes(offset + headLength, tail, tailOffset, tailLength);
+            long encrypted = buffer.addressOffset() + offset;
+            long text = encrypted;
+            if (headLength == 0 && tail.byteArray() == null) {
+                tail.boundsCheck(tailOffset, tailLength);
+                text = tail.addressOffset() + tailOffset;
+            } else {
+                buffer.putBytes(offset + headLength, tail, tailOffset, tailLength);
+            }
             Keys keys = ofThreads[thread];
             keys.number(sequenceField);
-            long text = buffer.addressOffset() + offset;
             try {
-                Sodium.seal(text, text - TAG_LENGTH, text, length, keys.nonce(), keys.key());
+                Sodium.seal(
+                        encrypted, encrypted - TAG_LENGTH, text, length, keys.nonce(), keys.key());
             } finally {
                 Reference.reachabilityFence(this);
             }

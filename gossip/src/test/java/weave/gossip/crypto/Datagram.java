@@ -1,5 +1,7 @@
 package weave.gossip.crypto;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -9,6 +11,8 @@ import weave.core.overlay.FrameSealer;
 /** Sealed datagrams, outside the heap as in the dataplane. */
 final class Datagram {
     static final int BOX_OFFSET = FrameSealer.HEADER_LENGTH;
+
+    /** Where the text begins with a tag of 16 bytes. */
     static final int TEXT_OFFSET = BOX_OFFSET + FrameSealer.TAG_LENGTH;
 
     private static final int FIELD_OFFSET = 6;
@@ -19,25 +23,44 @@ final class Datagram {
     /** A whole datagram: name, field, tag and text. */
     static byte[] seal(FrameSealer sealer, byte[] text, long number) {
         long field = number | sealer.epochField();
-        UnsafeBuffer buffer = direct(new byte[TEXT_OFFSET + text.length]);
+        UnsafeBuffer buffer = direct(new byte[textOffset(sealer) + text.length]);
         buffer.putBytes(0, NAME);
         buffer.putLong(FIELD_OFFSET, field, ByteOrder.BIG_ENDIAN);
-        buffer.putBytes(TEXT_OFFSET, text);
-        sealer.seal(buffer, TEXT_OFFSET, text.length, field);
+        buffer.putBytes(textOffset(sealer), text);
+        sealer.seal(buffer, textOffset(sealer), text.length, field);
         return bytes(buffer);
     }
 
     /** The same with only {@code headLength} bytes of the text where it is sealed. */
     static byte[] sealGathered(FrameSealer sealer, byte[] text, int headLength, long number) {
         long field = number | sealer.epochField();
-        UnsafeBuffer buffer = direct(new byte[TEXT_OFFSET + text.length]);
+        UnsafeBuffer buffer = direct(new byte[textOffset(sealer) + text.length]);
         UnsafeBuffer elsewhere = direct(text);
         buffer.putBytes(0, NAME);
         buffer.putLong(FIELD_OFFSET, field, ByteOrder.BIG_ENDIAN);
-        buffer.putBytes(TEXT_OFFSET, text, 0, headLength);
+        buffer.putBytes(textOffset(sealer), text, 0, headLength);
         int tailLength = text.length - headLength;
-        sealer.seal(buffer, TEXT_OFFSET, headLength, elsewhere, headLength, tailLength, field);
+        sealer.seal(
+                buffer, textOffset(sealer), headLength, elsewhere, headLength, tailLength, field);
         return bytes(buffer);
+    }
+
+    /** The same from a plaintext in another buffer, which must stay as it is. */
+    static byte[] sealFrom(FrameSealer sealer, byte[] text, long number) {
+        long field = number | sealer.epochField();
+        UnsafeBuffer buffer = direct(new byte[textOffset(sealer) + text.length]);
+        UnsafeBuffer source = direct(new byte[3 + text.length]);
+        source.putBytes(3, text);
+        byte[] before = bytes(source);
+        buffer.putBytes(0, NAME);
+        buffer.putLong(FIELD_OFFSET, field, ByteOrder.BIG_ENDIAN);
+        sealer.sealFrom(buffer, textOffset(sealer), source, 3, text.length, field);
+        assertArrayEquals(before, bytes(source));
+        return bytes(buffer);
+    }
+
+    static int textOffset(FrameSealer sealer) {
+        return BOX_OFFSET + sealer.tagLength();
     }
 
     /** The text, or {@code null} if it is not genuine. */
@@ -47,8 +70,8 @@ final class Datagram {
         if (!opener.open(buffer, BOX_OFFSET, length, field(datagram))) {
             return null;
         }
-        byte[] text = new byte[datagram.length - TEXT_OFFSET];
-        buffer.getBytes(TEXT_OFFSET, text);
+        byte[] text = new byte[length - opener.expectedTagLength()];
+        buffer.getBytes(datagram.length - text.length, text);
         return text;
     }
 

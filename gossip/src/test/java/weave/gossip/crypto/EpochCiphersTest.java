@@ -22,12 +22,12 @@ import weave.core.peer.PeerName;
 import weave.testkit.Seed;
 
 /**
- * Keys, epochs and nonces, with either library; what every cipher does is in {@link
+ * Keys, epochs and nonces, with every AEAD and library; what every cipher does is in {@link
  * FrameCipherTest}.
  */
 @ParameterizedClass
 @EnumSource
-class AesGcmFrameCiphersTest {
+class EpochCiphersTest {
     private static final PeerName SENDER = PeerName.parse("02:00:00:00:00:0d");
     private static final PeerName RECEIVER = PeerName.parse("02:00:00:00:00:0e");
     private static final long DF = Long.MIN_VALUE;
@@ -35,16 +35,14 @@ class AesGcmFrameCiphersTest {
 
     private final Random random = new Random(Seed.next(getClass()));
     private final byte[] key = bytes(32);
-    private final AesGcmFrameCiphers ciphers;
-    private final GcmKeys library;
+    private final Aead library;
     private final FrameSealer sealer;
     private final FrameOpener opener;
 
-    AesGcmFrameCiphersTest(GcmKeys library) {
+    EpochCiphersTest(Aead library) {
         this.library = library;
-        ciphers = new AesGcmFrameCiphers(library);
-        sealer = ciphers.sealer(key, SENDER, RECEIVER, 1);
-        opener = ciphers.opener(key, SENDER, RECEIVER, 1);
+        sealer = sealer(key);
+        opener = opener(SENDER, RECEIVER);
     }
 
     @Test
@@ -62,7 +60,8 @@ class AesGcmFrameCiphersTest {
             byte[] datagram = Datagram.seal(sealer, text, number);
             assertEquals(number | (long) epoch << EPOCH_SHIFT, Datagram.field(datagram));
             assertArrayEquals(
-                    ReferenceGcm.seal(key, SENDER, RECEIVER, Datagram.field(datagram), text),
+                    ReferenceAead.seal(
+                            library, key, SENDER, RECEIVER, Datagram.field(datagram), text),
                     datagram);
             assertTrue(sealer.renewKey());
         }
@@ -70,7 +69,7 @@ class AesGcmFrameCiphersTest {
 
     @Test
     void shouldMakeTheSameBytesWhenTheEndOfTheTextLiesElsewhere() {
-        FrameSealer other = ciphers.sealer(key, SENDER, RECEIVER, 1);
+        FrameSealer other = sealer(key);
         for (int number = 0; number < 100; number++) {
             byte[] text = bytes(1 + random.nextInt(9000));
             int headLength = random.nextInt(text.length);
@@ -85,11 +84,12 @@ class AesGcmFrameCiphersTest {
         Datagram.seal(sealer, bytes(10), 5);
         assertThrows(
                 IllegalStateException.class, () -> Datagram.sealGathered(sealer, bytes(10), 5, 5));
+        assertThrows(IllegalStateException.class, () -> Datagram.sealFrom(sealer, bytes(10), 5));
     }
 
     @Test
     void shouldNeverMakeANonceTwice() {
-        FrameSealer restless = new AesGcmSealer(library, 1, key, SENDER, RECEIVER, 100);
+        FrameSealer restless = new EpochSealer(library, 1, key, SENDER, RECEIVER, 100);
         Set<String> nonces = new HashSet<>();
         long[] numbers = new long[2];
         int epochs = 0;
@@ -120,13 +120,13 @@ class AesGcmFrameCiphersTest {
         long nextEpoch = 1L << EPOCH_SHIFT | 6;
         assertThrows(
                 IllegalStateException.class,
-                () -> sealer.seal(buffer, Datagram.TEXT_OFFSET, 10, nextEpoch));
+                () -> sealer.seal(buffer, Datagram.textOffset(sealer), 10, nextEpoch));
         assertNotNull(Datagram.open(opener, Datagram.seal(sealer, bytes(10), DF | 5)), "own path");
     }
 
     @Test
     void shouldTakeANewKeyAfterSoManyDatagrams() {
-        FrameSealer counting = new AesGcmSealer(library, 1, key, SENDER, RECEIVER, 10);
+        FrameSealer counting = new EpochSealer(library, 1, key, SENDER, RECEIVER, 10);
         for (int i = 0; i < 95; i++) {
             byte[] datagram = Datagram.seal(counting, bytes(20), i);
             assertEquals(i / 10, epoch(datagram));
@@ -147,7 +147,7 @@ class AesGcmFrameCiphersTest {
 
     @Test
     void shouldTellBeforeTheKeysRunOutAndStopWhenTheyHave() {
-        FrameSealer last = new AesGcmSealer(library, 1, key, SENDER, RECEIVER, 2);
+        FrameSealer last = new EpochSealer(library, 1, key, SENDER, RECEIVER, 2);
         long number = 0;
         int warned = -1;
         while (last.epochField() >>> EPOCH_SHIFT < EpochKeys.EPOCH_MAX) {
@@ -210,20 +210,29 @@ class AesGcmFrameCiphersTest {
     void shouldHaveAnotherKeyForEachSideAndPair() {
         byte[] datagram = Datagram.seal(sealer, bytes(50), 0);
         PeerName third = PeerName.parse("02:00:00:00:00:0f");
-        assertNull(Datagram.open(ciphers.opener(key, RECEIVER, SENDER, 1), datagram));
-        assertNull(Datagram.open(ciphers.opener(key, SENDER, third, 1), datagram));
-        assertNull(Datagram.open(ciphers.opener(key, third, RECEIVER, 1), datagram));
+        assertNull(Datagram.open(opener(RECEIVER, SENDER), datagram));
+        assertNull(Datagram.open(opener(SENDER, third), datagram));
+        assertNull(Datagram.open(opener(third, RECEIVER), datagram));
         assertNotNull(Datagram.open(opener, datagram));
     }
 
     @Test
     void shouldNeitherKeepNorChangeTheSessionKey() {
         byte[] lent = key.clone();
-        FrameSealer other = ciphers.sealer(lent, SENDER, RECEIVER, 1);
+        FrameSealer other = sealer(lent);
         assertArrayEquals(key, lent);
         Arrays.fill(lent, (byte) 0);
         assertNotNull(Datagram.open(opener, Datagram.seal(other, bytes(10), 0)));
         assertFalse(other.toString().contains("key="));
+    }
+
+    private FrameSealer sealer(byte[] sessionKey) {
+        return new EpochSealer(
+                library, 1, sessionKey, SENDER, RECEIVER, EpochSealer.DATAGRAMS_PER_KEY_MAX);
+    }
+
+    private FrameOpener opener(PeerName sender, PeerName receiver) {
+        return new EpochOpener(library, 1, key, sender, receiver);
     }
 
     private static int epoch(byte[] datagram) {

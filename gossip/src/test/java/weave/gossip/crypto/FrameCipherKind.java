@@ -6,6 +6,7 @@ import weave.core.peer.PeerName;
 
 /** Every implementation of {@link FrameSealer} and {@link FrameOpener}. */
 enum FrameCipherKind {
+    AEGIS(0),
     AES_GCM_OPENSSL(0),
     /** An array and a state of the JDK's cipher for each datagram; nothing that grows with it. */
     AES_GCM_JDK(1_300),
@@ -27,6 +28,7 @@ enum FrameCipherKind {
         return switch (this) {
             case AES_GCM_OPENSSL, AES_GCM_JDK ->
                     aesGcm().sealer(key, from(dialler), from(!dialler), 1);
+            case AEGIS -> aegis().sealer(key, from(dialler), from(!dialler), 1);
             case SODIUM -> new SodiumFrameCiphers().sealer(key, dialler, 1);
             case BOUNCY_CASTLE -> new SecretBoxFrameCiphers().sealer(key, dialler, 1);
         };
@@ -36,6 +38,7 @@ enum FrameCipherKind {
         return switch (this) {
             case AES_GCM_OPENSSL, AES_GCM_JDK ->
                     aesGcm().opener(key, from(dialler), from(!dialler), 1);
+            case AEGIS -> aegis().opener(key, from(dialler), from(!dialler), 1);
             case SODIUM -> new SodiumFrameCiphers().opener(key, dialler, 1);
             case BOUNCY_CASTLE -> new SecretBoxFrameCiphers().opener(key, dialler, 1);
         };
@@ -43,11 +46,18 @@ enum FrameCipherKind {
 
     /** The first byte that a change of is noticed: the sender's name chooses the connection. */
     int authenticFrom() {
-        return this == AES_GCM_OPENSSL || this == AES_GCM_JDK ? 0 : PeerName.LENGTH;
+        return this == SODIUM || this == BOUNCY_CASTLE ? PeerName.LENGTH : 0;
+    }
+
+    static AegisFrameCiphers aegis() {
+        return AegisFrameCiphers.ifAvailable()
+                .orElseThrow(() ->
+                        new AssertionError(
+                                "no AEGIS: " + AegisFrameCiphers.whyUnavailable().orElseThrow()));
     }
 
     private AesGcmFrameCiphers aesGcm() {
-        return new AesGcmFrameCiphers(this == AES_GCM_JDK ? GcmKeys.JDK : GcmKeys.OPENSSL);
+        return this == AES_GCM_JDK ? AesGcmFrameCiphers.ofJdk() : AesGcmFrameCiphers.suited();
     }
 
     private static PeerName from(boolean dialler) {

@@ -22,7 +22,6 @@ class FrameCipherTest {
     /** The compiler is at work in the first ones. */
     private static final int TRIES = 20;
 
-    private static final int TAG_LENGTH = FrameSealer.TAG_LENGTH;
     private static final int TEXT_LENGTH_MAX = 65_507 - Datagram.TEXT_OFFSET;
     private static final long DF = Long.MIN_VALUE;
 
@@ -44,11 +43,30 @@ class FrameCipherTest {
         shouldOpen(sealer, opener, 100, 1L << 47);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void shouldMakeTheSameBytesWhenThePlaintextLiesElsewhere(FrameCipherKind kind) {
+        FrameSealer inPlace = kind.sealer(key, true);
+        FrameSealer outOfPlace = kind.sealer(key, true);
+        FrameSealer gathering = kind.sealer(key, true);
+        for (int number = 0; number < 200; number++) {
+            byte[] text = bytes(number < 100 ? number : random.nextInt(9000));
+            byte[] expected = Datagram.seal(inPlace, text, number);
+            assertArrayEquals(expected, Datagram.sealFrom(outOfPlace, text, number));
+            int head = random.nextInt(text.length + 1);
+            assertArrayEquals(expected, Datagram.sealGathered(gathering, text, head, number));
+        }
+        boolean isNative =
+                kind != FrameCipherKind.AES_GCM_JDK && kind != FrameCipherKind.BOUNCY_CASTLE;
+        assertEquals(isNative, outOfPlace.sealsOutOfPlace());
+    }
+
     private void shouldOpen(FrameSealer sealer, FrameOpener opener, int length, long number) {
         byte[] text = bytes(length);
         for (long path : new long[] {0, DF}) {
             byte[] datagram = Datagram.seal(sealer, text, path | number);
-            byte[] sealed = Arrays.copyOfRange(datagram, Datagram.TEXT_OFFSET, datagram.length);
+            byte[] sealed =
+                    Arrays.copyOfRange(datagram, Datagram.textOffset(sealer), datagram.length);
             assertFalse(length > 8 && Arrays.equals(text, sealed), "in clear");
             assertEquals(number, opener.number(Datagram.field(datagram)));
             assertArrayEquals(text, Datagram.open(opener, datagram));
@@ -92,7 +110,9 @@ class FrameCipherTest {
     void shouldRefuseAnyLengthWithoutAnException(FrameCipherKind kind) {
         FrameOpener opener = kind.opener(key, true);
         UnsafeBuffer buffer = Datagram.direct(new byte[100]);
-        int[] lengths = {Integer.MIN_VALUE, -2, -1, 0, 1, 15, 16, 17, 86, 87, Integer.MAX_VALUE};
+        int[] lengths = {
+            Integer.MIN_VALUE, -2, -1, 0, 1, 15, 16, 17, 31, 32, 33, 86, 87, Integer.MAX_VALUE
+        };
         for (int length : lengths) {
             assertFalse(opener.open(buffer, Datagram.BOX_OFFSET, length, 0), () -> "" + length);
         }
@@ -122,13 +142,16 @@ class FrameCipherTest {
         UnsafeBuffer buffer = Datagram.direct(new byte[400]);
         int text = 200;
         int length = 50;
-        kind.sealer(key, true).seal(buffer, text, length, 0);
+        FrameSealer sealer = kind.sealer(key, true);
+        sealer.seal(buffer, text, length, 0);
         byte[] after = Datagram.bytes(buffer);
         for (int i = 0; i < after.length; i++) {
-            boolean own = i >= text - TAG_LENGTH && i < text + length;
+            boolean own = i >= text - sealer.tagLength() && i < text + length;
             assertTrue(own || after[i] == 0, "byte " + i);
         }
-        assertTrue(kind.opener(key, true).open(buffer, text - TAG_LENGTH, TAG_LENGTH + length, 0));
+        assertTrue(
+                kind.opener(key, true)
+                        .open(buffer, text - sealer.tagLength(), sealer.tagLength() + length, 0));
     }
 
     @ParameterizedTest
@@ -137,6 +160,7 @@ class FrameCipherTest {
         UnsafeBuffer buffer = Datagram.direct(new byte[2000]);
         FrameSealer sealer = kind.sealer(key, true);
         FrameOpener opener = kind.opener(key, true);
+        UnsafeBuffer source = Datagram.direct(new byte[2000]);
         long[] number = new long[1];
         int runs = 5_000;
         for (int length : new int[] {64, 1400}) {
@@ -146,8 +170,13 @@ class FrameCipherTest {
                             runs,
                             () -> {
                                 long field = number[0]++;
-                                sealer.seal(buffer, Datagram.TEXT_OFFSET, length, field);
-                                int box = TAG_LENGTH + length;
+                                int text = Datagram.textOffset(sealer);
+                                if (field % 2 == 0) {
+                                    sealer.seal(buffer, text, length, field);
+                                } else {
+                                    sealer.sealFrom(buffer, text, source, 0, length, field);
+                                }
+                                int box = sealer.tagLength() + length;
                                 opener.open(buffer, Datagram.BOX_OFFSET, box, field);
                             });
             long each = allocated / (2L * runs);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,36 @@ class NegotiatedFrameCiphersTest {
         assertEquals("aes-256-gcm", one.name());
         assertEquals(true, one.renewsKeys());
         assertTalk(one, two);
+    }
+
+    @Test
+    void shouldChooseAlikeWhenTheEndsOfferDifferentCiphers() {
+        List<String> names = List.of("aegis-128l", "aes-256-gcm", "secretbox");
+        List<NegotiatedFrameCiphers> peers =
+                List.of(
+                        ciphers.with(FrameCipherKind.aegis()),
+                        ciphers,
+                        NegotiatedFrameCiphers.secretBoxesOnly(SecretBoxes.suited()));
+        for (int i = 0; i < peers.size(); i++) {
+            for (int j = 0; j < peers.size(); j++) {
+                FrameCipher one =
+                        peers.get(i).create(ONE, request(TWO, true, peers.get(j).features()), 1);
+                FrameCipher two =
+                        peers.get(j).create(TWO, request(ONE, false, peers.get(i).features()), 1);
+                assertEquals(names.get(Math.max(i, j)), one.name());
+                assertEquals(one.name(), two.name());
+                assertEquals(!one.name().equals("secretbox"), one.renewsKeys());
+                assertTalk(one, two);
+            }
+        }
+    }
+
+    @Test
+    void shouldPreferAegisWhenTheNeighbourListsItLast() {
+        NegotiatedFrameCiphers all = ciphers.with(FrameCipherKind.aegis());
+        assertEquals(Map.of("WeavedCiphers", "aegis-128l aes-256-gcm"), all.features());
+        Map<String, String> reversed = Map.of("WeavedCiphers", "x aes-256-gcm aegis-128l");
+        assertEquals("aegis-128l", all.create(ONE, request(TWO, true, reversed), 1).name());
     }
 
     @Test

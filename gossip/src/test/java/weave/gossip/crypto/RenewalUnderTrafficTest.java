@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Random;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import weave.core.peer.PeerName;
 import weave.core.sleeve.DatagramSink;
 import weave.core.sleeve.SleeveDecoder;
@@ -28,12 +29,13 @@ class RenewalUnderTrafficTest {
     private final byte[] key = new byte[32];
     private final List<byte[]> wire = new ArrayList<>();
     private final int[] seen = new int[FRAMES];
-    private final SleeveDecoder decoder =
-            new SleeveDecoder(AesGcmFrameCiphers.suited().opener(key, SENDER, RECEIVER, 1));
+    private SleeveDecoder decoder;
 
-    @Test
-    void shouldLoseNothingAndTakeNothingTwice() {
-        AesGcmSealer sealer = new AesGcmSealer(GcmKeys.suited(), 1, key, SENDER, RECEIVER, 400);
+    @ParameterizedTest
+    @EnumSource(names = {"GCM_OPENSSL", "AEGIS"})
+    void shouldLoseNothingAndTakeNothingTwice(Aead aead) {
+        decoder = new SleeveDecoder(new EpochOpener(aead, 1, key, SENDER, RECEIVER));
+        EpochSealer sealer = new EpochSealer(aead, 1, key, SENDER, RECEIVER, 400);
         SleeveEncoder encoder = new SleeveEncoder(SENDER.value(), sealer, new Wire());
         UnsafeBuffer frame = new UnsafeBuffer(new byte[60]);
         for (int i = 0; i < FRAMES; i++) {
@@ -62,7 +64,7 @@ class RenewalUnderTrafficTest {
         for (int i = 0; i < FRAMES; i++) {
             assertEquals(1, seen[i], "frame " + i);
         }
-        long epochs = sealer.epochField() >>> AesGcmSealer.NUMBER_BITS;
+        long epochs = sealer.epochField() >>> EpochSealer.NUMBER_BITS;
         assertTrue(epochs > 20 && replayed > 1000, epochs + " epochs, " + replayed + " replays");
     }
 

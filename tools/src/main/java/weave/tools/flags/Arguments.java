@@ -129,11 +129,12 @@ final class Arguments {
         return password == null ? null : password.getBytes(StandardCharsets.UTF_8);
     }
 
-    boolean secretBoxesOnly(String given) {
+    CipherChoice frameCipher(String given) {
         return switch (word(given, "auto")) {
-            case "auto" -> false;
-            case "secretbox" -> true;
-            default -> throw wrong("--frame-cipher", given, "auto or secretbox");
+            case "auto" -> CipherChoice.AUTO;
+            case "aes-256-gcm" -> CipherChoice.AES_GCM;
+            case "secretbox" -> CipherChoice.SECRET_BOX;
+            default -> throw wrong("--frame-cipher", given, "auto, aes-256-gcm or secretbox");
         };
     }
 

@@ -23,7 +23,7 @@ import weave.tools.http.HttpAddress;
  * @param port of TCP and UDP
  * @param name this peer's name; {@code null} to find one
  * @param password {@code null} without one; never shown
- * @param secretBoxesOnly whether frames are encrypted as Weave Net's peers do it, with every peer
+ * @param frameCipher restricts the ciphers that sleeve offers
  * @param keyLog the file for the keys of encrypted connections; empty if they are secret
  * @param connectionLimit 0 for no limit
  * @param topologyDeltas whether weaved neighbours are told what changed in the topology instead of
@@ -54,7 +54,7 @@ public record NodeConfig(
         PeerName name,
         String nickname,
         byte[] password,
-        boolean secretBoxesOnly,
+        CipherChoice frameCipher,
         Optional<Path> keyLog,
         TrustedSubnets trustedSubnets,
         int connectionLimit,
@@ -139,7 +139,7 @@ public record NodeConfig(
                 arguments.name(options.name),
                 arguments.nickname(options.nickname),
                 arguments.password(options.password),
-                arguments.secretBoxesOnly(options.frameCipher),
+                arguments.frameCipher(options.frameCipher),
                 arguments.keyLog(options.keyLog),
                 arguments.trustedSubnets(options.trustedSubnets),
                 arguments.connectionLimit(options.connectionLimit),

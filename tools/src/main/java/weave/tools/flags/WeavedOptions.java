@@ -93,10 +93,11 @@ final class WeavedOptions {
 
     @Option(
             names = "--frame-cipher",
-            paramLabel = "auto|secretbox",
+            paramLabel = "<cipher>",
             description =
-                    "What encrypts frames: auto for the best that both ends know, or secretbox"
-                            + " for what Weave Net's peers speak, with every peer. [auto]")
+                    "Cipher for sleeve between weaved peers: auto (AEGIS-128L where both ends"
+                            + " have it), aes-256-gcm, or secretbox, which Weave Net's peers"
+                            + " always get. [auto]")
     String frameCipher;
 
     @Option(

@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import weave.core.fastdp.EspKernel;
+import weave.gossip.crypto.AegisFrameCiphers;
 import weave.gossip.crypto.AesGcmFrameCiphers;
 import weave.gossip.crypto.NegotiatedFrameCiphers;
 import weave.gossip.crypto.SecretBoxes;
 import weave.kernel.xfrm.XfrmTunnels;
 import weave.linux.LinuxException;
 import weave.tools.firewall.EspFirewall;
+import weave.tools.flags.CipherChoice;
 import weave.tools.flags.NodeConfig;
 import weave.tools.host.HostException;
 import weave.tools.rules.FirewallException;
@@ -30,10 +32,18 @@ final class NodeEncryption {
         }
         SecretBoxes secretBoxes = SecretBoxes.suited();
         NegotiatedFrameCiphers ciphers =
-                config.secretBoxesOnly()
+                config.frameCipher() == CipherChoice.SECRET_BOX
                         ? NegotiatedFrameCiphers.secretBoxesOnly(secretBoxes)
                         : new NegotiatedFrameCiphers(secretBoxes, AesGcmFrameCiphers.suited());
-        LOG.log(Level.INFO, "Encryption: " + ciphers.description());
+        String note = "";
+        if (config.frameCipher() == CipherChoice.AUTO) {
+            ciphers = AegisFrameCiphers.ifAvailable().map(ciphers::with).orElse(ciphers);
+            note =
+                    AegisFrameCiphers.whyUnavailable()
+                            .map(why -> "; no " + AegisFrameCiphers.NAME + ": " + why)
+                            .orElse("");
+        }
+        LOG.log(Level.INFO, "Encryption: " + ciphers.description() + note);
         return ciphers;
     }
 

@@ -93,6 +93,37 @@ class EncryptionIT {
         assertEquals("encrypted", word(one, three));
     }
 
+    /** The MTU of a connection depends on its cipher's tag, so each must carry full packets. */
+    @Test
+    void shouldUseTheBestCommonCipherWhenOneHostIsRestricted() throws Exception {
+        String password = "--password=" + PASSWORD;
+        one.start(password, "--mtu=1500");
+        two.start(password, "--mtu=1500", one.address());
+        one.awaitConnectedTo(two);
+        Container first = lab.container(one, 1500);
+        assertCarries(first, two, "aegis-128l", 1398);
+        assertFalse(hasLoadedOpenssl(one), "OpenSSL costs memory although no connection uses it");
+
+        three.start(password, "--mtu=1500", "--frame-cipher=aes-256-gcm", one.address());
+        three.awaitConnectedTo(one, two);
+        assertCarries(first, three, "aes-256-gcm", 1414);
+        assertFalse(three.get("/report").contains("aegis"));
+        assertTrue(hasLoadedOpenssl(one));
+    }
+
+    private void assertCarries(Container from, Host to, String cipher, int mtu) throws Exception {
+        Container container = lab.container(to, 1500);
+        from.awaitReaches(container, Host.SOON);
+        Traffic.tcpBothWays(from, container, 2_000_000);
+        assertTrue(to.get("/report").contains("\"cipher\": \"" + cipher + "\""));
+        to.awaitConnection("established", "mtu=" + mtu, Host.SOON);
+        assertEquals(0, to.counter("ReceiveForged"));
+    }
+
+    private static boolean hasLoadedOpenssl(Host host) {
+        return read(Path.of("/proc/" + host.pid() + "/maps")).contains("libcrypto.so");
+    }
+
     /** The first word behind the state of the connection with a host. */
     private static String word(Host from, Host with) {
         return from.connections().stream()

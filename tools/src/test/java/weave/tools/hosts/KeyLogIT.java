@@ -25,7 +25,7 @@ class KeyLogIT {
     @RegisterExtension final Lab lab = Lab.sleeve();
 
     @ParameterizedTest
-    @ValueSource(strings = {"auto", "secretbox"})
+    @ValueSource(strings = {"auto", "aes-256-gcm", "secretbox"})
     void shouldShowWhatIsEncryptedWhenKeysAreLogged(String cipher) throws IOException {
         Host one = lab.host("one");
         Host two = lab.host("two");

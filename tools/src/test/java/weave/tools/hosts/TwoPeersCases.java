@@ -144,10 +144,10 @@ abstract class TwoPeersCases {
     @Test
     void shouldTellTheCipher() {
         for (Host host : new Host[] {one, two}) {
-            boolean told = host.get("/report").contains("\"cipher\": \"aes-256-gcm\"");
+            boolean told = host.get("/report").contains("\"cipher\": \"aegis-128l\"");
             assertEquals(password() != null, told);
             host.awaitLog(
-                    password() == null ? "Encryption: off" : "Encryption: aes-256-gcm .* libsodium",
+                    password() == null ? "Encryption: off" : "Encryption: aegis-128l by libsodium",
                     Host.SOON);
         }
     }

@@ -51,6 +51,8 @@ class PackageIT {
         assertTrue(machine.run("weave status").contains("(told)"), "the flags are not heeded");
         // A JVM that may not do without the cache ends if it does not fit.
         machine.run("WEAVED_JAVA_OPTS=-XX:AOTMode=on weaved --version");
+        machine.run("weave-bench seal-aegis --small --sizes 64");
+        machine.run("grep -q libsodium /usr/share/doc/weaved/sbom.json");
         machine.run("ip netns add one; ip netns add two; weave attach one");
         String address = machine.run("weave attach two").strip();
         machine.run(PING + "-c 1 " + address);
