@@ -1,6 +1,7 @@
 package weave.bench;
 
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import weave.bench.scenario.Scenario;
@@ -26,6 +27,8 @@ final class MemoryCommand implements Runnable {
 
     @Override
     public void run() {
-        MemoryMeasurements.run(List.of(Scenario.values()), plan.plan(), output);
+        List<Scenario> available =
+                Stream.of(Scenario.values()).filter(Scenario::isAvailable).toList();
+        MemoryMeasurements.run(available, plan.plan(), output);
     }
 }

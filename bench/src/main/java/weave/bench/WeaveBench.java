@@ -48,6 +48,7 @@ import weave.linux.bpf.VerifierException;
             DnsCommand.class,
             CniCommand.class,
             PolicyCommand.class,
+            CiphersCommand.class,
             MeshCommand.class,
             PageCommand.class
         })

@@ -42,6 +42,20 @@ class WeaveBenchTest {
     }
 
     @Test
+    void shouldReportTheRatioWhenComparingCiphers() throws Exception {
+        assertEquals(
+                0,
+                run("ciphers", "--small", "--sizes", "1400", "--iterations", "1", "--json", "-"));
+        JsonNode results = new ObjectMapper().readTree(out.toString()).get("results");
+        assertEquals(2, results.size());
+        for (JsonNode result : results) {
+            double ratio =
+                    result.get("aegisNanos").asDouble() / result.get("aesGcmNanos").asDouble();
+            assertEquals(ratio, result.get("ratio").asDouble(), 1e-6);
+        }
+    }
+
+    @Test
     void shouldWriteJsonToAFile(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("result.json");
         assertEquals(0, run("checksum", "--small", "--json", file.toString()));

@@ -15,7 +15,7 @@ final class EncodeWork implements Work {
         frames = Frames.udp(frameLength);
         buffer = frames.buffer();
         encoder = new SleeveEncoder(Names.SELF, null, sink);
-        encoder.maxPayload(Path.maxPayload(frameLength, false));
+        encoder.maxPayload(Path.maxPayload(frameLength, 0));
     }
 
     /** Holds the datagrams of the last burst. */

@@ -3,6 +3,7 @@ package weave.bench.scenario;
 import org.agrona.MutableDirectBuffer;
 import weave.core.forward.Verdict;
 import weave.core.frame.FrameClass;
+import weave.core.overlay.FrameSealer;
 import weave.core.sleeve.PathDecision;
 import weave.core.sleeve.SleeveDecoder;
 import weave.core.sleeve.SleeveEncoder;
@@ -23,15 +24,14 @@ final class EngineWork implements Work {
         frames = Frames.udp(frameLength);
         buffer = frames.buffer();
         egress = new Egress(frames);
-        encoder = new SleeveEncoder(Names.SELF, sealing.sealer(), wire);
+        FrameSealer sealer = sealing.sealer();
+        int tagLength = sealer == null ? 0 : sealer.tagLength();
+        encoder = new SleeveEncoder(Names.SELF, sealer, wire);
         decoder = new SleeveDecoder(sealing.opener());
         ingress = new Ingress(frames);
-        int maxPayload = Path.maxPayload(frameLength, sealing.isSealed());
+        int maxPayload = Path.maxPayload(frameLength, tagLength);
         encoder.maxPayload(maxPayload);
-        mtu =
-                maxPayload
-                        + SleeveLayout.UDP_OVERHEAD
-                        - SleeveLayout.totalOverhead(sealing.isSealed());
+        mtu = maxPayload + SleeveLayout.UDP_OVERHEAD - SleeveLayout.totalOverhead(tagLength);
     }
 
     @Override

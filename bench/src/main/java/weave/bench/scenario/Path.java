@@ -12,9 +12,12 @@ final class Path {
     /**
      * Returns the greatest payload of a datagram. It is the usual one, or more if a frame of this
      * length needs it.
+     *
+     * @param tagLength of the cipher; 0 without encryption
      */
-    static int maxPayload(int frameLength, boolean sealed) {
-        int alone = SleeveLayout.packetOverhead(sealed) + SleeveLayout.FRAME_OVERHEAD + frameLength;
+    static int maxPayload(int frameLength, int tagLength) {
+        int alone =
+                SleeveLayout.packetOverhead(tagLength) + SleeveLayout.FRAME_OVERHEAD + frameLength;
         return Math.max(PAYLOAD_USUAL, alone);
     }
 }

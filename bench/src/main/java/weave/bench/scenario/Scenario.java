@@ -2,6 +2,7 @@ package weave.bench.scenario;
 
 import java.util.Locale;
 import java.util.function.IntFunction;
+import weave.gossip.crypto.AegisFrameCiphers;
 
 /** The scenarios that can be measured in memory. */
 public enum Scenario {
@@ -31,7 +32,7 @@ public enum Scenario {
             false,
             frameLength -> new OpenWork(frameLength, Sealing.SECRET_BOX_JAVA)),
     SEAL_AES(
-            "sealed with AES-256-GCM, as between two weaved peers, by OpenSSL if it is there",
+            "sealed with AES-256-GCM, by OpenSSL if it is there",
             false,
             frameLength -> new SealWork(frameLength, Sealing.AES_GCM)),
     SEAL_AES_SHARED(
@@ -50,6 +51,11 @@ public enum Scenario {
             "the same opened",
             false,
             frameLength -> new OpenWork(frameLength, Sealing.AES_GCM_JAVA)),
+    SEAL_AEGIS(
+            "sealed with AEGIS-128L by libsodium, the default between two weaved peers",
+            false,
+            frameLength -> new SealWork(frameLength, Sealing.AEGIS)),
+    OPEN_AEGIS("the same opened", false, frameLength -> new OpenWork(frameLength, Sealing.AEGIS)),
     FORWARD(
             "MAC addresses of a captured frame learned and looked up, its way decided",
             true,
@@ -91,7 +97,11 @@ public enum Scenario {
     ENGINE_AES(
             "the same with AES-256-GCM",
             false,
-            frameLength -> new EngineWork(frameLength, Sealing.AES_GCM));
+            frameLength -> new EngineWork(frameLength, Sealing.AES_GCM)),
+    ENGINE_AEGIS(
+            "the same with AEGIS-128L",
+            false,
+            frameLength -> new EngineWork(frameLength, Sealing.AEGIS));
 
     private final String summary;
     private final boolean allocationFree;
@@ -117,6 +127,12 @@ public enum Scenario {
      */
     boolean headersOnly() {
         return this == DECODE || this == FORWARD;
+    }
+
+    /** Whether this host has the library and the CPU instructions that the work needs. */
+    public boolean isAvailable() {
+        boolean needsAegis = this == SEAL_AEGIS || this == OPEN_AEGIS || this == ENGINE_AEGIS;
+        return !needsAegis || AegisFrameCiphers.ifAvailable().isPresent();
     }
 
     /** Tells whether the work must not allocate a single byte of heap. */

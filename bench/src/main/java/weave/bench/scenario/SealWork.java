@@ -28,7 +28,7 @@ final class SealWork implements Work {
     }
 
     private int tagOffset(int index) {
-        return frames.offset(index) - FrameSealer.TAG_LENGTH;
+        return frames.offset(index) - sealer.tagLength();
     }
 
     MutableDirectBuffer buffer() {
@@ -36,7 +36,7 @@ final class SealWork implements Work {
     }
 
     int sealedLength() {
-        return FrameSealer.TAG_LENGTH + frames.length();
+        return sealer.tagLength() + frames.length();
     }
 
     @Override

@@ -50,7 +50,7 @@ class ScenarioTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"ENGINE", "ENGINE_SEALED", "ENGINE_AES"})
+    @EnumSource(names = {"ENGINE", "ENGINE_SEALED", "ENGINE_AES", "ENGINE_AEGIS"})
     void shouldDeliverEveryFrameThroughTheEngine(Scenario scenario) {
         for (int frameLength : new int[] {Frames.LENGTH_MIN, 1400, Frames.LENGTH_MAX}) {
             try (Work work = scenario.prepare(frameLength)) {
@@ -61,7 +61,7 @@ class ScenarioTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"OPEN", "OPEN_JAVA", "OPEN_AES", "OPEN_AES_JAVA"})
+    @EnumSource(names = {"OPEN", "OPEN_JAVA", "OPEN_AES", "OPEN_AES_JAVA", "OPEN_AEGIS"})
     void shouldOpenEverythingThatWasSealed(Scenario scenario) {
         try (Work work = scenario.prepare(1400)) {
             assertEquals(work.frames(), work.run());
