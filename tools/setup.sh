@@ -7,7 +7,8 @@ NEEDED='
 git                             git                 clone releases
 mvn                             maven               build
 gcc                             gcc                 build tests lint
-/usr/include/string.h           libc6-dev           tests lint
+/usr/include/string.h           libc6-dev           build tests lint
+make                            make                build
 /usr/include/linux/if_tun.h     linux-libc-dev      tests lint
 libsodium.so.                   libsodium23         tests
 libcrypto.so.3                  libssl3             tests
@@ -23,7 +24,7 @@ arping                          iputils-arping      hosts demo
 iperf3                          iperf3              hosts demo
 tcpdump                         tcpdump             hosts demo
 tshark                          tshark              hosts
-curl                            curl                hosts demo
+curl                            curl                build hosts demo
 iptables                        iptables            hosts demo cluster
 nft                             nftables            cluster
 ipset                           ipset               hosts

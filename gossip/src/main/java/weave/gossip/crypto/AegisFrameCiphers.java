@@ -29,7 +29,7 @@ public final class AegisFrameCiphers {
             return Optional.of(
                     "it needs libsodium 1.0.19 or later, found "
                             + found
-                            + "; install one, or build weaved with micromamba to bundle it");
+                            + "; install one, or build weaved online to bundle it");
         }
         return Aegis128L.isAccelerated()
                 ? Optional.empty()

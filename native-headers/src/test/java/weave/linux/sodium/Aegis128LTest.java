@@ -26,7 +26,7 @@ class Aegis128LTest {
 
     @BeforeAll
     static void requireTheLibrary() {
-        assertTrue(Aegis128L.isPresent(), "no libsodium with AEGIS: build online with micromamba");
+        assertTrue(Aegis128L.isPresent(), "no libsodium with AEGIS: build online");
     }
 
     @AfterEach
