@@ -131,4 +131,15 @@ public final class Ipv4 {
     static void putWord(MutableDirectBuffer buffer, int offset, int value) {
         buffer.putShort(offset, (short) value, ByteOrder.BIG_ENDIAN);
     }
+
+    /**
+     * The sum of a header without the fields in which the segments of a GSO frame differ: total
+     * length, identification and checksum.
+     */
+    static int sumOfCommonFields(DirectBuffer buffer, int offset) {
+        int sum = Checksum.sum(buffer, offset, headerLength(buffer, offset));
+        sum = Checksum.subtract(sum, totalLength(buffer, offset));
+        sum = Checksum.subtract(sum, identification(buffer, offset));
+        return Checksum.subtract(sum, word(buffer, offset + CHECKSUM_OFFSET));
+    }
 }

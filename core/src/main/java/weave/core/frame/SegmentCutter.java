@@ -49,12 +49,11 @@ public final class SegmentCutter {
     private int payload;
 
     // Computed once for all segments.
+    private final HeaderWords headers = new HeaderWords();
     private int pseudoHeaderSum;
     private int identification;
     private int sequence;
     private int tcpFlags;
-
-    /** The sum of the IPv4 header without its total length, identification and checksum. */
     private int ipv4Sum;
 
     /**
@@ -142,13 +141,16 @@ public final class SegmentCutter {
 
     /** Writes the whole frame but for the transport checksum; returns the frame's length. */
     private int putHeaders(int index, MutableDirectBuffer to, int at) {
-        to.putBytes(at, buffer, frameOffset, payload);
+        if (payload <= HeaderWords.LENGTH_MAX) {
+            headers.write(to, at);
+        } else {
+            to.putBytes(at, buffer, frameOffset, payload);
+        }
         int length = payload + payloadLength(index);
         if (ipv4) {
-            int own = identification + index & 0xFFFF;
-            int sum = Checksum.add(Checksum.add(ipv4Sum, length - ip), own);
-            Ipv4.putWord(to, at + ip + Ipv4.TOTAL_LENGTH_OFFSET, length - ip);
-            Ipv4.putWord(to, at + ip + Ipv4.IDENTIFICATION_OFFSET, own);
+            int lengthAndId = length - ip << Short.SIZE | identification + index & 0xFFFF;
+            int sum = Checksum.addInt(ipv4Sum, lengthAndId);
+            to.putInt(at + ip + Ipv4.TOTAL_LENGTH_OFFSET, lengthAndId, ByteOrder.BIG_ENDIAN);
             Ipv4.putWord(to, at + ip + Ipv4.CHECKSUM_OFFSET, Checksum.complement(sum));
         } else {
             int ipv6Payload = length - ip - Ipv6.HEADER_LENGTH;
@@ -255,14 +257,14 @@ public final class SegmentCutter {
     }
 
     private void readCommonFields() {
+        if (payload <= HeaderWords.LENGTH_MAX) {
+            headers.read(buffer, frameOffset, payload);
+        }
         int header = frameOffset + ip;
         if (ipv4) {
             pseudoHeaderSum = Checksum.pseudoHeaderIpv4(buffer, header, protocol());
             identification = Ipv4.identification(buffer, header);
-            int sum = Checksum.sum(buffer, header, transport - ip);
-            sum = Checksum.subtract(sum, Ipv4.totalLength(buffer, header));
-            sum = Checksum.subtract(sum, identification);
-            ipv4Sum = Checksum.subtract(sum, Ipv4.word(buffer, header + Ipv4.CHECKSUM_OFFSET));
+            ipv4Sum = Ipv4.sumOfCommonFields(buffer, header);
         } else {
             pseudoHeaderSum = Checksum.pseudoHeaderIpv6(buffer, header, protocol());
         }

@@ -1,5 +1,6 @@
 package weave.core.frame;
 
+import java.nio.ByteOrder;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -27,6 +28,13 @@ final class SegmentHeaders {
     private int transport;
     private int length;
 
+    // Read when the first other frame is compared; until then the masks are null.
+    private final HeaderWords words = new HeaderWords();
+    private long[] masks;
+    private int identification;
+    private boolean dontFragment;
+    private int ipv4Sum;
+
     /**
      * Looks at a frame, with which others are compared later.
      *
@@ -35,6 +43,7 @@ final class SegmentHeaders {
     boolean parse(MutableDirectBuffer memory, int offset, int frameLength) {
         buffer = memory;
         frame = offset;
+        masks = null;
         return parseIp(offset, frameLength)
                 && (tcp ? parseTcp(offset, frameLength) : parseUdp(offset, frameLength));
     }
@@ -115,38 +124,40 @@ final class SegmentHeaders {
 
     /**
      * Whether another frame has the headers of segment {@code index} behind this one: all but
-     * lengths, identification, sequence, flags and checksums must be the same.
+     * lengths, identification, sequence, flags and checksums must be the same. An IPv4 header
+     * checksum is verified.
      *
      * @param frameLength at least {@link #length}
      */
     boolean areThoseOf(int offset, int frameLength, int index) {
-        return differences(offset) == 0
+        if (masks == null) {
+            prepareComparison();
+        }
+        return words.matches(buffer, offset, masks)
                 && (ipv4
-                        ? isNextIpv4(offset, frameLength, index)
+                        ? isNextIpv4(offset + IP, frameLength - IP, index)
                         : Ipv6.payloadLength(buffer, offset + IP) == frameLength - transport)
                 && (tcp || isWholeUdp(offset, frameLength));
     }
 
-    /** Returns 0 if two frames differ only in the bytes that {@link HeaderMasks} masks out. */
-    private long differences(int offset) {
-        long[] masks = HeaderMasks.of(ipv4, tcp);
-        // The last word overlaps the one before it, so that nothing behind the headers is read.
-        int last = length - Long.BYTES;
-        long bits = (buffer.getLong(offset + last) ^ buffer.getLong(frame + last)) & masks[last];
-        for (int at = 0; at < last; at += Long.BYTES) {
-            bits |= (buffer.getLong(offset + at) ^ buffer.getLong(frame + at)) & masks[at];
+    private void prepareComparison() {
+        masks = HeaderMasks.of(ipv4, tcp);
+        words.read(buffer, frame, length);
+        if (ipv4) {
+            identification = Ipv4.identification(buffer, frame + IP);
+            dontFragment = Ipv4.dontFragment(buffer, frame + IP);
+            ipv4Sum = Ipv4.sumOfCommonFields(buffer, frame + IP);
         }
-        return bits;
     }
 
-    private boolean isNextIpv4(int offset, int frameLength, int index) {
-        int header = offset + IP;
+    private boolean isNextIpv4(int header, int packetLength, int index) {
+        int lengthAndId = buffer.getInt(header + Ipv4.TOTAL_LENGTH_OFFSET, ByteOrder.BIG_ENDIAN);
+        int checksum = Ipv4.word(buffer, header + Ipv4.CHECKSUM_OFFSET);
         // A kernel that segments the frame again counts the identifications up from the first; with
         // DF they do not matter.
-        int expected = Ipv4.identification(buffer, frame + IP) + index & 0xFFFF;
-        return Ipv4.totalLength(buffer, header) == frameLength - IP
-                && (Ipv4.dontFragment(buffer, header)
-                        || Ipv4.identification(buffer, header) == expected);
+        return lengthAndId >>> Short.SIZE == packetLength
+                && (dontFragment || (short) lengthAndId == (short) (identification + index))
+                && Checksum.add(Checksum.addInt(ipv4Sum, lengthAndId), checksum) == 0xFFFF;
     }
 
     /**
@@ -155,12 +166,12 @@ final class SegmentHeaders {
      * @param partial whether the transport checksum is left to us, and there is nothing to verify
      */
     boolean isIntact(int offset, int frameLength, boolean partial) {
-        if (ipv4 && Checksum.sum(buffer, offset + IP, Ipv4.HEADER_LENGTH_MIN) != 0xFFFF) {
-            return false;
-        }
-        if (partial) {
-            return true;
-        }
+        return (!ipv4 || Checksum.sum(buffer, offset + IP, Ipv4.HEADER_LENGTH_MIN) == 0xFFFF)
+                && (partial || hasTransportChecksum(offset, frameLength));
+    }
+
+    /** Whether the TCP or UDP checksum of a frame with such headers is right. */
+    boolean hasTransportChecksum(int offset, int frameLength) {
         int transportLength = frameLength - transport;
         int sum = Checksum.sum(buffer, offset + transport, transportLength);
         return Checksum.add(Checksum.add(pseudoHeader(offset), transportLength), sum) == 0xFFFF;

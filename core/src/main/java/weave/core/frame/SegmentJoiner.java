@@ -95,7 +95,7 @@ public final class SegmentJoiner {
                 || ipLength > IP_LENGTH_MAX
                 || !headers.areThoseOf(offset, length, segments)
                 || headers.isTcp() && !isNextTcp(offset)
-                || !headers.isIntact(offset, length, partial)) {
+                || !partial && !headers.hasTransportChecksum(offset, length)) {
             return false;
         }
         segments++;

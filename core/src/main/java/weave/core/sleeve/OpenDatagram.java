@@ -65,12 +65,8 @@ final class OpenDatagram {
 
     /** Writes the head of a record; returns where its frame is to be written. */
     int addRecord(long source, long destination, int frameLength) {
-        MutableDirectBuffer buffer = sink.buffer();
         int record = offset + length;
-        SleeveLayout.putName(buffer, record + SleeveLayout.SOURCE_OFFSET, source);
-        SleeveLayout.putName(buffer, record + SleeveLayout.DESTINATION_OFFSET, destination);
-        buffer.putShort(
-                record + SleeveLayout.LENGTH_OFFSET, (short) frameLength, ByteOrder.BIG_ENDIAN);
+        SleeveLayout.putRecordHead(sink.buffer(), record, source, destination, frameLength);
         length += SleeveLayout.FRAME_OVERHEAD + frameLength;
         records++;
         return record + SleeveLayout.FRAME_OVERHEAD;

@@ -86,15 +86,10 @@ public final class SleeveDecoder {
         int frameLength = length - overhead - SleeveLayout.FRAME_OVERHEAD;
         boolean matches =
                 frameLength >= 0
-                        && frameLength(buffer, record) == frameLength
-                        && SleeveLayout.name(buffer, record + SleeveLayout.SOURCE_OFFSET) == source
-                        && SleeveLayout.name(buffer, record + SleeveLayout.DESTINATION_OFFSET)
-                                == destination;
+                        && frameLength <= 0xFFFF
+                        && SleeveLayout.hasRecordHead(
+                                buffer, record, source, destination, frameLength);
         return matches ? record + SleeveLayout.FRAME_OVERHEAD : NO_FRAME;
-    }
-
-    private static int frameLength(DirectBuffer buffer, int record) {
-        return buffer.getShort(record + SleeveLayout.LENGTH_OFFSET, ByteOrder.BIG_ENDIAN) & 0xFFFF;
     }
 
     private int openSealed(MutableDirectBuffer buffer, int offset, int length) {
@@ -118,7 +113,9 @@ public final class SleeveDecoder {
         int record = offset + overhead;
         while (end - record >= SleeveLayout.FRAME_OVERHEAD) {
             int frame = record + SleeveLayout.FRAME_OVERHEAD;
-            int length = frameLength(buffer, record);
+            int length =
+                    buffer.getShort(record + SleeveLayout.LENGTH_OFFSET, ByteOrder.BIG_ENDIAN)
+                            & 0xFFFF;
             if (length > end - frame) {
                 return TRUNCATED_RECORD;
             }

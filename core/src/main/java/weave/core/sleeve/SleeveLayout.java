@@ -139,6 +139,24 @@ public final class SleeveLayout {
         return source & ~MARK_PARTIAL_CHECKSUM;
     }
 
+    /** Writes the head of a record, as two overlapping words. */
+    static void putRecordHead(
+            MutableDirectBuffer buffer, int record, long source, long destination, int length) {
+        buffer.putLong(record + SOURCE_OFFSET, source << Short.SIZE, ByteOrder.BIG_ENDIAN);
+        buffer.putLong(
+                record + DESTINATION_OFFSET,
+                destination << Short.SIZE | length,
+                ByteOrder.BIG_ENDIAN);
+    }
+
+    /** Whether a record has this head; {@code length} is 0 to 65,535. */
+    static boolean hasRecordHead(
+            DirectBuffer buffer, int record, long source, long destination, int length) {
+        return buffer.getLong(record + SOURCE_OFFSET, ByteOrder.BIG_ENDIAN) >>> Short.SIZE == source
+                && buffer.getLong(record + DESTINATION_OFFSET, ByteOrder.BIG_ENDIAN)
+                        == (destination << Short.SIZE | length);
+    }
+
     static long name(DirectBuffer buffer, int offset) {
         return (buffer.getInt(offset, ByteOrder.BIG_ENDIAN) & 0xFFFF_FFFFL) << Short.SIZE
                 | buffer.getShort(offset + Integer.BYTES, ByteOrder.BIG_ENDIAN) & 0xFFFF;
