@@ -14,14 +14,19 @@
  *     way        interrupts, or busy: the kernel works in our system calls
  *     buffers    single, or multi: a packet may span several chunks
  *
- * It writes one line: how many frames it moved, and in how many nanoseconds. The first tenth of a
- * second does not count.
+ * It writes one line: how many frames it moved, and in how many nanoseconds. Counting starts once
+ * the link has carrier and the loop has run for a tenth of a second.
+ *
+ * With zero copy the NIC receives the host's own traffic into our chunks too, so every task keeps
+ * the fill ring filled.
  */
 #define _GNU_SOURCE
 #include <errno.h>
-#include <linux/bpf.h>
-#include <linux/if_xdp.h>
+#include <ifaddrs.h>
 #include <net/if.h>
+#include <linux/bpf.h>
+#include <linux/if.h>
+#include <linux/if_xdp.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdint.h>
@@ -42,20 +47,22 @@
 #endif
 
 enum {
-    FRAMES = 4096,
     FRAME_SIZE = 4096,
     HEADROOM = 256,
     /* What is left after the headroom, as Intel's drivers round it down. */
     PIECE_MAX = 3072,
     RING_SIZE = 2048,
+    /* A ring's worth each for sending, for a full RX ring and for the fill ring. */
+    FRAMES = 3 * RING_SIZE,
     BATCH = 64,
     BIND_TRIES = 50,
     HUGE_PAGE_SIZE = 2 << 20,
     BUSY_POLL_MICROS = 20,
-    BIND_PAUSE_MICROS = 20000,
+    PAUSE_MICROS = 20000,
 };
 
 #define SETTLE_NANOS 100000000ULL
+#define LINK_TIMEOUT_NANOS 60000000000ULL
 
 /* A ring, seen from here: one of the two indices is ours. */
 struct ring {
@@ -67,12 +74,19 @@ struct ring {
     uint32_t theirs;
 };
 
+struct pool {
+    uint64_t chunks[FRAMES];
+    uint32_t count;
+};
+
+/* The chunks of txonly never enter the fill ring, which would overwrite their frame. */
+static struct pool receiving, sending;
 static int fd;
 static char *memory;
 static struct ring fill, completion, rx, tx;
-static uint64_t pool[FRAMES];
-static uint32_t pooled;
 static uint32_t unsent;
+/* Drivers reset the link when a socket binds; ice returns ENETDOWN until it is back. */
+static int settling = 1, link_down;
 static int polls_busily;
 
 static void fail(const char *what)
@@ -148,22 +162,38 @@ static uint64_t *address(struct ring *ring)
     return (uint64_t *)ring->slots + (ring->ours++ & (RING_SIZE - 1));
 }
 
+static uint64_t take(struct pool *pool)
+{
+    return pool->chunks[--pool->count];
+}
+
+static void give(struct pool *pool, uint64_t address)
+{
+    pool->chunks[pool->count++] = address & -(uint64_t)FRAME_SIZE;
+}
+
+/* Limited so that a stalled TX ring leaves chunks to receive into. */
+static uint32_t send_room(void)
+{
+    return room(&tx, RING_SIZE - unsent < BATCH ? RING_SIZE - unsent : BATCH);
+}
+
 static void refill(void)
 {
-    uint32_t count = room(&fill, pooled < BATCH ? pooled : BATCH);
+    uint32_t count = room(&fill, receiving.count < BATCH ? receiving.count : BATCH);
     for (uint32_t i = 0; i < count; i++)
-        *address(&fill) = pool[--pooled];
+        *address(&fill) = take(&receiving);
     if (count > 0)
         flush(&fill);
     if (polls_busily || needs_wakeup(&fill))
         recvfrom(fd, NULL, 0, MSG_DONTWAIT, NULL, NULL);
 }
 
-static void complete(void)
+static void complete(struct pool *into)
 {
     uint32_t count = available(&completion, BATCH);
     for (uint32_t i = 0; i < count; i++)
-        pool[pooled++] = *address(&completion) & -(uint64_t)FRAME_SIZE;
+        give(into, *address(&completion));
     if (count > 0)
         release(&completion);
     unsent -= count;
@@ -171,10 +201,11 @@ static void complete(void)
 
 static void kick(void)
 {
-    if (unsent == 0 || !needs_wakeup(&tx))
+    link_down = 0;
+    if (unsent == 0 || !needs_wakeup(&tx) || sendto(fd, NULL, 0, MSG_DONTWAIT, NULL, 0) >= 0)
         return;
-    if (sendto(fd, NULL, 0, MSG_DONTWAIT, NULL, 0) < 0 && errno != EAGAIN && errno != EBUSY
-            && errno != ENOBUFS)
+    link_down = errno == ENETDOWN;
+    if (errno != EAGAIN && errno != EBUSY && errno != ENOBUFS && !(link_down && settling))
         fail("send");
 }
 
@@ -184,7 +215,7 @@ static uint32_t rxdrop(uint32_t length)
     uint32_t count = available(&rx, BATCH), frames = 0;
     for (uint32_t i = 0; i < count; i++) {
         struct xdp_desc *received = desc(&rx);
-        pool[pooled++] = received->addr & -(uint64_t)FRAME_SIZE;
+        give(&receiving, received->addr);
         frames += !(received->options & XDP_PKT_CONTD);
     }
     if (count > 0)
@@ -195,14 +226,15 @@ static uint32_t rxdrop(uint32_t length)
 
 static uint32_t txonly(uint32_t length)
 {
-    complete();
+    rxdrop(length);
+    complete(&sending);
     uint32_t pieces = (length + PIECE_MAX - 1) / PIECE_MAX;
-    uint32_t count = room(&tx, pooled < BATCH ? pooled : BATCH) / pieces;
+    uint32_t count = send_room() / pieces;
     for (uint32_t i = 0; i < count; i++) {
         uint32_t left = length;
         for (; left > PIECE_MAX; left -= PIECE_MAX)
-            *desc(&tx) = (struct xdp_desc){pool[--pooled] + HEADROOM, PIECE_MAX, XDP_PKT_CONTD};
-        *desc(&tx) = (struct xdp_desc){pool[--pooled] + HEADROOM, left, 0};
+            *desc(&tx) = (struct xdp_desc){take(&sending) + HEADROOM, PIECE_MAX, XDP_PKT_CONTD};
+        *desc(&tx) = (struct xdp_desc){take(&sending) + HEADROOM, left, 0};
     }
     if (count > 0)
         flush(&tx);
@@ -215,9 +247,9 @@ static uint32_t l2fwd(uint32_t length)
 {
     static int is_continued;
     (void)length;
-    complete();
+    complete(&receiving);
     refill();
-    uint32_t count = available(&rx, room(&tx, BATCH)), frames = 0;
+    uint32_t count = available(&rx, send_room()), frames = 0;
     for (uint32_t i = 0; i < count; i++) {
         struct xdp_desc received = *desc(&rx);
         if (!is_continued) {
@@ -240,7 +272,7 @@ static uint32_t l2fwd(uint32_t length)
     return frames;
 }
 
-static void fill_frames(void)
+static void fill_frames(uint32_t to_send)
 {
     /* To everybody, from a local address, of a type that nobody takes. */
     static const unsigned char head[14] = {0xff, 0xff, 0xff, 0xff, 0xff, 0xff,
@@ -248,7 +280,7 @@ static void fill_frames(void)
     for (uint64_t at = 0; at < (uint64_t)FRAMES * FRAME_SIZE; at += FRAME_SIZE) {
         memset(memory + at, 0, FRAME_SIZE);
         memcpy(memory + at + HEADROOM, head, sizeof head);
-        pool[pooled++] = at;
+        give(sending.count < to_send ? &sending : &receiving, at);
     }
 }
 
@@ -260,7 +292,7 @@ static void attach(const char *device, int queue, int flags)
         /* The kernel lets go of a queue only a while after its socket was closed. */
         if (errno != EBUSY || i == BIND_TRIES)
             fail("bind");
-        usleep(BIND_PAUSE_MICROS);
+        usleep(PAUSE_MICROS);
     }
 }
 
@@ -291,7 +323,7 @@ static void poll_busily(void)
     polls_busily = 1;
 }
 
-static void open_socket(const char *device, int queue, int flags, int huge, int busy)
+static void open_socket(int huge, int busy)
 {
     size_t length = (size_t)FRAMES * FRAME_SIZE;
     struct xdp_umem_reg umem = {.len = length, .chunk_size = FRAME_SIZE};
@@ -314,7 +346,31 @@ static void open_socket(const char *device, int queue, int flags, int huge, int 
     tx = ring(XDP_TX_RING, XDP_PGOFF_TX_RING, &at.tx, sizeof(struct xdp_desc));
     if (busy)
         poll_busily();
-    attach(device, queue, flags);
+}
+
+static int has_carrier(const char *device)
+{
+    struct ifaddrs *all;
+    int found = 0;
+    if (getifaddrs(&all) < 0)
+        fail("list the interfaces");
+    for (struct ifaddrs *each = all; each; each = each->ifa_next)
+        found |= !strcmp(each->ifa_name, device) && each->ifa_flags & IFF_LOWER_UP;
+    freeifaddrs(all);
+    return found;
+}
+
+static void await_carrier(const char *device)
+{
+    uint64_t deadline = now() + LINK_TIMEOUT_NANOS;
+    while (!has_carrier(device)) {
+        if (now() > deadline) {
+            fprintf(stderr, "xdp_loop: %s has no carrier; check that it is up and connected\n",
+                    device);
+            exit(1);
+        }
+        usleep(PAUSE_MICROS);
+    }
 }
 
 /* Has the program find this socket. */
@@ -356,20 +412,21 @@ int main(int count, char **arguments)
     CPU_SET(processor, &set);
     if (sched_setaffinity(0, sizeof set, &set) < 0)
         fail("sched_setaffinity");
-    open_socket(arguments[2], queue, flags, !strcmp(arguments[9], "huge"),
-            !strcmp(arguments[10], "busy"));
-    fill_frames();
-    if (turn != txonly)
-        for (int i = 0; i < RING_SIZE / BATCH; i++)
-            refill();
+    open_socket(!strcmp(arguments[9], "huge"), !strcmp(arguments[10], "busy"));
+    fill_frames(turn == txonly ? RING_SIZE : 0);
+    for (int i = 0; i < RING_SIZE / BATCH; i++)
+        refill();
+    attach(arguments[2], queue, flags);
     if (map != 0)
         enter(map, queue);
+    await_carrier(arguments[2]);
 
     uint64_t begin = now() + SETTLE_NANOS, time;
-    while (now() < begin)
+    while (now() < begin + (link_down ? LINK_TIMEOUT_NANOS : 0))
         turn(length);
-    uint64_t end = begin + (uint64_t)(atof(arguments[8]) * 1e9), moved = 0;
+    settling = 0;
     begin = now();
+    uint64_t end = begin + (uint64_t)(atof(arguments[8]) * 1e9), moved = 0;
     do {
         moved += turn(length);
         time = now();

@@ -23,9 +23,9 @@ final class ForwardWork implements QueueWork {
 
     @Override
     public int turn() {
-        socket.complete();
+        socket.complete(socket.pool());
         socket.refill();
-        int count = rx.available(tx.room(BATCH));
+        int count = rx.available(socket.sendRoom());
         int frames = 0;
         for (int i = 0; i < count; i++) {
             int offset = rx.next();

@@ -49,7 +49,7 @@ final class LoopInC {
                                 task.label(),
                                 bed.device(),
                                 Integer.toString(queue),
-                                Integer.toString(task.receives() ? bed.mapId() : 0),
+                                Integer.toString(bed.mapId()),
                                 mode(bed.copyMode()),
                                 Integer.toString(plan.length()),
                                 Integer.toString(processor),

@@ -11,7 +11,11 @@ import weave.xdp.socket.XdpSocketConfig;
 
 /** The sockets of an interface's queues, which share their memory. */
 final class QueueGroup implements AutoCloseable {
-    private static final int FRAMES = 4096;
+    /**
+     * Chunks per queue: a ring's worth each for sending, for a full RX ring and for the fill ring.
+     */
+    private static final int FRAMES = 3 * QueueSocket.SENDING_MAX;
+
     private static final int FRAME_SIZE = ChunkSize.LARGE;
 
     /** The greatest length of one piece of a frame in bytes. */

@@ -18,6 +18,10 @@ final class QueueRun implements Callable<QueueRun.Result> {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final QueueWork work;
+
+    /** {@code null} if the work has its own sockets. */
+    private final QueueSocket socket;
+
     private final int processor;
     private final double seconds;
     private volatile boolean stopped;
@@ -35,12 +39,17 @@ final class QueueRun implements Callable<QueueRun.Result> {
      * @param seconds how long to measure
      */
     QueueRun(XdpTask task, QueueSocket socket, byte[] frame, int processor, double seconds) {
-        this(task.work(socket, frame), processor, seconds);
+        this(task.work(socket, frame), socket, processor, seconds);
     }
 
     /** Makes a run with any kind of work. */
     QueueRun(QueueWork work, int processor, double seconds) {
+        this(work, null, processor, seconds);
+    }
+
+    private QueueRun(QueueWork work, QueueSocket socket, int processor, double seconds) {
         this.work = work;
+        this.socket = socket;
         this.processor = processor;
         this.seconds = seconds;
     }
@@ -64,11 +73,16 @@ final class QueueRun implements Callable<QueueRun.Result> {
     private void settle() {
         long begin = System.nanoTime();
         work(SETTLE_NANOS);
-        while (!stopped
-                && !work.isUnderWay()
-                && System.nanoTime() - begin < Patience.SOON.toNanos()) {
+        while (!stopped && !isUnderWay() && System.nanoTime() - begin < Patience.SOON.toNanos()) {
             work.turn();
         }
+        if (socket != null) {
+            socket.endSettling();
+        }
+    }
+
+    private boolean isUnderWay() {
+        return work.isUnderWay() && (socket == null || !socket.isLinkDown());
     }
 
     private long work(long nanos) {

@@ -5,11 +5,15 @@ import weave.xdp.socket.FramePool;
 import weave.xdp.socket.TxRing;
 import weave.xdp.socket.Umem;
 
-/** Does {@link XdpTask#TXONLY}. */
+/** Does {@link XdpTask#TXONLY}, and drops what the socket receives meanwhile. */
 final class SendWork implements QueueWork {
     private final QueueSocket socket;
     private final TxRing tx;
+    private final DropWork receiver;
+
+    /** The chunks that hold the frame. They never enter the fill ring, which would overwrite it. */
     private final FramePool pool;
+
     private final int length;
 
     /** The number of pieces that a frame is sent in. */
@@ -19,20 +23,23 @@ final class SendWork implements QueueWork {
         this.socket = socket;
         length = frame.length;
         tx = socket.socket().tx();
-        pool = socket.pool();
+        receiver = new DropWork(socket);
+        pool = socket.umem().pool(0);
         pieces = (length + QueueGroup.PIECE_MAX - 1) / QueueGroup.PIECE_MAX;
-        int frameSize = socket.umem().memory().frameSize();
         UnsafeBuffer buffer = socket.buffer();
-        for (int start = 0; start < buffer.capacity(); start += frameSize) {
-            int first = Math.min(length, QueueGroup.PIECE_MAX);
-            buffer.putBytes(start + Umem.HEADROOM, frame, 0, first);
+        for (int i = 0; i < QueueSocket.SENDING_MAX; i++) {
+            int chunk = socket.pool().take();
+            buffer.putBytes(
+                    chunk + Umem.HEADROOM, frame, 0, Math.min(length, QueueGroup.PIECE_MAX));
+            pool.give(chunk);
         }
     }
 
     @Override
     public int turn() {
-        socket.complete();
-        int count = tx.room(Math.min(BATCH, pool.count())) / pieces;
+        receiver.turn();
+        socket.complete(pool);
+        int count = socket.sendRoom() / pieces;
         for (int i = 0; i < count; i++) {
             int left = length;
             for (; left > QueueGroup.PIECE_MAX; left -= QueueGroup.PIECE_MAX) {

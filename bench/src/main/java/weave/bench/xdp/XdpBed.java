@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import weave.bench.lab.BenchException;
 import weave.bench.lab.Commands;
 import weave.bench.lab.Namespace;
@@ -45,6 +46,7 @@ final class XdpBed implements AutoCloseable {
     private static final int USUAL_MTU = 1500;
 
     private final XdpRace.Plan plan;
+    private final Consumer<String> progress;
     private final String device;
     private final int queues;
 
@@ -69,8 +71,9 @@ final class XdpBed implements AutoCloseable {
     private boolean zeroCopy;
 
     /** Makes the interface if need be, and attaches the programs. */
-    XdpBed(XdpRace.Plan plan) {
+    XdpBed(XdpRace.Plan plan, Consumer<String> progress) {
         this.plan = plan;
+        this.progress = progress;
         boolean isPair = plan.device() == null;
         device = isPair ? DEVICE : plan.device();
         queues = plan.queues();
@@ -93,6 +96,7 @@ final class XdpBed implements AutoCloseable {
                 XdpMode same = attachment.mode();
                 drop = Namespace.await(other.begin("drop", () -> new Drop(otherIndex, same)));
             }
+            awaitCarrier();
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -153,10 +157,26 @@ final class XdpBed implements AutoCloseable {
             side.output("sysctl", "-qw", "net.ipv6.conf." + DEVICE + ".disable_ipv6=1");
             side.ip("link set " + DEVICE + " up");
         }
+    }
+
+    /** Many drivers reset the link when a program is attached or a zero-copy socket binds. */
+    private void awaitCarrier() {
+        if (hasCarrier()) {
+            return;
+        }
+        progress.accept(device + ": waiting for carrier");
         Patience.until(
                 Patience.SOON,
-                () -> "the veth pair has no carrier",
-                () -> own.ip("-o link show " + DEVICE).contains("LOWER_UP"));
+                () ->
+                        device
+                                + " has no carrier after "
+                                + Patience.SOON.toSeconds()
+                                + " s; check that it is up and connected",
+                this::hasCarrier);
+    }
+
+    private boolean hasCarrier() {
+        return output(List.of("ip", "-o", "link", "show", "dev", device)).contains("LOWER_UP");
     }
 
     /** Describes the interface, and how frames come from it. */
@@ -217,8 +237,14 @@ final class XdpBed implements AutoCloseable {
                         .withMultiBuffer(isMultiBuffer())
                         .withBusyPollBudget(plan.pollsBusily() ? QueueWork.BATCH : 0);
         QueueGroup group = Namespace.await(begin("open", () -> opened(first)));
-        for (int queue = 0; queue < queues; queue++) {
-            attachment.bind(queue, group.socket(queue).socket().fd());
+        try {
+            for (int queue = 0; queue < queues; queue++) {
+                attachment.bind(queue, group.socket(queue).socket().fd());
+            }
+            awaitCarrier();
+        } catch (RuntimeException e) {
+            group.close();
+            throw e;
         }
         zeroCopy = group.socket(0).socket().isZeroCopy();
         return group;

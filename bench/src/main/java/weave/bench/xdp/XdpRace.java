@@ -139,7 +139,7 @@ public final class XdpRace {
     private Outcome run() {
         boolean hasReference = Commands.exists(CCompiler.NAME);
         LoopInC loop = hasReference ? new LoopInC() : null;
-        try (XdpBed bed = new XdpBed(plan);
+        try (XdpBed bed = new XdpBed(plan, progress);
                 OverlayRace overlay = plan.withOverlay ? new OverlayRace(plan, progress) : null) {
             List<String> missing = missing(bed.features());
             for (int round = -plan.warmupRounds; round < plan.rounds; round++) {
