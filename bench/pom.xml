@@ -61,7 +61,7 @@
                 <directory>src/reference/c</directory>
                 <targetPath>weave/bench/carrier</targetPath>
                 <includes>
-                    <include>tap_udp_pump.c</include>
+                    <include>sleeve_pump.c</include>
                 </includes>
             </resource>
             <resource>

@@ -6,18 +6,19 @@ import weave.bench.lab.CCompiler;
 import weave.bench.lab.Lab;
 import weave.bench.lab.Patience;
 import weave.bench.lab.Side;
+import weave.core.sleeve.SleeveLayout;
 
 /**
- * A program in C that moves frames as weaved does: TAP with virtio_net_hdr, UDP segmentation and
- * receive offload, but without mesh, learning or encryption. Bridge, container and MTU are the same
- * as with weaved. The program is compiled here.
+ * A program in C that segments, sends and joins the same unencrypted sleeve datagrams as weaved,
+ * without mesh or MAC learning. Bridge, container and MTU are the same as with weaved. The program
+ * is compiled here.
  */
 public final class CPump implements Carrier {
-    private static final String PROGRAM = "tap_udp_pump";
-    private static final String TAP = "pump";
+    private static final String PROGRAM = "sleeve_pump";
+    static final String TAP = "pump";
     private static final String LOG = "pump.log";
     private static final int MTU = 1376;
-    private static final int PORT = 7777;
+    static final int PORT = 7777;
 
     @Override
     public String name() {
@@ -52,9 +53,13 @@ public final class CPump implements Carrier {
                     Patience.SOON,
                     () -> name() + ": made no TAP: " + lab.lastLine(side, LOG),
                     () -> lab.host(side).hasDevice(TAP));
+            int mtu =
+                    Math.min(
+                            MTU,
+                            lab.host(side).mtu(Lab.UPLINK) - SleeveLayout.totalOverhead(false));
             String bridge = lab.bridge(side);
-            lab.host(side).ip("link set " + TAP + " mtu " + MTU + " master " + bridge + " up");
-            lab.attach(side, bridge, MTU);
+            lab.host(side).ip("link set " + TAP + " mtu " + mtu + " master " + bridge + " up");
+            lab.attach(side, bridge, mtu);
         }
         return Ends.containers(lab);
     }
@@ -64,6 +69,6 @@ public final class CPump implements Carrier {
      * warnings.
      */
     static Path compile(Path folder) {
-        return CCompiler.compile(CPump.class, PROGRAM, folder, "-pthread");
+        return CCompiler.compile(CPump.class, PROGRAM, folder);
     }
 }
