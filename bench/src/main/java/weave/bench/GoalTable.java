@@ -56,7 +56,7 @@ final class GoalTable {
     }
 
     private static String figure(GoalResult goal, double value) {
-        return number(value) + (goal.unit().equals("x") ? "x" : " " + goal.unit());
+        return number(value) + (goal.unit().equals(GoalResult.RATIO) ? "x" : " " + goal.unit());
     }
 
     /** Returns a number with about three significant digits. */

@@ -1,11 +1,16 @@
 package weave.bench;
 
 import java.io.PrintWriter;
+import java.util.Iterator;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 import weave.bench.compare.Plan;
 import weave.bench.goals.Goals;
+import weave.bench.goals.Selection;
 import weave.bench.report.Environment;
 
 /** The command {@code weave-bench goals}. */
@@ -13,18 +18,18 @@ import weave.bench.report.Environment;
         name = "goals",
         sortOptions = false,
         description =
-                "Measures all that weaved is to reach, beside the references that it is to be"
-                        + " compared with, and prints what is reached as a table in Markdown."
-                        + " Needs root; takes about 14 minutes.",
+                "Measures weaved against its targets, beside the references that they name, and"
+                    + " prints a table in Markdown. Needs root; all goals take about half an hour.",
         optionListHeading = "%n",
         footer = {
             "",
-            "A goal is reached when the worse end of the interval in which the median lies with"
-                    + " 95 %% reaches it.",
+            "A ratio is the median of shuffled rounds between set-ups that all stay up, given with"
+                    + " its 95 %% interval. The median decides.",
             "",
             "Examples:",
             "  weave-bench goals --json goals.json",
-            "  weave-bench goals --rounds 15",
+            "  weave-bench goals --only speed                   about 5 minutes",
+            "  weave-bench goals --only sleeve-c --rounds 15",
             "  weave-bench goals --small                        does it all run?",
             "  weave-bench goals --weaved /path/to/bin/weaved   another build",
         })
@@ -32,7 +37,19 @@ final class GoalsCommand implements Runnable {
     private static final double MEMORY_SECONDS = 0.5;
     private static final double MEMORY_SECONDS_SMALL = 0.05;
 
+    @Spec private CommandSpec spec;
+
     @Mixin private WeavedProgram weaved;
+
+    @Option(
+            names = "--only",
+            split = ",",
+            paramLabel = "<goal>",
+            completionCandidates = GoalNames.class,
+            description =
+                    "The goals to measure; speed stands for the four after it:"
+                            + " ${COMPLETION-CANDIDATES}. [all]")
+    private List<String> only = List.of();
 
     @Option(
             names = "--flags",
@@ -41,13 +58,29 @@ final class GoalsCommand implements Runnable {
             defaultValue = "")
     private String flags;
 
-    @Mixin private RoundOptions rounds;
+    @Mixin private RoundOptions rounds = new RoundOptions(/* rounds= */ 31, /* seconds= */ 1);
     @Mixin private OutputOptions output;
+
+    /** The values of {@code --only}, for the help text. */
+    static final class GoalNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Selection.names().iterator();
+        }
+    }
 
     @Override
     public void run() {
+        List<String> names = Selection.names();
+        for (String name : only) {
+            Options.check(
+                    spec,
+                    names.contains(name),
+                    "--only: want " + String.join(", ", names) + ", got " + name);
+        }
         Goals goals =
                 new Goals(
+                        Selection.of(only),
                         weaved.path(),
                         WeavedOptions.flags(flags),
                         rounds.rounds(),

@@ -60,7 +60,7 @@ final class PolicyCommand implements Runnable {
             description = "Of tcp, udp, latency, connections, idle. [all]")
     private List<String> measures = MEASURES;
 
-    @Mixin private RoundOptions rounds;
+    @Mixin private RoundOptions rounds = new RoundOptions(/* rounds= */ 9, /* seconds= */ 2);
     @Mixin private OutputOptions output;
 
     @Override

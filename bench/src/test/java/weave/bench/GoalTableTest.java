@@ -37,6 +37,7 @@ class GoalTableTest {
             double aim,
             Spread spread,
             boolean boundKept) {
-        return new GoalResult(text, unit, better, bound, aim, spread, boundKept, false, List.of());
+        return new GoalResult(
+                "id", text, "title", unit, better, bound, aim, spread, boundKept, false, List.of());
     }
 }

@@ -136,6 +136,11 @@ class WeaveBenchTest {
                 "xdp --device lo",
                 "goals --weaved /nowhere/weaved",
                 "goals --weaved /bin/true --rounds 0",
+                "goals --weaved /bin/true --small --rounds 0",
+                "goals --weaved /bin/true --only speed,gone",
+                "chart",
+                "chart /nowhere/goals.json",
+                "chart /",
                 "goals --weaved /bin/true --seconds 0",
                 "goals --weaved /bin/true --variant plain=",
             })
@@ -151,6 +156,14 @@ class WeaveBenchTest {
         assertEquals(0, run("encode", "--help"));
         assertTrue(out.toString().contains("weave-bench encode --small"), out.toString());
         assertTrue(out.toString().contains("--sizes"), out.toString());
+    }
+
+    @Test
+    void shouldShowEachCommandsOwnDefaultsWhenAskedForHelp() {
+        assertEquals(0, run("goals", "--help"));
+        assertTrue(out.toString().matches("(?s).*xdp-l2fwd.*\\[31].*\\[1].*"), out.toString());
+        assertEquals(0, run("policy", "--help"));
+        assertTrue(out.toString().matches("(?s).*\\[9].*\\[2].*"), out.toString());
     }
 
     @Test

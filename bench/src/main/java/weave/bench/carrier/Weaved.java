@@ -21,6 +21,9 @@ public final class Weaved implements Carrier {
     private final String overlay;
     private final boolean isAttaching;
 
+    /** One of the hosts; {@code null} before {@link #up}. */
+    private Namespace firstHost;
+
     /**
      * @param name the name for this way to run it
      * @param program the path of weaved
@@ -67,8 +70,16 @@ public final class Weaved implements Carrier {
         return List.of(program, "--version");
     }
 
+    /** Names the cipher that the daemons have negotiated, too. */
+    @Override
+    public String version() {
+        String cipher = firstHost == null ? "" : WeavedStatus.cipher(firstHost);
+        return Carrier.super.version() + (cipher.isEmpty() ? "" : ", " + cipher);
+    }
+
     @Override
     public Ends up(Lab lab) {
+        firstHost = lab.host(Side.LEFT);
         Process left = start(lab, Side.LEFT);
         Process right = start(lab, Side.RIGHT);
         plug(lab, Side.LEFT, left);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.bench.lab.Lab;
 import weave.bench.lab.Namespace;
@@ -14,8 +15,9 @@ import weave.bench.lab.Side;
 public final class WeavedStatus {
     static final int HTTP_PORT = 6784;
 
-    private static final String REQUEST =
-            "GET /status/connections HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+    private static final String AFTER_PATH =
+            " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+    private static final Pattern CIPHER = Pattern.compile("\"cipher\" *: *\"([^\"]+)\"");
     private static final int TIMEOUT_MILLIS = 10_000;
 
     private WeavedStatus() {}
@@ -39,6 +41,12 @@ public final class WeavedStatus {
         }
     }
 
+    /** Returns the cipher of a daemon's connection; empty if it is not encrypted. */
+    static String cipher(Namespace host) {
+        Matcher cipher = CIPHER.matcher(get(host, "/report"));
+        return cipher.find() ? cipher.group(1) : "";
+    }
+
     /** Tells whether a page of connections has an established one by this overlay. */
     static boolean isCarriedBy(String overlay, String page) {
         Pattern line = Pattern.compile(" established +(encrypted +)?" + overlay + " ");
@@ -47,10 +55,15 @@ public final class WeavedStatus {
 
     /** Reads a daemon's page of connections; empty while the daemon does not answer. */
     private static String connections(Namespace host) {
+        return get(host, "/status/connections");
+    }
+
+    private static String get(Namespace host, String path) {
+        byte[] request = ("GET " + path + AFTER_PATH).getBytes(StandardCharsets.US_ASCII);
         return host.call(() -> {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), HTTP_PORT)) {
                 socket.setSoTimeout(TIMEOUT_MILLIS);
-                socket.getOutputStream().write(REQUEST.getBytes(StandardCharsets.US_ASCII));
+                socket.getOutputStream().write(request);
                 byte[] answer = socket.getInputStream().readAllBytes();
                 return new String(answer, StandardCharsets.UTF_8);
             } catch (IOException notYet) {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -21,22 +22,25 @@ import weave.bench.traffic.TcpProbe;
 import weave.bench.traffic.UdpProbe;
 
 /**
- * Measures carriers side by side. All of them are up at once, and all but the one being measured
- * {@linkplain Turns stand still}. Every measurement is made with each carrier in turn before it is
- * repeated, so that something that disturbs the machine for a while disturbs both parts of a ratio.
- * Each round begins with another carrier.
+ * Measures carriers side by side. All of them are up at once; those that may poll {@linkplain Turns
+ * stand still} while another is measured. Every measurement is made with each carrier in turn
+ * before it is repeated, so that something that disturbs the machine for a while disturbs both
+ * parts of a ratio. The order is shuffled each time, so that no carrier always follows the same
+ * one.
  */
 public final class Comparison {
     /** The load during the latency measurement, as a part of what our slowest carrier can carry. */
     private static final double LOAD = 0.5;
 
     private static final int STREAMS = 8;
-    private static final double OVERHEAD_SECONDS = 0.4;
+    private static final double OVERHEAD_SECONDS = 0.2;
+    private static final long SEED = 1;
 
     private final Plan plan;
     private final List<Carrier> ours;
     private final List<Carrier> references;
     private final Schedule schedule;
+    private final Random random = new Random(SEED);
     private final Turns turns = new Turns();
     private final Consumer<String> progress;
     private final TcpProbe tcp;
@@ -162,8 +166,16 @@ public final class Comparison {
 
     /** Returns how long a probe takes with all carriers, including the time to begin and to end. */
     private double secondsOfAll(Probe probe) {
-        long takers = contestants.stream().filter(taker -> includes(taker, probe)).count();
-        return takers * (probe.seconds() + OVERHEAD_SECONDS);
+        double resuming = Turns.MOMENT.toMillis() / 1e3;
+        return contestants.stream()
+                .filter(taker -> includes(taker, probe))
+                .mapToDouble(taker ->
+                        probe.seconds() + OVERHEAD_SECONDS + (mayPoll(taker) ? resuming : 0))
+                .sum();
+    }
+
+    private boolean mayPoll(Contestant contestant) {
+        return schedule.mayPollWhenIdle(contestant.name());
     }
 
     private boolean includes(Contestant contestant, Probe probe) {
@@ -172,7 +184,6 @@ public final class Comparison {
 
     private void round(String title, int round, boolean counts) {
         List<Contestant> order = new ArrayList<>(contestants);
-        Collections.rotate(order, -round % order.size());
         load = Double.MAX_VALUE;
         for (Probe probe : probes) {
             if (!probe.isReady()) {
@@ -181,6 +192,7 @@ public final class Comparison {
             if (probe == loaded && counts && !loadIsSettled) {
                 settleLoad();
             }
+            Collections.shuffle(order, random);
             for (Contestant contestant : order) {
                 if (!includes(contestant, probe)) {
                     continue;
@@ -192,7 +204,7 @@ public final class Comparison {
     }
 
     private void measure(Contestant contestant, Probe probe, int round, boolean counts) {
-        turns.begin(contestant, contestants);
+        turns.begin(contestant, contestants.stream().filter(this::mayPoll).toList());
         try {
             Figures figures = contestant.measure(probe);
             if (counts) {

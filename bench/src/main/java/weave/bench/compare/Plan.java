@@ -25,8 +25,8 @@ public record Plan(
         List<Integer> udpLengths,
         int underlayMtu,
         double loadGigabits) {
-    /** A warm-up of this length leaves the JIT compiler nothing to do. */
-    public static final int WARMUP_SECONDS = 10;
+    /** After half of this the JIT compiler is still busy. */
+    public static final int WARMUP_SECONDS = 20;
 
     /** The names of everything that can be measured. */
     public static final List<String> MEASURES =

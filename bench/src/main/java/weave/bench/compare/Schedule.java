@@ -14,6 +14,14 @@ public interface Schedule {
     /** Tells whether a carrier is measured with a probe. Both are given by name. */
     boolean includes(String carrier, String probe);
 
+    /**
+     * Tells whether a carrier may use CPU without traffic. If so, it is suspended while others are
+     * measured, which costs time at every turn.
+     */
+    default boolean mayPollWhenIdle(String carrier) {
+        return true;
+    }
+
     /** Returns probes beyond those of the plan. */
     default List<Probe> furtherProbes() {
         return List.of();

@@ -2,156 +2,103 @@ package weave.bench.goals;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import weave.bench.compare.Figure;
 import weave.bench.compare.Outcome;
 
 /**
  * A figure that weaved has to reach.
  *
- * @param text what the figure is
- * @param unit "x" for a ratio
- * @param atMost whether the figure must not be above the bound and the aim; if not, it must not be
- *     below
- * @param bound the value that has to be kept
- * @param aim the value that is wished for
- * @param byWorst whether the worst value is judged, not the interval of the median
- * @param values finds the values in what was measured: one for each round, none if a carrier did
- *     not take part
+ * @param id the name for {@code --only} and for scripts
+ * @param text what the figure is; scripts may match it, so it is not reworded
+ * @param title the label in a chart
+ * @param atMost whether lower is better
+ * @param bound the target
+ * @param aim the stretch target
+ * @param byWorst whether the worst value decides instead of the median
  */
 record Goal(
+        String id,
         String text,
-        String unit,
+        String title,
         boolean atMost,
         double bound,
         double aim,
         boolean byWorst,
-        Function<Outcome, List<Double>> values) {
-    private static final String RATIO = "x";
+        Formula formula) {
+    /** One metric of one carrier. */
+    record Input(String carrier, String metric) {}
 
-    /**
-     * Makes a goal for our figure divided by the reference's, round by round. The ratio has to be
-     * at least the bound.
-     */
-    static Goal atLeast(
-            String text, double bound, double aim, String metric, String ours, String reference) {
-        return new Goal(
-                text,
-                RATIO,
-                false,
-                bound,
-                aim,
-                false,
-                outcome -> quotients(outcome, metric, ours, reference));
+    /** Computes a goal's value in one round from the values of its inputs in that round. */
+    record Formula(String unit, List<Input> inputs, ToDoubleFunction<List<Double>> function) {
+        /** Returns a value for each round that has all inputs. */
+        List<Double> values(Outcome outcome) {
+            List<List<Double>> parts = inputs.stream().map(of -> byRound(outcome, of)).toList();
+            int rounds = parts.stream().mapToInt(List::size).min().orElse(0);
+            List<Double> values = new ArrayList<>();
+            for (int i = 0; i < rounds; i++) {
+                List<Double> of = new ArrayList<>();
+                for (List<Double> part : parts) {
+                    of.add(part.get(i));
+                }
+                if (!of.contains(null)) {
+                    values.add(function.applyAsDouble(of));
+                }
+            }
+            return values;
+        }
+
+        private static List<Double> byRound(Outcome outcome, Input input) {
+            return outcome.figures().stream()
+                    .filter(figure -> figure.carrier().equals(input.carrier))
+                    .filter(figure -> figure.metric().equals(input.metric))
+                    .map(Figure::values)
+                    .findFirst()
+                    .orElse(List.of());
+        }
     }
 
-    /**
-     * Makes a goal for our figure divided by the reference's, round by round. The ratio has to be
-     * at most the bound.
-     */
-    static Goal atMost(
-            String text, double bound, double aim, String metric, String ours, String reference) {
-        return new Goal(
-                text,
-                RATIO,
-                true,
-                bound,
-                aim,
-                false,
-                outcome -> quotients(outcome, metric, ours, reference));
+    static Goal atLeast(String id, String text, double bound, double aim, Formula formula) {
+        return new Goal(id, text, text, false, bound, aim, false, formula);
     }
 
-    /**
-     * Makes a goal for how many times faster we are: the reference's time divided by ours, round by
-     * round. The ratio has to be at least the bound.
-     */
-    static Goal faster(
-            String text, double bound, double aim, String metric, String ours, String reference) {
-        return atLeast(text, bound, aim, metric, /* ours= */ reference, /* reference= */ ours);
+    static Goal atMost(String id, String text, double bound, double aim, Formula formula) {
+        return new Goal(id, text, text, true, bound, aim, false, formula);
     }
 
-    /** Makes a goal for a figure of ours that has to be at most the bound in every round. */
-    static Goal always(
-            String text, String unit, double bound, double aim, String metric, String ours) {
-        return new Goal(text, unit, true, bound, aim, true, figures(ours, metric));
+    /** Returns this goal with a limit that has to hold in every round. */
+    Goal inEveryRound() {
+        return new Goal(id, text, title, atMost, bound, aim, true, formula);
     }
 
-    /** Makes a goal for a figure of ours that is not compared with a reference. */
-    static Goal alone(
-            String text,
-            String unit,
-            boolean atMost,
-            double bound,
-            double aim,
-            String metric,
-            String ours) {
-        return new Goal(text, unit, atMost, bound, aim, false, figures(ours, metric));
+    Goal titled(String other) {
+        return new Goal(id, text, other, atMost, bound, aim, byWorst, formula);
     }
 
-    /** Finds a carrier's figure in the rounds that have one. */
-    private static Function<Outcome, List<Double>> figures(String carrier, String metric) {
-        return outcome ->
-                byRound(outcome, carrier, metric).stream().filter(Objects::nonNull).toList();
-    }
-
-    /**
-     * Makes a goal for an added cost: how much higher {@code metric} is with the carrier {@code
-     * more} than with {@code less}, divided by {@code dueMetric}, the cost that cannot be avoided.
-     */
-    static Goal added(
-            String text,
-            double bound,
-            double aim,
-            String metric,
-            String more,
-            String less,
-            String dueMetric) {
-        return new Goal(
-                text,
-                RATIO,
-                true,
-                bound,
-                aim,
-                false,
-                outcome ->
-                        combine(
-                                List.of(
-                                        byRound(outcome, more, metric),
-                                        byRound(outcome, less, metric),
-                                        byRound(outcome, more, dueMetric)),
-                                of -> (of.get(0) - of.get(1)) / of.get(2)));
-    }
-
-    private static List<Double> quotients(
-            Outcome outcome, String metric, String ours, String reference) {
-        return combine(
-                List.of(byRound(outcome, ours, metric), byRound(outcome, reference, metric)),
+    /** A metric of one carrier divided by that of another. */
+    static Formula ratio(String metric, String dividend, String divisor) {
+        return new Formula(
+                GoalResult.RATIO,
+                List.of(new Input(dividend, metric), new Input(divisor, metric)),
                 of -> of.get(0) / of.get(1));
     }
 
-    /** Computes a value for each round that has all the parts. */
-    private static List<Double> combine(
-            List<List<Double>> parts, Function<List<Double>, Double> together) {
-        int rounds = parts.stream().mapToInt(List::size).min().orElse(0);
-        List<Double> values = new ArrayList<>();
-        for (int i = 0; i < rounds; i++) {
-            List<Double> of = new ArrayList<>();
-            for (List<Double> part : parts) {
-                of.add(part.get(i));
-            }
-            if (!of.contains(null)) {
-                values.add(together.apply(of));
-            }
-        }
-        return values;
+    /** A metric that is not compared with a reference. */
+    static Formula figure(String metric, String carrier, String unit) {
+        return new Formula(unit, List.of(new Input(carrier, metric)), List::getFirst);
     }
 
-    private static List<Double> byRound(Outcome outcome, String carrier, String metric) {
-        return outcome.figures().stream()
-                .filter(figure -> figure.carrier().equals(carrier))
-                .filter(figure -> figure.metric().equals(metric))
-                .map(figure -> figure.values())
-                .findFirst()
-                .orElse(List.of());
+    /**
+     * How much higher {@code metric} is with the carrier {@code more} than with {@code less},
+     * divided by {@code referenceMetric} of {@code more}.
+     */
+    static Formula added(String metric, String more, String less, String referenceMetric) {
+        return new Formula(
+                GoalResult.RATIO,
+                List.of(
+                        new Input(more, metric),
+                        new Input(less, metric),
+                        new Input(more, referenceMetric)),
+                of -> (of.get(0) - of.get(1)) / of.get(2));
     }
 }

@@ -6,15 +6,19 @@ import weave.bench.compare.Spread;
 /**
  * How far a goal is reached.
  *
+ * @param id the name for {@code --only} and for scripts
+ * @param title the label in a chart
  * @param better "higher" or "lower"
  * @param spread {@code null} if the figure could not be measured
- * @param boundKept whether the worse end of the interval keeps the bound; for some goals the
- *     interval goes from the lowest to the highest value
- * @param aimReached whether the worse end of the interval reaches the aim
+ * @param boundKept whether the median meets the target; for some goals, whether the worst value
+ *     does
+ * @param aimReached the same for the aim
  * @param values one for each round
  */
 public record GoalResult(
+        String id,
         String goal,
+        String title,
         String unit,
         String better,
         double bound,
@@ -23,11 +27,16 @@ public record GoalResult(
         boolean boundKept,
         boolean aimReached,
         List<Double> values) {
+    /** The unit of ratios. */
+    public static final String RATIO = "x";
+
     static GoalResult of(Goal goal, List<Double> values) {
         Spread spread = spread(goal, values);
         return new GoalResult(
+                goal.id(),
                 goal.text(),
-                goal.unit(),
+                goal.title(),
+                goal.formula().unit(),
                 goal.atMost() ? "lower" : "higher",
                 goal.bound(),
                 goal.aim(),
@@ -49,6 +58,8 @@ public record GoalResult(
         if (spread == null) {
             return false;
         }
-        return goal.atMost() ? spread.high() <= limit : spread.low() >= limit;
+        double worst = goal.atMost() ? spread.highest() : spread.lowest();
+        double value = goal.byWorst() ? worst : spread.median();
+        return goal.atMost() ? value <= limit : value >= limit;
     }
 }

@@ -2,20 +2,16 @@ package weave.bench.goals;
 
 import static weave.bench.goals.Wanted.BOXES;
 import static weave.bench.goals.Wanted.FAST;
-import static weave.bench.goals.Wanted.FASTD;
 import static weave.bench.goals.Wanted.OVS;
 import static weave.bench.goals.Wanted.PLAIN;
-import static weave.bench.goals.Wanted.PUMP;
 import static weave.bench.goals.Wanted.SEALED;
-import static weave.bench.goals.Wanted.VXLAN;
-import static weave.bench.goals.Wanted.WIREGUARD;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import weave.bench.carrier.CPump;
 import weave.bench.carrier.Carrier;
 import weave.bench.carrier.Fastd;
@@ -38,32 +34,10 @@ import weave.bench.xdp.XdpRace;
 import weave.linux.LinuxException;
 
 /**
- * Measures all goals in one interleaved run, in which each carrier is measured only as far as a
- * goal needs it.
+ * Measures goals in shuffled rounds between set-ups that all stay up. Each carrier is measured only
+ * as far as a selected goal needs it.
  */
 public final class Goals {
-    /** The carriers that are measured with each probe. */
-    private static final Map<String, Set<String>> TAKERS =
-            Map.of(
-                    "tcp",
-                    Set.of(PLAIN, SEALED, BOXES, FAST, VXLAN, PUMP, OVS, WIREGUARD, FASTD),
-                    "tcp-8",
-                    Set.of(FAST, VXLAN),
-                    "udp-64",
-                    Set.of(PLAIN, FAST, VXLAN),
-                    "latency",
-                    Set.of(PLAIN, FAST, VXLAN),
-                    "loaded",
-                    Set.of(PLAIN, VXLAN),
-                    "idle",
-                    Set.of(PLAIN, FAST),
-                    "heap",
-                    Set.of(PLAIN),
-                    EngineProbe.NAME,
-                    Set.of(PLAIN),
-                    CipherProbe.NAME,
-                    Set.of(SEALED));
-
     private static final String KERNEL = "--datapath=vxlan";
     private static final String SLEEVE = "--datapath=sleeve";
     private static final List<Integer> UDP_LENGTHS = List.of(64);
@@ -80,6 +54,7 @@ public final class Goals {
      */
     public record Report(List<GoalResult> goals, Outcome outcome) {}
 
+    private final Selection selection;
     private final Plan plan;
     private final String program;
     private final List<String> flags;
@@ -97,6 +72,7 @@ public final class Goals {
      * @param memorySeconds how long one measurement in memory takes
      */
     public Goals(
+            Selection selection,
             String program,
             List<String> flags,
             int rounds,
@@ -113,26 +89,35 @@ public final class Goals {
                         UDP_LENGTHS,
                         UNDERLAY_MTU,
                         0);
+        this.selection = selection;
         this.memorySeconds = memorySeconds;
         this.program = program;
         this.flags = flags;
         String password = "--password=wh4tever";
+        // SEALED has whichever cipher two daemons negotiate by default.
         ours =
-                List.of(
-                        new Weaved(PLAIN, program, with(flags, SLEEVE)),
-                        new Weaved(SEALED, program, with(flags, SLEEVE, password)),
-                        new Weaved(
-                                BOXES,
-                                program,
-                                with(flags, SLEEVE, password, "--frame-cipher=secretbox")),
-                        Weaved.fast(FAST, program, with(flags, KERNEL, "--mtu=1450")));
-        List.of(
+                Stream.<Carrier>of(
+                                new Weaved(PLAIN, program, with(flags, SLEEVE)),
+                                new Weaved(SEALED, program, with(flags, SLEEVE, password)),
+                                new Weaved(
+                                        BOXES,
+                                        program,
+                                        with(flags, SLEEVE, password, "--frame-cipher=secretbox")),
+                                Weaved.fast(FAST, program, with(flags, KERNEL, "--mtu=1450")))
+                        .filter(this::isNeeded)
+                        .toList();
+        Stream.of(
                         new KernelVxlan(),
                         new CPump(),
                         new OpenVswitch(true),
                         new WireguardGo(),
                         Fastd.encrypted())
+                .filter(this::isNeeded)
                 .forEach(this::consider);
+    }
+
+    private boolean isNeeded(Carrier carrier) {
+        return selection.needsCarrier(carrier.name());
     }
 
     private static List<String> with(List<String> flags, String... further) {
@@ -154,21 +139,24 @@ public final class Goals {
         return plan;
     }
 
-    /** Measures everything. */
+    /** Measures the selected goals. */
     public Report run(Consumer<String> progress) {
         notes.forEach(progress);
         Outcome measured = new Comparison(plan, ours, references, new Takers(), progress).run();
         notes.addAll(measured.notes());
         List<Figure> further = new ArrayList<>();
-        consider("failover", () -> further.addAll(failover(progress)), progress);
-        consider("MACs", () -> further.addAll(macs(progress)), progress);
-        consider("AF_XDP", () -> further.addAll(xdp(progress)), progress);
+        consider(Selection.FAILOVER, () -> further.addAll(failover(progress)), progress);
+        consider(Selection.MACS, () -> further.addAll(macs(progress)), progress);
+        consider(Selection.XDP, () -> further.addAll(xdp(progress)), progress);
         Outcome outcome = measured.withFigures(further).withNotes(List.copyOf(notes));
-        return new Report(results(outcome), outcome);
+        return new Report(results(selection, outcome), outcome);
     }
 
-    /** Makes a measurement. If it fails, the others still count. */
+    /** Makes a measurement that a goal needs. If it fails, the others still count. */
     private void consider(String what, Runnable measurement, Consumer<String> progress) {
+        if (!selection.needs(what)) {
+            return;
+        }
         try {
             measurement.run();
         } catch (BenchException | LinuxException e) {
@@ -193,16 +181,22 @@ public final class Goals {
     }
 
     /** Returns a result for each goal, in their order. */
-    static List<GoalResult> results(Outcome outcome) {
-        return Wanted.GOALS.stream()
-                .map(goal -> GoalResult.of(goal, goal.values().apply(outcome)))
+    static List<GoalResult> results(Selection selection, Outcome outcome) {
+        return selection.goals().stream()
+                .map(goal -> GoalResult.of(goal, goal.formula().values(outcome)))
                 .toList();
     }
 
     private final class Takers implements Schedule {
         @Override
         public boolean includes(String carrier, String probe) {
-            return TAKERS.getOrDefault(probe, Set.of()).contains(carrier);
+            return selection.needs(probe, carrier);
+        }
+
+        @Override
+        public boolean mayPollWhenIdle(String carrier) {
+            // Further flags, such as --idle=spin, may keep our daemons polling.
+            return carrier.equals(OVS) || !flags.isEmpty();
         }
 
         @Override

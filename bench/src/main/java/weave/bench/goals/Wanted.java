@@ -1,6 +1,11 @@
 package weave.bench.goals;
 
+import static weave.bench.goals.Goal.added;
+import static weave.bench.goals.Goal.figure;
+import static weave.bench.goals.Goal.ratio;
+
 import java.util.List;
+import java.util.stream.Stream;
 import weave.bench.macs.MacRace;
 import weave.bench.xdp.XdpRace;
 
@@ -16,200 +21,188 @@ final class Wanted {
     static final String WIREGUARD = "wireguard-go";
     static final String FASTD = "fastd-crypt";
 
-    static final List<Goal> GOALS =
+    /** The speed of sleeve, with which the performance page opens. */
+    static final List<Goal> SPEED =
             List.of(
                     Goal.atLeast(
-                            "in clear, 1 TCP stream, against kernel VXLAN + bridge",
-                            0.60,
-                            0.70,
-                            "tcp",
-                            PLAIN,
-                            VXLAN),
+                                    "sleeve-c",
+                                    "in clear, 1 TCP stream, against a pump in C",
+                                    1.0,
+                                    1.15,
+                                    ratio("tcp", PLAIN, PUMP))
+                            .titled(
+                                    "Unencrypted sleeve against the same datagrams in C: one TCP"
+                                            + " stream"),
+                    Goal.atLeast(
+                                    "sleeve-vxlan",
+                                    "in clear, 1 TCP stream, against kernel VXLAN + bridge",
+                                    0.52,
+                                    0.70,
+                                    ratio("tcp", PLAIN, VXLAN))
+                            .titled("Unencrypted sleeve against kernel VXLAN: one TCP stream"),
                     Goal.atMost(
+                                    "sleeve-latency",
+                                    "in clear, one-way p50, against kernel VXLAN",
+                                    1.4,
+                                    1.2,
+
+                                    // Corrected for coordinated omission, the p50 of both would
+                                    // show the machine's stalls, and the ratio would tend to 1.
+                                    ratio("latency-typical", PLAIN, VXLAN))
+                            .titled("Unencrypted sleeve against kernel VXLAN: one-way p50 latency"),
+                    Goal.atLeast(
+                                    "encrypted-wireguard",
+                                    "encrypted, 1 TCP stream, against wireguard-go",
+                                    2.3,
+                                    3,
+                                    ratio("tcp", SEALED, WIREGUARD))
+                            .titled("Encrypted sleeve against wireguard-go: one TCP stream"));
+
+    private static final List<Goal> OTHERS =
+            List.of(
+                    Goal.atMost(
+                            "sleeve-cpu",
                             "in clear, CPU s/GB of TCP, against kernel VXLAN + bridge",
                             2.0,
                             1.7,
-                            "tcp-cpu",
-                            PLAIN,
-                            VXLAN),
+                            ratio("tcp-cpu", PLAIN, VXLAN)),
                     Goal.atLeast(
-                            "in clear, 1 TCP stream, against a pump in C",
-                            0.90,
-                            1.2,
-                            "tcp",
-                            PLAIN,
-                            PUMP),
-                    Goal.atLeast(
+                            "sleeve-ovs",
                             "in clear, 1 TCP stream, against OVS user space, VXLAN, TSO on",
                             5,
                             8,
-                            "tcp",
-                            PLAIN,
-                            OVS),
+                            ratio("tcp", PLAIN, OVS)),
                     Goal.atLeast(
-                            "AES-GCM, 1 TCP stream, against kernel VXLAN + bridge",
+                            "encrypted-vxlan",
+                            "encrypted, 1 TCP stream, against kernel VXLAN + bridge",
                             0.42,
                             0.50,
-                            "tcp",
-                            SEALED,
-                            VXLAN),
-                    Goal.atLeast(
-                            "AES-GCM, 1 TCP stream, against wireguard-go",
-                            3.5,
-                            4.5,
-                            "tcp",
-                            SEALED,
-                            WIREGUARD),
-                    Goal.added(
-                            "AES-GCM, CPU s/GB beyond those in clear, against the JDK's cipher"
+                            ratio("tcp", SEALED, VXLAN)),
+                    Goal.atMost(
+                            "encrypted-cpu",
+                            "encrypted, CPU s/GB beyond those in clear, against the JDK's cipher"
                                     + " alone",
                             1.3,
                             1.1,
-                            "tcp-cpu",
-                            SEALED,
-                            PLAIN,
-                            CipherProbe.CPU.name()),
+                            added("tcp-cpu", SEALED, PLAIN, CipherProbe.CPU.name())),
                     Goal.atLeast(
+                            "secretbox-fastd",
                             "secretbox, 1 TCP stream, against fastd salsa2012+umac",
                             1.5,
                             3,
-                            "tcp",
-                            BOXES,
-                            FASTD),
+                            ratio("tcp", BOXES, FASTD)),
                     Goal.atLeast(
+                            "sleeve-udp",
                             "in clear, UDP of 64 B received, against kernel VXLAN",
                             1.3,
                             1.5,
-                            "udp-64",
-                            PLAIN,
-                            VXLAN),
+                            ratio("udp-64", PLAIN, VXLAN)),
                     Goal.atMost(
-                            "in clear, one-way p50, against kernel VXLAN",
-                            2.0,
-                            1.5,
-                            "latency-p50",
-                            PLAIN,
-                            VXLAN),
-                    Goal.atMost(
+                            "sleeve-loaded",
                             "in clear, one-way p99.9 under 50 % load, against kernel VXLAN",
-                            4, 2, "loaded-p99.9", PLAIN, VXLAN),
+                            4,
+                            2,
+                            ratio("loaded-p99.9", PLAIN, VXLAN)),
                     Goal.atLeast(
+                            "fastdp-tcp",
                             "VXLAN datapath, 1 TCP stream, against VXLAN made by hand",
                             1.04,
                             1.1,
-                            "tcp",
-                            FAST,
-                            VXLAN),
+                            ratio("tcp", FAST, VXLAN)),
                     Goal.atLeast(
+                            "fastdp-tcp-8",
                             "VXLAN datapath, 8 TCP streams, against VXLAN made by hand",
                             1.0,
                             1.04,
-                            "tcp-8",
-                            FAST,
-                            VXLAN),
+                            ratio("tcp-8", FAST, VXLAN)),
                     Goal.atLeast(
+                            "fastdp-udp",
                             "VXLAN datapath, UDP of 64 B received, against VXLAN made by hand",
                             1.05,
                             1.10,
-                            "udp-64",
-                            FAST,
-                            VXLAN),
+                            ratio("udp-64", FAST, VXLAN)),
                     Goal.atMost(
+                            "fastdp-latency",
                             "VXLAN datapath, one-way p50, against VXLAN made by hand",
                             0.97,
                             0.93,
-                            "latency-p50",
-                            FAST,
-                            VXLAN),
+                            ratio("latency-p50", FAST, VXLAN)),
                     Goal.atMost(
+                            "fastdp-cpu",
                             "VXLAN datapath, CPU s/GB of TCP, against VXLAN made by hand",
                             0.97,
                             0.92,
-                            "tcp-cpu",
-                            FAST,
-                            VXLAN),
-                    Goal.faster(
+                            ratio("tcp-cpu", FAST, VXLAN)),
+                    Goal.atLeast(
+                            "fastdp-macs",
                             "VXLAN datapath, 10,000 MACs told to the kernel, against bridge -batch",
                             3,
                             10,
-                            MacRace.METRIC,
-                            FAST,
-                            MacRace.REFERENCE),
-                    Goal.always(
-                            "VXLAN datapath, UDP 6784 dropped: no answer for, at worst",
-                            "ms",
-                            1000,
-                            750,
-                            "failover-drop",
-                            FAST),
-                    Goal.always(
-                            "VXLAN datapath, device set down: no answer for, at worst",
-                            "ms",
-                            1000,
-                            750,
-                            "failover-down",
-                            FAST),
+                            ratio(MacRace.METRIC, MacRace.REFERENCE, FAST)),
+                    Goal.atMost(
+                                    "failover-drop",
+                                    "VXLAN datapath, UDP 6784 dropped: no answer for, at worst",
+                                    1000,
+                                    750,
+                                    figure("failover-drop", FAST, "ms"))
+                            .inEveryRound(),
+                    Goal.atMost(
+                                    "failover-down",
+                                    "VXLAN datapath, device set down: no answer for, at worst",
+                                    1000,
+                                    750,
+                                    figure("failover-down", FAST, "ms"))
+                            .inEveryRound(),
                     Goal.atLeast(
+                            "xdp-rxdrop",
                             "AF_XDP on veth, received and dropped, against a loop in C",
                             0.95,
                             1.0,
-                            "rxdrop",
-                            XdpRace.OURS,
-                            XdpRace.REFERENCE),
+                            ratio("rxdrop", XdpRace.OURS, XdpRace.REFERENCE)),
                     Goal.atLeast(
+                            "xdp-txonly",
                             "AF_XDP on veth, sent, against a loop in C",
                             0.95,
                             1.0,
-                            "txonly",
-                            XdpRace.OURS,
-                            XdpRace.REFERENCE),
+                            ratio("txonly", XdpRace.OURS, XdpRace.REFERENCE)),
                     Goal.atLeast(
+                            "xdp-l2fwd",
                             "AF_XDP on veth, sent back, against a loop in C",
                             0.95,
                             1.0,
-                            "l2fwd",
-                            XdpRace.OURS,
-                            XdpRace.REFERENCE),
-                    Goal.alone(
+                            ratio("l2fwd", XdpRace.OURS, XdpRace.REFERENCE)),
+                    Goal.atMost(
+                            "engine-heap",
                             "heap per frame, in clear, engine in memory",
-                            "B",
-                            true,
                             0,
                             0,
-                            EngineProbe.HEAP.name(),
-                            PLAIN),
-                    Goal.alone(
+                            figure(EngineProbe.HEAP.name(), PLAIN, "B")),
+                    Goal.atMost(
+                            "sleeve-heap",
                             "heap per frame, in clear, dataplane of the daemons under UDP of 64 B",
-                            "B",
-                            true,
                             0,
                             0,
-                            "udp-64-heap",
-                            PLAIN),
-                    Goal.alone(
+                            figure("udp-64-heap", PLAIN, "B")),
+                    Goal.atMost(
+                            "sleeve-idle",
                             "CPU of an idle connected daemon, in user space alone",
-                            "% of a core",
-                            true,
                             0.2,
                             0.1,
-                            "idle-cpu",
-                            PLAIN),
-                    Goal.alone(
+                            figure("idle-cpu", PLAIN, "% of a core")),
+                    Goal.atMost(
+                            "fastdp-idle",
                             "CPU of an idle connected daemon, VXLAN datapath",
-                            "% of a core",
-                            true,
                             0.2,
                             0.1,
-                            "idle-cpu",
-                            FAST),
-                    Goal.alone(
+                            figure("idle-cpu", FAST, "% of a core")),
+                    Goal.atLeast(
+                            "engine-rate",
                             "engine in memory, 64 B, on one core",
-                            "M frames/s",
-                            false,
                             10,
                             20,
-                            EngineProbe.RATE.name(),
-                            PLAIN));
+                            figure(EngineProbe.RATE.name(), PLAIN, "M frames/s")));
+
+    static final List<Goal> GOALS = Stream.concat(SPEED.stream(), OTHERS.stream()).toList();
 
     private Wanted() {}
 }

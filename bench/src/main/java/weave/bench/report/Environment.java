@@ -16,7 +16,8 @@ import java.util.List;
  *     machines
  * @param load the load averages of the last 1, 5 and 15 minutes, which show whether others were at
  *     work
- * @param flags the flags of this JVM
+ * @param flags the flags of this JVM, without the directories of absolute paths, as results get
+ *     published
  */
 public record Environment(
         String time,
@@ -46,7 +47,13 @@ public record Environment(
                 read(GOVERNOR),
                 loadOf(read(LOAD)),
                 System.getProperty("java.vm.name") + " " + Runtime.version(),
-                ManagementFactory.getRuntimeMXBean().getInputArguments());
+                ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                        .map(Environment::withoutDirectories)
+                        .toList());
+    }
+
+    static String withoutDirectories(String flag) {
+        return flag.replaceAll("(?<=[=:,])/[^=:,]*/", ".../");
     }
 
     /** Tells whether others kept more than half of the processors busy in the last minute. */

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import weave.bench.carrier.Carrier;
 import weave.bench.carrier.Ends;
@@ -157,29 +160,67 @@ class ComparisonTest {
     /** Somebody who looks for work all the time would take a processor from whoever is measured. */
     @Test
     void shouldHaveNobodyRunButWhoIsMeasured() {
-        String busy =
-                BRIDGES
-                        + "ip netns exec $WEAVE_BENCH_HOST1 sh -c 'while :; do :; done' &"
-                        + " sleep 0.2\n";
+        List<String> seen = states(true);
+        assertEquals(Set.of("measured: runs", "other: still"), Set.copyOf(seen));
+        assertEquals(4, seen.stream().filter("measured: runs"::equals).count());
+    }
+
+    @Test
+    void shouldSuspendNoCarrierWhenNonePolls() {
+        assertEquals(Set.of("measured: runs", "other: runs"), Set.copyOf(states(false)));
+    }
+
+    /** Rotating the order would give three orders, in which each carrier follows the same one. */
+    @Test
+    void shouldUseMoreOrdersThanRotationsWhenThereAreManyRounds() {
+        Map<String, String> orders = new HashMap<>();
+        new Comparison(
+                        new Plan(31, 0, 0, 1, List.of(), List.of(), 1500, 0),
+                        Stream.of("a", "b", "c")
+                                .<Carrier>map(name -> new External(name, BRIDGES))
+                                .toList(),
+                        List.of(),
+                        schedule(new StateProbe(), false),
+                        line -> {
+                            String[] parts = line.split(": ", 2);
+                            if (line.startsWith("round ")) {
+                                orders.merge(parts[0], parts[1].substring(0, 1), String::concat);
+                            }
+                        })
+                .run();
+        assertEquals(31, orders.size());
+        assertEquals(Set.of("abc", "acb", "bac", "bca", "cab", "cba"), Set.copyOf(orders.values()));
+    }
+
+    private static List<String> states(boolean mayPoll) {
+        String daemon = BRIDGES + "ip netns exec $WEAVE_BENCH_HOST1 sleep 600 & sleep 0.2\n";
         StateProbe states = new StateProbe();
         new Comparison(
                         new Plan(2, 0, 0, 1, List.of(), List.of(), 1500, 0.5),
-                        List.of(new External("busy", busy)),
-                        List.of(new External("other", busy)),
-                        new Schedule() {
-                            @Override
-                            public boolean includes(String carrier, String probe) {
-                                return true;
-                            }
-
-                            @Override
-                            public List<Probe> furtherProbes() {
-                                return List.of(states);
-                            }
-                        },
+                        List.of(new External("busy", daemon)),
+                        List.of(new External("other", daemon)),
+                        schedule(states, mayPoll),
                         _ -> {})
                 .run();
-        assertEquals(Set.of("measured: runs", "other: still"), Set.copyOf(states.seen));
-        assertEquals(4, states.seen.stream().filter("measured: runs"::equals).count());
+        return states.seen;
+    }
+
+    private static Schedule schedule(Probe probe, boolean mayPoll) {
+        return new Schedule() {
+            @Override
+            public boolean includes(String carrier, String name) {
+                return true;
+            }
+
+            @Override
+            public boolean mayPollWhenIdle(String carrier) {
+                return mayPoll;
+            }
+
+            @Override
+            public List<Probe> furtherProbes() {
+                return List.of(probe);
+            }
+        };
     }
 }

@@ -30,19 +30,50 @@ class GoalsTest {
     }
 
     @Test
-    void shouldJudgeByTheWorseEndOfTheInterval() {
-        Figure vxlan = figure("kernel-vxlan", "tcp", 10.0, 10.0, 10.0);
-        GoalResult good = result(VXLAN, figure("plain", "tcp", 6.0, 9.0, 9.0), vxlan);
+    void shouldJudgeByTheMedianWhenTheIntervalSpansTheTarget() {
+        Figure vxlan = figure("kernel-vxlan", "tcp", 100.0, 100.0, 100.0);
+        GoalResult good = result(VXLAN, figure("plain", "tcp", 10.0, 52.0, 90.0), vxlan);
         assertTrue(good.boundKept());
         assertFalse(good.aimReached());
-        GoalResult bad = result(VXLAN, figure("plain", "tcp", 5.9, 9.0, 9.0), vxlan);
+        GoalResult bad = result(VXLAN, figure("plain", "tcp", 10.0, 51.9, 90.0), vxlan);
         assertFalse(bad.boundKept());
     }
 
     @Test
-    void shouldJudgeByTheUpperEndWhereLessIsBetter() {
+    void shouldMeasureOnlyWhatIsNeededWhenSpeedIsSelected() {
+        Selection speed = Selection.of(List.of(Selection.SPEED));
+        assertEquals(
+                List.of("sleeve-c", "sleeve-vxlan", "sleeve-latency", "encrypted-wireguard"),
+                speed.goals().stream().map(Goal::id).toList());
+        assertTrue(speed.needs("tcp", "wireguard-go") && speed.needs("latency", "kernel-vxlan"));
+        assertFalse(speed.needs("latency", "sealed") || speed.needs("idle"));
+        assertFalse(speed.needsCarrier("vxlan") || speed.needs(Selection.FAILOVER));
+    }
+
+    @Test
+    void shouldMeasureThroughputTooWhenTheLoadDependsOnIt() {
+        Selection loaded = Selection.of(List.of("sleeve-loaded"));
+        assertTrue(loaded.needs("tcp", "plain") && loaded.needs("tcp", "kernel-vxlan"));
+    }
+
+    @Test
+    void shouldStartNoCarrierWhenTheGoalHasItsOwnHosts() {
+        Selection failover = Selection.of(List.of("failover-drop"));
+        assertTrue(failover.needs(Selection.FAILOVER));
+        assertFalse(failover.needsCarrier("vxlan"));
+    }
+
+    @Test
+    void shouldSelectOneGoalWhenGivenItsId() {
+        for (Goal goal : Wanted.GOALS) {
+            assertEquals(List.of(goal), Selection.of(List.of(goal.id())).goals());
+        }
+    }
+
+    @Test
+    void shouldWantAtMostTheTargetWhenLessIsBetter() {
         GoalResult idle =
-                result("in user space alone", figure("plain", "idle-cpu", 0.1, 0.05, 0.2));
+                result("in user space alone", figure("plain", "idle-cpu", 0.2, 0.05, 0.3));
         assertTrue(idle.boundKept());
         assertFalse(idle.aimReached());
         assertEquals("lower", idle.better());
@@ -113,7 +144,9 @@ class GoalsTest {
         Plan plan = new Plan(1, 0, 0, 1, List.of(), List.of(), 1500, 0);
         Outcome outcome = new Outcome(plan, "", Map.of(), List.of(), List.of(figures), List.of());
         List<GoalResult> results =
-                Goals.results(outcome).stream().filter(of -> of.goal().contains(part)).toList();
+                Goals.results(Selection.of(List.of()), outcome).stream()
+                        .filter(of -> of.goal().contains(part))
+                        .toList();
         assertEquals(1, results.size(), part);
         return results.getFirst();
     }

@@ -22,6 +22,15 @@ class EnvironmentTest {
         assertFalse(withLoad("unknown").isBusy());
     }
 
+    @Test
+    void shouldLeaveDirectoriesOutWhenAFlagHasAbsolutePaths() {
+        assertEquals(
+                "--module-path=.../lib:.../a.jar",
+                Environment.withoutDirectories("--module-path=/opt/my weaved/lib:/srv/a.jar"));
+        String opens = "--add-opens=java.base/jdk.internal.misc=org.agrona";
+        assertEquals(opens, Environment.withoutDirectories(opens));
+    }
+
     private static Environment withLoad(String load) {
         return new Environment("", "", "", 2, "", load, "", List.of());
     }

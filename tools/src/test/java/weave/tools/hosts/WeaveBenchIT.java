@@ -66,6 +66,21 @@ class WeaveBenchIT {
         assertTrue(bench.output().contains("| in clear, 1 TCP stream, against a pump in C | "));
     }
 
+    @Test
+    void shouldMeasureNothingElseWhenGoalsAreSelected() throws Exception {
+        bench.start("goals", "--small", "--only=sleeve-c,encrypted-vxlan");
+        JsonNode results = bench.report().get("results");
+        assertEquals(
+                List.of("sleeve-c", "encrypted-vxlan"),
+                results.get("goals").findValuesAsText("id"));
+        JsonNode versions = results.at("/outcome/versions");
+        assertEquals(4, versions.size(), versions::toString);
+        // The negotiated cipher follows the version.
+        assertTrue(
+                versions.get("sealed").asText().startsWith(versions.get("plain").asText() + ", "),
+                versions::toString);
+    }
+
     private static Set<String> unmeasured(JsonNode report) {
         Set<String> unmeasured = new HashSet<>();
         JsonNode goals = report.get("results").get("goals");

@@ -1,0 +1,2 @@
+/** Draws the JSON result of {@code weave-bench goals} as an SVG image. COLD. */
+package weave.bench.chart;

@@ -1,0 +1,100 @@
+package weave.bench.goals;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import weave.bench.macs.MacRace;
+
+/** The goals of a run, and the measurements that they need. */
+public final class Selection {
+    /** The name for sleeve's four speed goals together. */
+    public static final String SPEED = "speed";
+
+    static final String FAILOVER = "failover";
+    static final String MACS = "MACs";
+    static final String XDP = "AF_XDP";
+
+    private static final String TCP = "tcp";
+    private static final String LOADED = "loaded";
+
+    private final List<Goal> goals;
+
+    /** The carriers that each measurement is made with. */
+    private final Map<String, Set<String>> carriers = new HashMap<>();
+
+    private Selection(List<Goal> goals) {
+        this.goals = goals;
+        for (Goal goal : goals) {
+            for (Goal.Input input : goal.formula().inputs()) {
+                String measurement = measurementOf(input.metric());
+                add(measurement, input.carrier());
+                if (measurement.equals(LOADED)) {
+                    // The load is derived from the throughput.
+                    add(TCP, input.carrier());
+                }
+            }
+        }
+    }
+
+    /** Selects goals by some of {@link #names}; all goals if there is none. */
+    public static Selection of(List<String> names) {
+        return new Selection(
+                Wanted.GOALS.stream()
+                        .filter(goal ->
+                                names.isEmpty()
+                                        || names.contains(goal.id())
+                                        || names.contains(SPEED) && Wanted.SPEED.contains(goal))
+                        .toList());
+    }
+
+    /** Returns {@link #SPEED} and the ids of all goals. */
+    public static List<String> names() {
+        List<String> names = new ArrayList<>(List.of(SPEED));
+        Wanted.GOALS.forEach(goal -> names.add(goal.id()));
+        return names;
+    }
+
+    private void add(String measurement, String carrier) {
+        carriers.computeIfAbsent(measurement, _ -> new HashSet<>()).add(carrier);
+    }
+
+    /** Returns the probe, or the measurement outside the rounds, that yields a metric. */
+    private static String measurementOf(String metric) {
+        return switch (metric) {
+            case TCP, "tcp-cpu" -> TCP;
+            case "tcp-8", "udp-64" -> metric;
+            case "latency-typical", "latency-p50" -> "latency";
+            case "loaded-p99.9" -> LOADED;
+            case "idle-cpu" -> "idle";
+            case "udp-64-heap" -> "heap";
+            case "engine-64", "engine-64-heap" -> EngineProbe.NAME;
+            case "aes-cpu" -> CipherProbe.NAME;
+            case "failover-drop", "failover-down" -> FAILOVER;
+            case MacRace.METRIC -> MACS;
+            case "rxdrop", "txonly", "l2fwd" -> XDP;
+            default -> throw new IllegalArgumentException("no probe yields " + metric);
+        };
+    }
+
+    List<Goal> goals() {
+        return goals;
+    }
+
+    boolean needs(String measurement) {
+        return carriers.containsKey(measurement);
+    }
+
+    boolean needs(String measurement, String carrier) {
+        return carriers.getOrDefault(measurement, Set.of()).contains(carrier);
+    }
+
+    /** Tells whether a carrier takes part in the rounds. */
+    boolean needsCarrier(String carrier) {
+        return carriers.keySet().stream()
+                .filter(measurement -> !Set.of(FAILOVER, MACS, XDP).contains(measurement))
+                .anyMatch(measurement -> needs(measurement, carrier));
+    }
+}
