@@ -26,6 +26,8 @@
 #include <linux/errqueue.h>
 #include <linux/if.h>
 #include <linux/sockios.h>
+#include <linux/ethtool.h>
+#include <linux/if_bonding.h>
 #include <linux/if_tun.h>
 #include <linux/if_packet.h>
 #include <linux/if_ether.h>
@@ -51,6 +53,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/mman.h>
+#include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/timerfd.h>
 #include <sys/timex.h>
@@ -1218,6 +1221,17 @@ static void print_linux_if_link(void)
     CONSTANT(IFLA_INFO_DATA);
     CONSTANT(IFLA_INFO_SLAVE_KIND);
     CONSTANT(IFLA_INFO_SLAVE_DATA);
+    CONSTANT(IFLA_VLAN_ID);
+    CONSTANT(IFLA_VLAN_PROTOCOL);
+    CONSTANT(IFLA_BOND_MODE);
+    CONSTANT(IFLA_BOND_SLAVE_STATE);
+    CONSTANT(IFLA_BOND_SLAVE_MII_STATUS);
+    CONSTANT(BOND_MODE_ROUNDROBIN);
+    CONSTANT(BOND_MODE_ACTIVEBACKUP);
+    CONSTANT(BOND_MODE_XOR);
+    CONSTANT(BOND_MODE_8023AD);
+    CONSTANT(BOND_STATE_ACTIVE);
+    CONSTANT(BOND_LINK_UP);
     CONSTANT(IFLA_BRPORT_MODE);
     CONSTANT(IFLA_BRPORT_STATE);
     CONSTANT(IFLA_BR_FORWARD_DELAY);
@@ -1257,6 +1271,20 @@ static void print_fcntl(void)
     CONSTANT(F_DUPFD_CLOEXEC);
 }
 
+static void print_linux_ethtool(void)
+{
+    STRUCT(ethtool_value);
+    FIELD(ethtool_value, cmd);
+    FIELD(ethtool_value, data);
+    STRUCT(ethtool_ringparam);
+    FIELD(ethtool_ringparam, cmd);
+    FIELD(ethtool_ringparam, rx_pending);
+    CONSTANT(SIOCETHTOOL);
+    CONSTANT(ETHTOOL_GRINGPARAM);
+    CONSTANT(ETHTOOL_GFLAGS);
+    CONSTANT(ETH_FLAG_RXVLAN);
+}
+
 static void print_poll(void)
 {
     STRUCT(pollfd);
@@ -1268,6 +1296,9 @@ static void print_poll(void)
     CONSTANT(POLLERR);
     CONSTANT(POLLHUP);
     CONSTANT(POLLNVAL);
+    CONSTANT(EPOLL_CLOEXEC);
+    CONSTANT(EPOLL_CTL_ADD);
+    CONSTANT(EPOLLIN);
 }
 
 static void print_sys_mman(void)
@@ -1408,6 +1439,8 @@ int main(int argc, char **argv)
     print_linux_if_link();
     header(argv[1], "linux/veth.h");
     print_linux_veth();
+    header(argv[1], "linux/ethtool.h");
+    print_linux_ethtool();
     header(argv[1], "fcntl.h");
     print_fcntl();
     header(argv[1], "poll.h");

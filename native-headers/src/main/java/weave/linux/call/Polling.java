@@ -1,5 +1,7 @@
 package weave.linux.call;
 
+import java.lang.foreign.Arena;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
 /** Waiting: {@code <poll.h>}, {@code <sys/eventfd.h>}, {@code <sys/timerfd.h>}. */
@@ -9,8 +11,13 @@ public final class Polling {
     public static final int TFD_CLOEXEC = 0x80000;
     public static final int TFD_NONBLOCK = 0x800;
     public static final int CLOCK_MONOTONIC = 1;
+    public static final int EPOLL_CLOEXEC = 0x80000;
+    public static final int EPOLL_CTL_ADD = 1;
+    public static final int EPOLLIN = 1;
 
     private static final MethodHandle POLL = Downcalls.withErrno("poll", 3);
+    private static final MethodHandle EPOLL_CREATE1 = Downcalls.withErrno("epoll_create1", 1);
+    private static final MethodHandle EPOLL_CTL = Downcalls.withErrno("epoll_ctl", 4);
     private static final MethodHandle EVENTFD = Downcalls.withErrno("eventfd", 2);
     private static final MethodHandle TIMERFD_CREATE = Downcalls.withErrno("timerfd_create", 2);
     private static final MethodHandle TIMERFD_SETTIME = Downcalls.withErrno("timerfd_settime", 4);
@@ -31,6 +38,35 @@ public final class Polling {
                                             pollfds,
                                             (long) count,
                                             (long) timeoutMillis));
+        } catch (Throwable thrown) {
+            throw Downcalls.unreachable(thrown);
+        }
+    }
+
+    /** {@code epoll_create1(2)}: a descriptor that is readable when one in its set is ready. */
+    public static int epoll_create1(CallState state, int flags) {
+        try {
+            return state.resultOf(
+                    (int) (long) EPOLL_CREATE1.invokeExact(state.captured, (long) flags));
+        } catch (Throwable thrown) {
+            throw Downcalls.unreachable(thrown);
+        }
+    }
+
+    /** {@code epoll_ctl(2)} with these events and no user data: 0. For cold paths. */
+    public static int epoll_ctl(CallState state, int epoll, int operation, int fd, int events) {
+        try (Arena arena = Arena.ofConfined()) {
+            // struct epoll_event has 12 or 16 bytes, by architecture; the events come first.
+            long event = arena.allocateFrom(ValueLayout.JAVA_INT, events, 0, 0, 0).address();
+            return state.resultOf(
+                    (int)
+                            (long)
+                                    EPOLL_CTL.invokeExact(
+                                            state.captured,
+                                            (long) epoll,
+                                            (long) operation,
+                                            (long) fd,
+                                            event));
         } catch (Throwable thrown) {
             throw Downcalls.unreachable(thrown);
         }

@@ -1,8 +1,8 @@
 package weave.linux.netlink;
 
 /**
- * Constants of {@code <linux/if_link.h>}, {@code <linux/if.h>}, {@code <linux/veth.h>} and {@code
- * <linux/if_bridge.h>}.
+ * Constants of {@code <linux/if_link.h>}, {@code <linux/if.h>}, {@code <linux/veth.h>}, {@code
+ * <linux/if_bonding.h>} and {@code <linux/if_bridge.h>}.
  */
 public final class IfLinkConstants {
     public static final int IFLA_ADDRESS = 1;
@@ -31,6 +31,18 @@ public final class IfLinkConstants {
     public static final int IFLA_INFO_DATA = 2;
     public static final int IFLA_INFO_SLAVE_KIND = 4;
     public static final int IFLA_INFO_SLAVE_DATA = 5;
+
+    public static final int IFLA_VLAN_ID = 1;
+    public static final int IFLA_VLAN_PROTOCOL = 5;
+    public static final int IFLA_BOND_MODE = 1;
+    public static final int IFLA_BOND_SLAVE_STATE = 1;
+    public static final int IFLA_BOND_SLAVE_MII_STATUS = 2;
+    public static final int BOND_MODE_ROUNDROBIN = 0;
+    public static final int BOND_MODE_ACTIVEBACKUP = 1;
+    public static final int BOND_MODE_XOR = 2;
+    public static final int BOND_MODE_8023AD = 4;
+    public static final int BOND_STATE_ACTIVE = 0;
+    public static final int BOND_LINK_UP = 0;
 
     public static final int IFLA_BRPORT_STATE = 1;
     public static final int IFLA_BRPORT_MODE = 4;

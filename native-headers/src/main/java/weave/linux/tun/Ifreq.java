@@ -2,6 +2,7 @@ package weave.linux.tun;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.MemoryLayout;
@@ -54,6 +55,11 @@ public final class Ifreq {
     /** Writes {@code ifr_qlen}, which takes the place of the flags. */
     public static void ifr_qlen(MemorySegment memory, long base, int frames) {
         memory.set(JAVA_INT, base + IFR_FLAGS, frames);
+    }
+
+    /** Writes the pointer {@code ifr_data}, which takes the place of the flags. */
+    public static void ifr_data(MemorySegment memory, long base, long address) {
+        memory.set(JAVA_LONG_UNALIGNED, base + IFR_FLAGS, address);
     }
 
     /** Writes the name and pads it with zeros; {@code name} is ASCII of at most 15 characters. */

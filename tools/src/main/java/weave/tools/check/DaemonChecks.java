@@ -34,7 +34,7 @@ final class DaemonChecks {
                 checks.findings.add(Finding.ok("daemon", "answers"));
             }
             checks.findings.addAll(Judge.troubles(isReady, services));
-            connections.forEach(one -> checks.findings.add(judge.connection(one)));
+            connections.forEach(one -> checks.findings.add(judge.connection(one, services)));
         } catch (IOException e) {
             checks.findings.add(
                     Finding.warn("daemon", "does not answer", "start it: weave launch <peer>..."));

@@ -47,9 +47,31 @@ public record Judge(int port, List<String> targets) {
             findings.add(Finding.warn("daemon", "is not ready yet", "weave status"));
         }
         for (ServiceReport service : services) {
-            findings.add(Finding.warn(service.name(), service.trouble(), ""));
+            findings.add(
+                    isUplinkLoss(service)
+                            ? Finding.fail(service.name(), service.trouble(), "")
+                            : Finding.warn(service.name(), service.trouble(), ""));
         }
         return findings;
+    }
+
+    private static boolean isUplinkLoss(ServiceReport service) {
+        return service.name().equals(ServiceReport.UPLINK_LOSS);
+    }
+
+    /** Of one connection. No firewall is blamed while this host's uplink loses traffic. */
+    public Finding connection(Report.Connection connection, List<ServiceReport> services) {
+        Finding finding = connection(connection);
+        boolean isUp = List.of("established", "pending").contains(connection.state());
+        if (finding.level() == Finding.Level.OK
+                || !isUp
+                || services.stream().noneMatch(Judge::isUplinkLoss)) {
+            return finding;
+        }
+        return Finding.warn(
+                "connection",
+                connection.address() + " is " + connection.state() + " and misses datagrams",
+                "fix this host's uplink loss first");
     }
 
     /** Of one connection, or target without one. */

@@ -75,12 +75,17 @@ final class DatapathArguments {
     private static Optional<UplinkSettings> uplink(
             DatapathOptions options, DatapathSettings.Choice choice) {
         boolean isNamed = !Arguments.isEmpty(options.uplink);
-        boolean isMore = !Arguments.isEmpty(options.xdpMode) || options.xdpForce;
+        boolean hasChunkSize = !Arguments.isEmpty(options.xdpChunkSize);
+        boolean isMore = !Arguments.isEmpty(options.xdpMode) || options.xdpForce || hasChunkSize;
         boolean isAuto = choice == DatapathSettings.Choice.AUTO;
         if (choice != DatapathSettings.Choice.XDP && !(isAuto && isNamed)) {
             if (isNamed || isMore) {
                 String flag =
-                        isNamed ? "--uplink" : options.xdpForce ? "--xdp-force" : "--xdp-mode";
+                        isNamed
+                                ? "--uplink"
+                                : options.xdpForce
+                                        ? "--xdp-force"
+                                        : hasChunkSize ? "--xdp-chunk-size" : "--xdp-mode";
                 throw new UsageException(
                         flag + against(options, choice) + ": want --datapath=xdp with it");
             }
@@ -97,7 +102,16 @@ final class DatapathArguments {
                 new UplinkSettings(
                         isNamed ? Optional.of(device(options.uplink)) : Optional.empty(),
                         isAuto ? Optional.of(UplinkMode.ZERO_COPY) : mode,
+                        mode.isPresent(),
+                        hasChunkSize ? chunkSize(options.xdpChunkSize) : 0,
                         options.xdpForce));
+    }
+
+    private static int chunkSize(String given) {
+        return switch (given) {
+            case "2048", "4096" -> Integer.parseInt(given);
+            default -> throw Arguments.wrong("--xdp-chunk-size", given, "2048 or 4096");
+        };
     }
 
     private static String against(DatapathOptions options, DatapathSettings.Choice choice) {

@@ -26,10 +26,18 @@ final class DatapathOptions {
             names = "--xdp-mode",
             paramLabel = "zero-copy|copy|generic",
             description =
-                    "Whether the network card itself writes our memory, its driver has the frames"
-                            + " copied, or the kernel does all without the driver. [the best that"
-                            + " there is]")
+                    "Force an AF_XDP mode: the NIC writes our memory, its driver copies, or the"
+                        + " kernel does all without the driver. Losses are then only reported. [the"
+                        + " best mode that loses no traffic]")
     String xdpMode;
+
+    @Option(
+            names = "--xdp-chunk-size",
+            paramLabel = "2048|4096",
+            description =
+                    "Bytes of each AF_XDP buffer. 2048 halves the memory of zero copy, but Intel's"
+                        + " igb then truncates frames. [the size that is safe with every driver]")
+    String xdpChunkSize;
 
     @Option(
             names = "--xdp-force",

@@ -43,6 +43,17 @@ public final class UplinkMetrics implements MetricGroup {
     private static final Series ZERO_COPY =
             Series.gauge(
                     PREFIX + "zero_copy", "1 if the network card itself uses our memory, else 0.");
+    private static final Series KERNEL_DROPS =
+            Series.counter(
+                    PREFIX + "kernel_drops_total",
+                    "The kernel's drop counters of the AF_XDP sockets.",
+                    "reason");
+    private static final Series STEP_DOWNS =
+            Series.counter(
+                    PREFIX + "step_downs_total",
+                    "AF_XDP modes given up because they lost traffic.");
+    private static final Series LOSING =
+            Series.gauge(PREFIX + "losing", "1 while a forced `--xdp-mode` loses traffic, else 0.");
 
     private final Supplier<UplinkStatus> uplink;
 
@@ -57,7 +68,17 @@ public final class UplinkMetrics implements MetricGroup {
 
     @Override
     public List<Series> series() {
-        return List.of(DEPARTURES, ARRIVALS, PACKETS, RECEIVED, SENT, FRAMES_LENT, ZERO_COPY);
+        return List.of(
+                DEPARTURES,
+                ARRIVALS,
+                PACKETS,
+                RECEIVED,
+                SENT,
+                FRAMES_LENT,
+                ZERO_COPY,
+                KERNEL_DROPS,
+                STEP_DOWNS,
+                LOSING);
     }
 
     @Override
@@ -70,6 +91,10 @@ public final class UplinkMetrics implements MetricGroup {
         addByQueue(samples, SENT, status.sent());
         samples.add(FRAMES_LENT, status.framesLent());
         samples.add(ZERO_COPY, status.isZeroCopy() ? 1 : 0);
+        status.kernelDrops()
+                .forEach((reason, count) -> samples.add(KERNEL_DROPS, count, lower(reason)));
+        samples.add(STEP_DOWNS, status.stepDowns());
+        samples.add(LOSING, status.loss().isEmpty() ? 0 : 1);
     }
 
     private static void addByQueue(Samples samples, Series series, List<Long> counts) {

@@ -249,6 +249,7 @@ public final class Node implements AutoCloseable {
     private void addServices() {
         closer.add(services);
         services.add("key log", () -> keyLog);
+        host.uplink().addTo(services, config);
         var addresses = services.add("ipam", () -> NodeAddresses.join(parts, pods::in));
         var names = services.add("dns", () -> NodeNames.join(parts));
         AddressPool pool = addresses.map(NodeAddresses::pool).orElse(AddressPool.none());

@@ -6,12 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import weave.core.dataplane.Dataplane;
 import weave.core.overlay.Overlay;
 import weave.gossip.mesh.ControlLoop;
 import weave.tools.flags.DatapathSettings;
 import weave.tools.flags.NodeConfig;
 import weave.tools.host.HostException;
+import weave.tools.report.ServiceReport;
 import weave.tools.report.UplinkReport;
 import weave.tools.uplink.HostUplink;
 import weave.tools.uplink.UplinkDevice;
@@ -22,7 +24,7 @@ import weave.xdp.port.UplinkShare;
  * Whether this node has an uplink.
  *
  * @param uplink empty if all datagrams go by the kernel's sockets
- * @param reason why there is none although {@code auto} was to look; empty if that is not so
+ * @param reason why there is none although one was asked for; empty if that is not so
  */
 record NodeUplink(Optional<HostUplink> uplink, String reason) {
     private static final Logger LOG = System.getLogger("weaved");
@@ -41,8 +43,20 @@ record NodeUplink(Optional<HostUplink> uplink, String reason) {
         UplinkSettings settings = config.datapath().uplink().get();
         boolean isAuto = config.datapath().choice() == DatapathSettings.Choice.AUTO;
         UplinkDevice device = UplinkDevice.find(settings.device(), config.bridge());
+        String obstacle = device.obstacle(settings);
+        if (!obstacle.isEmpty()) {
+            if (settings.isModeForced() && !isAuto) {
+                throw new HostException(
+                        "AF_XDP on "
+                                + device.name()
+                                + ": "
+                                + obstacle
+                                + "; without --xdp-mode the kernel's sockets carry");
+            }
+            return none(obstacle);
+        }
         if (isAuto && !device.isCard()) {
-            return none(device.link().name() + " is no network card on the PCI bus");
+            return none(device.name() + " is no network card on the PCI bus");
         }
         try {
             return new NodeUplink(
@@ -68,6 +82,31 @@ record NodeUplink(Optional<HostUplink> uplink, String reason) {
             LOG.log(Level.WARNING, "Uplink: not used: " + reason);
         }
         return new NodeUplink(Optional.empty(), reason);
+    }
+
+    /** Has status and {@code weave check} show what is wrong with it. */
+    void addTo(Services services, NodeConfig config) {
+        if (uplink.isPresent()) {
+            watch(services, "uplink", uplink.get()::trouble);
+            watch(services, ServiceReport.UPLINK_LOSS, uplink.get()::loss);
+        } else if (config.datapath().choice() == DatapathSettings.Choice.XDP && !reason.isEmpty()) {
+            watch(services, "uplink", () -> Optional.of("not used: " + reason));
+        }
+    }
+
+    private static void watch(Services services, String name, Supplier<Optional<String>> source) {
+        services.add(name, () -> Optional.of(new TroubleSource(name, source)));
+    }
+
+    private record TroubleSource(String name, Supplier<Optional<String>> source)
+            implements Service {
+        @Override
+        public Optional<String> trouble() {
+            return source.get();
+        }
+
+        @Override
+        public void close() {}
     }
 
     /** Sleeve, which learns of next hops where there is an uplink. */

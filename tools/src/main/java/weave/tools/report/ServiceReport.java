@@ -9,4 +9,7 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
  * @param trouble why, in one line
  */
 @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
-public record ServiceReport(String name, String trouble) {}
+public record ServiceReport(String name, String trouble) {
+    /** The name under which an AF_XDP uplink reports that it loses traffic. */
+    public static final String UPLINK_LOSS = "uplink loss";
+}

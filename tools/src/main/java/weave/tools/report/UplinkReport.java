@@ -3,6 +3,7 @@ package weave.tools.report;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import weave.tools.uplink.UplinkMode;
 import weave.tools.uplink.UplinkStatus;
 
 /** What reports tell of the uplink, under the name {@code xdp} among the overlays. */
@@ -17,7 +18,13 @@ public final class UplinkReport {
     public static Map<String, Object> of(UplinkStatus status, String fastDatapath) {
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("Uplink", status.device() + ", " + status.state());
-        report.put("Mode", status.mode().text());
+        if (!status.loss().isEmpty()) {
+            report.put("Loss", status.loss());
+        }
+        report.put("Mode", status.mode().map(UplinkMode::text).orElse("none: UDP sockets"));
+        if (!status.nics().isEmpty()) {
+            report.put("Nics", status.nics());
+        }
         status.refusals().forEach((mode, why) -> report.put("No " + mode.word(), why));
         report.put("Fastdp", fastDatapath);
         report.put("CardQueues", status.queues());
@@ -31,6 +38,7 @@ public final class UplinkReport {
         report.put("Departed", words(status.departures()));
         report.put("Arrived", words(status.arrivals()));
         report.put("Packets", words(status.packets()));
+        report.put("KernelDrops", words(status.kernelDrops()));
         report.put("Unseen", "by netfilter, conntrack and tcpdump on " + status.device());
         return report;
     }

@@ -6,6 +6,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,9 @@ import weave.linux.LinuxException;
 import weave.tools.host.HostException;
 import weave.xdp.port.Arrival;
 import weave.xdp.port.Departure;
+import weave.xdp.port.UplinkSample;
 import weave.xdp.port.UplinkShare;
+import weave.xdp.port.XdpNic;
 import weave.xdp.port.XdpUplink;
 
 /**
@@ -38,7 +41,8 @@ import weave.xdp.port.XdpUplink;
  *   UplinkFollower ── next hops ─────────────────────────▶ NextHopTable ──▶ egress
  *        ▲         └─ addresses ──▶ control ──▶ XdpUplink ──▶ the XDP program
  *        └──── destinations ── control: the connections
- *                              control: every second, is it still there? if not, reopen
+ *                              control: every second, has it changed? reopen, or fail over
+ *                                       does it lose traffic? step down
  * </pre>
  */
 public final class HostUplink implements AutoCloseable {
@@ -49,12 +53,25 @@ public final class HostUplink implements AutoCloseable {
     private static final int LOOKS_UNTIL_RETRY = 10;
 
     private final Inet4Address host;
-    private final int port;
-    private final boolean withVxlan;
-    private final Tuning tuning;
+    private final UplinkSettings settings;
+    private final int queuesWanted;
     private final NextHopTable nextHops = new NextHopTable();
-    private final UplinkOpener.Opened opened;
+    private final UplinkOpener opener;
+    private final XdpUplink uplink;
+    private final LossDetector detector = new LossDetector();
+
+    /** As it was when the sockets were opened. */
     private UplinkDevice device;
+
+    /** As it was at the last look. */
+    private UplinkDevice latest;
+
+    /** {@code null} once every mode has lost traffic. */
+    private UplinkMode mode;
+
+    /** The mode of the open sockets; {@code null} while there are none. */
+    private UplinkMode openedMode;
+
     private Consumer<Runnable> whileStill;
     private Function<String, Optional<UplinkDevice>> finder;
     private ControlLoop control;
@@ -64,6 +81,14 @@ public final class HostUplink implements AutoCloseable {
     /** Why it is not used at the moment; empty if it is. */
     private String trouble = "";
 
+    /** Why it loses traffic in a forced mode; empty if it does not. */
+    private String loss = "";
+
+    /** Why it has left the last mode; empty if it has not. */
+    private String stepDown = "";
+
+    private List<String> warnings = List.of();
+    private int stepDowns;
     private int looksUntilRetry;
 
     private HostUplink(
@@ -74,11 +99,15 @@ public final class HostUplink implements AutoCloseable {
             boolean withVxlan,
             Tuning tuning) {
         this.device = device;
+        this.settings = settings;
         this.host = host;
-        this.port = port;
-        this.withVxlan = withVxlan;
-        this.tuning = tuning;
-        opened = new UplinkOpener(device, settings, port, withVxlan, tuning, nextHops).open();
+        latest = device;
+        queuesWanted = tuning.queues();
+        opener = new UplinkOpener(settings, port, withVxlan, tuning);
+        UplinkOpener.Opened opened = opener.open(device, nextHops);
+        uplink = opened.uplink();
+        mode = opened.mode();
+        openedMode = mode;
     }
 
     /**
@@ -103,7 +132,7 @@ public final class HostUplink implements AutoCloseable {
                 "Uplink: "
                         + device.name()
                         + " by AF_XDP, "
-                        + uplink.opened.mode().text()
+                        + uplink.mode.text()
                         + ", queues: "
                         + device.queues());
         if (uplink.shares().size() < tuning.queues()) {
@@ -112,7 +141,7 @@ public final class HostUplink implements AutoCloseable {
                     "Uplink: the dataplane has %d queues instead of %d, as %s has no more"
                             .formatted(uplink.shares().size(), tuning.queues(), device.name()));
         }
-        uplink.opened
+        uplink.opener
                 .refusals()
                 .forEach((mode, why) ->
                         LOG.log(Level.INFO, "Uplink: no " + mode.word() + ": " + why));
@@ -121,7 +150,7 @@ public final class HostUplink implements AutoCloseable {
 
     /** For the queues of the dataplane: as many as were wanted, unless the interface has fewer. */
     public List<UplinkShare> shares() {
-        return opened.uplink().shares();
+        return uplink.shares();
     }
 
     /**
@@ -157,6 +186,11 @@ public final class HostUplink implements AutoCloseable {
     private void startFollower() {
         follower = new UplinkFollower(device.link().index(), host, new Changes());
         follower.destinations(destinations);
+        if (device.stack().bond() != 0) {
+            Set<Integer> links = new HashSet<>(Set.of(device.stack().bond()));
+            device.stack().nics().forEach(nic -> links.add(nic.link().index()));
+            follower.watch(links);
+        }
         follower.start();
     }
 
@@ -183,6 +217,11 @@ public final class HostUplink implements AutoCloseable {
                             .collect(Collectors.toUnmodifiableSet());
             control.execute(() -> changed(ours));
         }
+
+        @Override
+        public void watchedLinkChanged() {
+            control.execute(HostUplink.this::bondChanged);
+        }
     }
 
     private void changed(Set<InetAddress> addresses) {
@@ -197,19 +236,27 @@ public final class HostUplink implements AutoCloseable {
                         + device.name()
                         + ": "
                         + (all.isEmpty() ? "none that we listen at" : all));
-        opened.uplink().addresses(addresses);
+        uplink.addresses(addresses);
     }
 
-    /** Whether it still is what was opened. */
+    /** Follows the interface and checks for losses, until the kernel's sockets carry for good. */
     private void look() {
         try {
             Optional<UplinkDevice> now = finder.apply(device.name());
+            latest = now.orElse(latest);
             if (now.isEmpty()) {
+                detector.interrupt();
                 say(device.name() + " is down or gone");
-            } else if (isAsOpened(now.get())) {
+            } else if (mode == null || !latest.obstacle(settings).isEmpty()) {
+                detach();
+                say(mode == null ? "every AF_XDP mode lost traffic" : latest.obstacle(settings));
+            } else if (isAsOpened(latest)) {
                 say("");
+                failOver();
+                warn();
+                checkForLoss();
             } else if (--looksUntilRetry <= 0) {
-                reopen(now.get());
+                reopen();
             }
         } catch (HostException | LinuxException | IllegalStateException refused) {
             looksUntilRetry = LOOKS_UNTIL_RETRY;
@@ -220,24 +267,162 @@ public final class HostUplink implements AutoCloseable {
     }
 
     private boolean isAsOpened(UplinkDevice now) {
-        return now.link().index() == device.link().index()
-                && now.link().mtu() <= device.link().mtu()
-                && opened.uplink().isAttached();
+        return now.isServedAs(device) && uplink.isAttached() && openedMode == mode;
     }
 
-    private void reopen(UplinkDevice now) {
-        // It tells of no next hop when it ends: nothing goes this way meanwhile.
-        follower.close();
+    /** A fail-over does not wait for the next look, which also reports errors. */
+    private void bondChanged() {
         try {
-            whileStill.accept(() ->
-                    UplinkOpener.reopen(
-                            opened.uplink(), now, opened.mode(), port, withVxlan, tuning));
-            device = now;
-            LOG.log(Level.INFO, "Uplink: " + device.name() + " is opened again");
+            latest = finder.apply(device.name()).orElse(latest);
+            if (isAsOpened(latest)) {
+                failOver();
+            }
+        } catch (HostException | LinuxException | IllegalStateException refused) {
+            LOG.log(Level.DEBUG, "Uplink: cannot follow the bond: " + refused.getMessage());
+        }
+    }
+
+    private void failOver() {
+        List<Integer> active = latest.active();
+        if (!active.equals(uplink.active())) {
+            whileStill.accept(() -> uplink.activate(active));
+            LOG.log(Level.INFO, "Uplink: " + device.name() + " now uses " + nics());
+        }
+    }
+
+    private void checkForLoss() {
+        uplink.wakeIfPending();
+        UplinkSample sample = uplink.sample();
+        if (mode == UplinkMode.GENERIC) {
+            // The kernel's sockets get the same buffers, so that these packets are no better there.
+            sample = new UplinkSample(sample.redirected(), 0, sample.received(), sample.sockets());
+        }
+        Optional<String> cause = detector.check(sample);
+        if (settings.isModeForced()) {
+            reportLoss(cause);
+        } else {
+            cause.ifPresent(this::stepDown);
+        }
+    }
+
+    private void reportLoss(Optional<String> cause) {
+        boolean wasLosing = !loss.isEmpty();
+        loss =
+                cause.map(why ->
+                                device.name()
+                                        + " loses traffic: "
+                                        + why
+                                        + "; --xdp-mode="
+                                        + mode.word()
+                                        + " keeps the mode: restart weaved without that flag")
+                        .orElse("");
+        if (cause.isPresent() && !wasLosing) {
+            LOG.log(Level.WARNING, "Uplink: " + loss);
+        } else if (cause.isEmpty() && wasLosing) {
+            LOG.log(Level.INFO, "Uplink: " + device.name() + " no longer loses traffic");
+        }
+    }
+
+    private void stepDown(String cause) {
+        Optional<UplinkMode> lower = mode.lower();
+        opener.refusals().put(mode, "it lost traffic: " + cause);
+        stepDowns++;
+        stepDown =
+                device.name()
+                        + " stepped down from "
+                        + mode.word()
+                        + " to "
+                        + lower.map(UplinkMode::word).orElse("the kernel's sockets")
+                        + ": "
+                        + cause;
+        LOG.log(Level.WARNING, "Uplink: " + stepDown);
+        mode = lower.orElse(null);
+        if (mode == null) {
+            detach();
+        } else {
+            reopen();
+        }
+    }
+
+    private void detach() {
+        if (openedMode != null) {
+            whileStill.accept(uplink::detach);
+            openedMode = null;
+            warnings = List.of();
+            stopFollower();
+        }
+    }
+
+    /** It reports no next hop when it ends, so that everything leaves by the kernel's sockets. */
+    private void stopFollower() {
+        if (follower != null) {
+            follower.close();
+            follower = null;
+        }
+    }
+
+    private void reopen() {
+        stopFollower();
+        try {
+            whileStill.accept(this::replaceSockets);
+            LOG.log(
+                    Level.INFO,
+                    "Uplink: "
+                            + device.name()
+                            + " is opened again, "
+                            + mode.text()
+                            + ", queues: "
+                            + device.queues());
             trouble = "";
         } finally {
-            startFollower();
+            if (uplink.isAttached()) {
+                startFollower();
+            }
         }
+    }
+
+    private void replaceSockets() {
+        detector.reset();
+        if (openedMode != null && openedMode.program != mode.program) {
+            uplink.detach();
+        }
+        openedMode = null;
+        UplinkOpener.Opened opened =
+                opener.reopen(uplink, () -> finder.apply(device.name()).orElse(latest), mode);
+        device = opened.device();
+        latest = device;
+        mode = opened.mode();
+        openedMode = mode;
+    }
+
+    /** Logs what keeps traffic from AF_XDP without losing it. */
+    private void warn() {
+        List<String> now = new ArrayList<>();
+        for (UplinkNic nic : latest.stack().nics()) {
+            if (nic.hidesVlan()) {
+                String name = nic.link().name();
+                now.add(
+                        name
+                                + " strips VLAN tags, so the kernel's sockets receive: run ethtool"
+                                + " -K "
+                                + name
+                                + " rxvlan off");
+            }
+        }
+        int unserved = uplink.queuesUnserved();
+        if (unserved > 0) {
+            now.add(
+                    "no memory is reserved for "
+                            + unserved
+                            + " queues of "
+                            + device.name()
+                            + ", so the kernel's sockets receive from them: restart weaved, or"
+                            + " reduce the queues with ethtool -L");
+        }
+        now.stream()
+                .filter(warning -> !warnings.contains(warning))
+                .forEach(warning -> LOG.log(Level.WARNING, "Uplink: " + warning));
+        warnings = now;
     }
 
     private void say(String why) {
@@ -251,9 +436,38 @@ public final class HostUplink implements AutoCloseable {
         }
     }
 
+    /** Why it does less than it should, in one line. On the control thread. */
+    public Optional<String> trouble() {
+        List<String> all = new ArrayList<>();
+        if (!stepDown.isEmpty()) {
+            all.add(stepDown);
+        }
+        if (!trouble.isEmpty() && mode != null) {
+            all.add(trouble + ": the kernel's sockets carry");
+        }
+        all.addAll(warnings);
+        return all.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", all));
+    }
+
+    /** Why it loses traffic, which it does only in a forced mode. On the control thread. */
+    public Optional<String> loss() {
+        return loss.isEmpty() ? Optional.empty() : Optional.of(loss);
+    }
+
+    /** The NICs below the interface; empty if it is one itself. */
+    private String nics() {
+        return device.nics().stream()
+                .filter(nic -> nic.index() != device.link().index())
+                .map(nic ->
+                        nic.name()
+                                + (uplink.active().contains(nic.index())
+                                        ? " (active)"
+                                        : " (standby)"))
+                .collect(Collectors.joining(", "));
+    }
+
     /** On the control thread. */
     public UplinkStatus status() {
-        XdpUplink uplink = opened.uplink();
         Map<Arrival, Long> arrivals = new EnumMap<>(Arrival.class);
         for (Arrival arrival : Arrival.values()) {
             arrivals.put(arrival, uplink.count(arrival));
@@ -273,11 +487,15 @@ public final class HostUplink implements AutoCloseable {
         return new UplinkStatus(
                 device.name(),
                 trouble.isEmpty() ? "in use" : "the kernel's sockets carry: " + trouble,
-                opened.mode(),
+                Optional.ofNullable(mode),
+                nics(),
+                loss,
+                stepDowns,
+                uplink.drops(),
                 uplink.isZeroCopy(),
-                opened.refusals(),
-                device.queues(),
-                tuning.queues(),
+                new EnumMap<>(opener.refusals()),
+                device.nics().stream().mapToInt(XdpNic::queues).sum(),
+                queuesWanted,
                 received,
                 sent,
                 uplink.outcomes(),
@@ -289,15 +507,13 @@ public final class HostUplink implements AutoCloseable {
     /** When the control thread and the dataplane have ended. */
     @Override
     public void close() {
-        if (follower != null) {
-            follower.close();
-        }
-        opened.uplink().close();
+        stopFollower();
+        uplink.close();
         LOG.log(
                 Level.INFO,
                 "Uplink: closed, frames with the kernel: "
-                        + opened.uplink().framesLent()
+                        + uplink.framesLent()
                         + ", missing: "
-                        + opened.uplink().framesMissing());
+                        + uplink.framesMissing());
     }
 }

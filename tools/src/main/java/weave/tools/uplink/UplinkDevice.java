@@ -3,31 +3,33 @@ package weave.tools.uplink;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import weave.kernel.link.Link;
+import weave.kernel.link.LinkDetails;
 import weave.kernel.link.Links;
 import weave.kernel.link.Route;
 import weave.kernel.link.Routes;
 import weave.tools.host.HostException;
+import weave.xdp.port.XdpNic;
 
-/**
- * An interface that may become the uplink, as it is at the moment. What netlink does not tell is
- * read from {@code /sys/class/net}.
- *
- * @param link what the kernel says of it
- * @param queues by which it receives
- * @param isCard whether it is a card on the PCI bus, and no virtual device
- */
-public record UplinkDevice(Link link, int queues, boolean isCard) {
-    private static final Path SYSTEM = Path.of("/sys/class/net");
+/** An interface that may become the uplink and the devices below it, as they are at the moment. */
+public final class UplinkDevice {
     private static final String ETHERNET = "1";
     private static final String LOOPBACK = "772";
 
     /** Behind these there is a program of this host, or another tunnel. */
     private static final Set<String> VIRTUAL = Set.of("tun", "vxlan");
+
+    private final Link link;
+    private final DeviceStack stack;
+
+    UplinkDevice(Link link, DeviceStack stack) {
+        this.link = link;
+        this.stack = stack;
+    }
 
     /**
      * Looks for the one that is wanted.
@@ -42,7 +44,7 @@ public record UplinkDevice(Link link, int queues, boolean isCard) {
             if (link.name().equals(bridge)) {
                 throw refused(link, "it is the bridge of the overlay itself; want a network card");
             }
-            return of(link);
+            return of(links, link);
         }
     }
 
@@ -55,7 +57,7 @@ public record UplinkDevice(Link link, int queues, boolean isCard) {
         try (Links links = new Links()) {
             return links.byName(name)
                     .filter(link -> link.isUp() && link.hasCarrier())
-                    .map(UplinkDevice::of);
+                    .map(link -> of(links, link));
         }
     }
 
@@ -94,8 +96,8 @@ public record UplinkDevice(Link link, int queues, boolean isCard) {
         }
     }
 
-    private static UplinkDevice of(Link link) {
-        Path folder = SYSTEM.resolve(link.name());
+    private static UplinkDevice of(Links links, Link link) {
+        Path folder = UplinkNic.SYSTEM.resolve(link.name());
         String type;
         try {
             type = Files.readString(folder.resolve("type")).strip();
@@ -108,32 +110,73 @@ public record UplinkDevice(Link link, int queues, boolean isCard) {
         if (!type.equals(ETHERNET) || link.mac() == 0) {
             throw refused(link, "it is no Ethernet; want a network card");
         }
-        return new UplinkDevice(link, queues(folder), isCard(folder));
-    }
-
-    private static int queues(Path folder) {
-        try (Stream<Path> queues = Files.list(folder.resolve("queues"))) {
-            long count = queues.filter(q -> q.getFileName().toString().startsWith("rx-")).count();
-            return Math.max(1, (int) count);
-        } catch (IOException e) {
-            return 1;
-        }
-    }
-
-    private static boolean isCard(Path folder) {
-        try {
-            Path bus = folder.resolve("device/subsystem").toRealPath();
-            return bus.getFileName().toString().equals("pci");
-        } catch (IOException virtual) {
-            return false;
-        }
+        LinkDetails details =
+                links.details(link.index()).orElseThrow(() -> refused(link, "it is gone"));
+        return new UplinkDevice(link, DeviceStack.below(links, details));
     }
 
     private static HostException refused(Link link, String reason) {
         return new HostException("--uplink=" + link.name() + ": " + reason);
     }
 
-    String name() {
+    public String name() {
         return link.name();
+    }
+
+    Link link() {
+        return link;
+    }
+
+    DeviceStack stack() {
+        return stack;
+    }
+
+    /** Whether all its NICs are on the PCI bus, and no virtual devices. */
+    public boolean isCard() {
+        return stack.nics().stream().allMatch(UplinkNic::isCard);
+    }
+
+    /**
+     * Why AF_XDP cannot be used; empty if it can. Generic mode, if the operator forces it, works on
+     * a stacked device itself.
+     */
+    public String obstacle(UplinkSettings settings) {
+        return settings.mode().equals(Optional.of(UplinkMode.GENERIC)) ? "" : stack.obstacle();
+    }
+
+    /** The NICs to open sockets on. Some drivers refuse while they are down. */
+    List<XdpNic> nics() {
+        boolean isAnyUp = stack.nics().stream().anyMatch(nic -> nic.link().isUp());
+        return stack.nics().stream()
+                .filter(nic -> nic.link().isUp() || !isAnyUp)
+                .map(UplinkNic::xdp)
+                .toList();
+    }
+
+    /** The indices of the NICs that carry traffic. */
+    List<Integer> active() {
+        return stack.nics().stream()
+                .filter(nic -> nic.isActive() || stack.bond() == 0)
+                .map(nic -> nic.link().index())
+                .toList();
+    }
+
+    /** The greatest MTU of its NICs, which limits the frames that arrive. */
+    int mtu() {
+        return stack.nics().stream().mapToInt(nic -> nic.link().mtu()).max().orElseThrow();
+    }
+
+    /** The number of queues that each of its NICs has at least. */
+    int queues() {
+        return nics().stream().mapToInt(XdpNic::queues).min().orElseThrow();
+    }
+
+    /** Whether sockets that were opened for {@code opened} still serve this one. */
+    boolean isServedAs(UplinkDevice opened) {
+        List<XdpNic> present = stack.nics().stream().map(UplinkNic::xdp).toList();
+        return link.index() == opened.link.index()
+                && mtu() <= opened.mtu()
+                && opened.nics().containsAll(nics())
+                && present.containsAll(opened.nics());
     }
 }

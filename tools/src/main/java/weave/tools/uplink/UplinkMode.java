@@ -1,5 +1,6 @@
 package weave.tools.uplink;
 
+import java.util.Optional;
 import weave.xdp.program.XdpMode;
 import weave.xdp.socket.CopyMode;
 
@@ -31,11 +32,9 @@ public enum UplinkMode {
         return word;
     }
 
-    /** What to say where a driver does not have it; empty if nothing is left. */
-    String advice() {
-        return this == GENERIC
-                ? ""
-                : "; --datapath=xdp --xdp-mode=" + values()[ordinal() + 1].word + " does without";
+    /** The next slower mode; empty if only the kernel's sockets are left. */
+    Optional<UplinkMode> lower() {
+        return this == GENERIC ? Optional.empty() : Optional.of(values()[ordinal() + 1]);
     }
 
     /** For people. */

@@ -4,10 +4,10 @@ import static java.util.stream.Collectors.joining;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.LinkedHashMap;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Supplier;
 import weave.core.engine.Limits;
 import weave.core.tuning.IdleMode;
 import weave.core.tuning.Tuning;
@@ -17,47 +17,47 @@ import weave.kernel.link.XdpPrograms;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.host.HostException;
+import weave.xdp.port.XdpNic;
 import weave.xdp.port.XdpUplink;
 import weave.xdp.port.XdpUplinkConfig;
 import weave.xdp.program.RedirectToSocket;
+import weave.xdp.socket.ChunkSize;
+import weave.xdp.socket.CopyMode;
 
 /** Opens an uplink in the best mode that its driver and the kernel have. */
 final class UplinkOpener {
     private static final Logger LOG = System.getLogger("weaved.uplink");
 
-    private final UplinkDevice device;
+    private static final int ETHERNET_MTU = 1500;
+
     private final UplinkSettings settings;
     private final int port;
     private final boolean withVxlan;
     private final Tuning tuning;
-    private final NextHopTable nextHops;
-    private final Map<UplinkMode, String> refusals = new LinkedHashMap<>();
+    private final Map<UplinkMode, String> refusals = new EnumMap<>(UplinkMode.class);
 
     /**
      * An open uplink.
      *
+     * @param device as it was when the sockets were opened
      * @param mode that it has
-     * @param refusals why not the better ones, if those were tried
      */
-    record Opened(XdpUplink uplink, UplinkMode mode, Map<UplinkMode, String> refusals) {}
+    record Opened(XdpUplink uplink, UplinkDevice device, UplinkMode mode) {}
 
     /**
      * @param port sleeve's
      * @param withVxlan whether VXLAN is received at the port above
      */
-    UplinkOpener(
-            UplinkDevice device,
-            UplinkSettings settings,
-            int port,
-            boolean withVxlan,
-            Tuning tuning,
-            NextHopTable nextHops) {
-        this.device = device;
+    UplinkOpener(UplinkSettings settings, int port, boolean withVxlan, Tuning tuning) {
         this.settings = settings;
         this.port = port;
         this.withVxlan = withVxlan;
         this.tuning = tuning;
-        this.nextHops = nextHops;
+    }
+
+    /** Why modes that were tried are not used. */
+    Map<UplinkMode, String> refusals() {
+        return refusals;
     }
 
     /**
@@ -65,57 +65,66 @@ final class UplinkOpener {
      *
      * @throws HostException if none can be had, with the reason of each
      */
-    Opened open() {
-        giveWay();
+    Opened open(UplinkDevice device, NextHopTable nextHops) {
+        giveWay(device, settings.force());
         List<UplinkMode> modes = settings.mode().map(List::of).orElse(List.of(UplinkMode.values()));
         String advice = "";
         for (UplinkMode mode : modes) {
             try {
-                return new Opened(XdpUplink.open(config(mode), nextHops), mode, refusals);
+                XdpUplink uplink = XdpUplink.open(config(device, mode), nextHops);
+                uplink.activate(device.active());
+                return new Opened(uplink, device, mode);
             } catch (LinuxException refused) {
-                hopeless(refused);
-                refusals.put(mode, refused.getMessage());
-                advice = refused.errno() == Errno.EOPNOTSUPP ? mode.advice() : "";
+                hopeless(device, refused);
+                if (refused.errno() == Errno.ENOBUFS && mode == modes.getLast()) {
+                    throw new HostException(text(device, refused.getMessage()), refused);
+                }
+                refusals.put(mode, reason(device, mode, refused));
+                advice = advice(device, mode, refused);
             }
         }
         String reasons =
                 refusals.entrySet().stream()
                         .map(refusal -> refusal.getKey().word() + ": " + refusal.getValue())
                         .collect(joining("; "));
-        throw new HostException(text("not available: " + reasons + advice));
+        throw new HostException(text(device, "not available: " + reasons + advice));
     }
 
     /**
-     * The same for what the interface has become, or another one of the name.
+     * Replaces the sockets, in this mode or, if the driver refuses that and it is not forced, in a
+     * lower one. To be called while the agents stand still.
      *
-     * @throws HostException if it is refused
+     * @param device gives the interface as it is now: removing a program can change its queues
+     * @throws HostException if it is refused; the uplink is detached then
      */
-    static void reopen(
-            XdpUplink uplink,
-            UplinkDevice now,
-            UplinkMode mode,
-            int port,
-            boolean withVxlan,
-            Tuning tuning) {
-        UplinkSettings unforced = new UplinkSettings(Optional.empty(), Optional.of(mode), false);
-        UplinkOpener opener = new UplinkOpener(now, unforced, port, withVxlan, tuning, null);
+    Opened reopen(XdpUplink uplink, Supplier<UplinkDevice> device, UplinkMode mode) {
+        UplinkDevice now = device.get();
         try {
-            uplink.reopen(opener.config(mode));
+            uplink.reopen(config(now, mode));
+            uplink.activate(now.active());
+            refusals.remove(mode);
+            return new Opened(uplink, now, mode);
         } catch (LinuxException refused) {
             if (refused.errno() == Errno.EBUSY) {
-                opener.giveWay();
+                giveWay(now, false);
             }
-            throw new HostException(opener.text(refused.getMessage()), refused);
+            String reason = reason(now, mode, refused);
+            if (settings.isModeForced() || !isUnsupported(refused) || mode.lower().isEmpty()) {
+                throw new HostException(text(now, reason), refused);
+            }
+            refusals.put(mode, reason);
+            return reopen(uplink, device, mode.lower().get());
         }
     }
 
-    private XdpUplinkConfig config(UplinkMode mode) {
+    private XdpUplinkConfig config(UplinkDevice device, UplinkMode mode) {
         return new XdpUplinkConfig(
-                device.name(),
-                device.link().index(),
-                device.queues(),
+                device.nics(),
+                device.stack().bond() == 0 ? 0 : 1,
+                device.stack().vlan(),
+                settings.chunkSize(),
                 Math.min(tuning.queues(), device.queues()),
-                device.link().mtu(),
+                device.mtu(),
                 port,
                 withVxlan,
                 mode.program,
@@ -127,29 +136,88 @@ final class UplinkOpener {
                 Limits.SEND_BLOCK_LENGTH);
     }
 
+    /** The errors by which drivers refuse a mode, for good. */
+    private static boolean isUnsupported(LinuxException refused) {
+        return switch (refused.errno()) {
+            case Errno.EOPNOTSUPP, Errno.EINVAL, Errno.ERANGE -> true;
+            default -> false;
+        };
+    }
+
+    /** Drivers refuse an MTU with the same errors as a mode, so the MTU is named as a suspect. */
+    private String reason(UplinkDevice device, UplinkMode mode, LinuxException refused) {
+        if (!isMtuSuspect(device, mode, refused)) {
+            return refused.getMessage();
+        }
+        int limit = mtuInOneChunk(mode);
+        String need =
+                device.mtu() <= limit
+                        ? " may exceed the driver's limit for XDP"
+                        : " needs multi-buffer support in "
+                                + (mode == UplinkMode.GENERIC
+                                        ? "the kernel (Linux 6.6)"
+                                        : "the driver")
+                                + ", as does any above "
+                                + limit;
+        return refused.getMessage() + "; MTU " + device.mtu() + need;
+    }
+
+    private boolean isMtuSuspect(UplinkDevice device, UplinkMode mode, LinuxException refused) {
+        boolean isAtAttach = refused.operation().startsWith("attach");
+        return isUnsupported(refused)
+                && device.mtu() > (isAtAttach ? ETHERNET_MTU : mtuInOneChunk(mode));
+    }
+
+    private int mtuInOneChunk(UplinkMode mode) {
+        return settings.chunkSize() == 0
+                ? ChunkSize.mtuMax(mode.copying, ChunkSize.LARGE)
+                : ChunkSize.mtuMax(CopyMode.COPY, settings.chunkSize());
+    }
+
+    private String advice(UplinkDevice device, UplinkMode mode, LinuxException refused) {
+        if (isMtuSuspect(device, mode, refused)) {
+            return "; lower the MTU of "
+                    + device.name()
+                    + (mode == UplinkMode.GENERIC
+                            ? ""
+                            : ", or use --datapath=xdp without --xdp-mode");
+        }
+        return mode.lower()
+                .filter(_ -> refused.errno() == Errno.EOPNOTSUPP)
+                .map(lower -> "; --datapath=xdp --xdp-mode=" + lower.word() + " does without")
+                .orElse("");
+    }
+
     /** Programs of others are in the way in every mode. */
-    private void giveWay() {
+    private static void giveWay(UplinkDevice device, boolean force) {
         try (XdpPrograms programs = new XdpPrograms()) {
-            List<AttachedXdp> there = programs.on(device.link().index());
-            String all = there.stream().map(AttachedXdp::toString).collect(joining(", "));
-            if (there.stream().anyMatch(UplinkOpener::isOfUs)) {
-                throw new HostException(
-                        text(all + " is there already: end the other weaved or weave-bench first"));
-            }
-            if (!there.isEmpty() && !settings.force()) {
-                throw new HostException(
-                        text(
-                                all
-                                        + " is there already; --xdp-force takes it off, if nobody"
-                                        + " needs it"));
-            }
-            for (AttachedXdp foreign : there) {
-                programs.remove(device.link().index(), foreign);
-                LOG.log(Level.WARNING, "--xdp-force: took " + foreign + " off " + device.name());
+            for (XdpNic nic : device.nics()) {
+                giveWay(programs, nic, force);
             }
         } catch (LinuxException refused) {
-            hopeless(refused);
-            throw new HostException(text(refused.getMessage()), refused);
+            hopeless(device, refused);
+            throw new HostException(text(device, refused.getMessage()), refused);
+        }
+    }
+
+    private static void giveWay(XdpPrograms programs, XdpNic nic, boolean force) {
+        List<AttachedXdp> there = programs.on(nic.index());
+        String all =
+                "AF_XDP on "
+                        + nic.name()
+                        + ": "
+                        + there.stream().map(AttachedXdp::toString).collect(joining(", "));
+        if (there.stream().anyMatch(UplinkOpener::isOfUs)) {
+            throw new HostException(
+                    all + " is there already: end the other weaved or weave-bench first");
+        }
+        if (!there.isEmpty() && !force) {
+            throw new HostException(
+                    all + " is there already; --xdp-force takes it off, if nobody needs it");
+        }
+        for (AttachedXdp foreign : there) {
+            programs.remove(nic.index(), foreign);
+            LOG.log(Level.WARNING, "--xdp-force: took " + foreign + " off " + nic.name());
         }
     }
 
@@ -159,7 +227,7 @@ final class UplinkOpener {
     }
 
     /** What another mode would be refused for, too. */
-    private void hopeless(LinuxException refused) {
+    private static void hopeless(UplinkDevice device, LinuxException refused) {
         String advice =
                 switch (refused.errno()) {
                     case Errno.EPERM, Errno.EACCES ->
@@ -173,11 +241,12 @@ final class UplinkOpener {
                     default -> null;
                 };
         if (advice != null) {
-            throw new HostException(text(advice + " (" + refused.getMessage() + ")"), refused);
+            throw new HostException(
+                    text(device, advice + " (" + refused.getMessage() + ")"), refused);
         }
     }
 
-    private String text(String reason) {
+    private static String text(UplinkDevice device, String reason) {
         return "AF_XDP on " + device.name() + ": " + reason;
     }
 }

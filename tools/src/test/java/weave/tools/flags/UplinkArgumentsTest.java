@@ -28,13 +28,21 @@ class UplinkArgumentsTest {
         DatapathSettings plain = parse("--datapath=xdp");
         assertEquals(DatapathSettings.Choice.XDP, plain.choice());
         assertEquals(
-                Optional.of(new UplinkSettings(Optional.empty(), Optional.empty(), false)),
+                Optional.of(
+                        new UplinkSettings(Optional.empty(), Optional.empty(), false, 0, false)),
                 plain.uplink());
         assertEquals(
                 Optional.of(
                         new UplinkSettings(
-                                Optional.of("eth0"), Optional.of(UplinkMode.GENERIC), true)),
-                parse("--datapath=xdp --uplink=eth0 --xdp-mode=generic --xdp-force").uplink());
+                                Optional.of("eth0"),
+                                Optional.of(UplinkMode.GENERIC),
+                                true,
+                                2048,
+                                true)),
+                parse(
+                                "--datapath=xdp --uplink=eth0 --xdp-mode=generic --xdp-force"
+                                        + " --xdp-chunk-size=2048")
+                        .uplink());
         assertTrue(plain.fastdp());
         DatapathSettings sleeveAlone = parse("--datapath=xdp --no-fastdp");
         assertEquals(DatapathSettings.Choice.XDP, sleeveAlone.choice());
@@ -47,7 +55,11 @@ class UplinkArgumentsTest {
         assertEquals(
                 Optional.of(
                         new UplinkSettings(
-                                Optional.of("eth0"), Optional.of(UplinkMode.ZERO_COPY), false)),
+                                Optional.of("eth0"),
+                                Optional.of(UplinkMode.ZERO_COPY),
+                                false,
+                                0,
+                                false)),
                 parse("--uplink=eth0").uplink());
     }
 
@@ -62,6 +74,9 @@ class UplinkArgumentsTest {
                         + " --datapath=xdp with it",
                 "--uplink=eth0 --no-fastdp"
                         + " | --uplink contradicts --no-fastdp: want --datapath=xdp with it",
+                "--xdp-chunk-size=2048 | --xdp-chunk-size: want --datapath=xdp with it",
+                "--datapath=xdp --xdp-chunk-size=1024"
+                        + " | --xdp-chunk-size: \"1024\": want 2048 or 4096",
                 "--datapath=xdp --uplink=a/b"
                         + " | --uplink: \"a/b\": want the name of an interface, like eth0",
                 "--datapath=xdp --xdp-mode=fast"

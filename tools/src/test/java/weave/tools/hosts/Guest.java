@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import weave.testkit.Await;
@@ -14,11 +15,11 @@ import weave.testkit.NetworkNamespace;
 
 /**
  * An emulated machine of {@code tools/kernel-lab} whose NIC driver has AF_XDP zero copy. Its {@code
- * eth0} is connected to {@code tap0} of a host of the test. Only its shell is emulated: the test
- * and the other host run at native speed.
+ * eth0} and {@code eth1} are connected to {@code tap0} and {@code tap1} of a host of the test. Only
+ * its shell is emulated: the test and the other host run at native speed.
  */
 final class Guest implements AutoCloseable {
-    static final String TAP = "tap0";
+    static final List<String> TAPS = List.of("tap0", "tap1");
 
     /** Emulation is about ten times slower than the machine. */
     static final Duration SOON = Duration.ofMinutes(5);
@@ -59,7 +60,8 @@ final class Guest implements AutoCloseable {
                                 "TMPDIR=" + neighbour.folder(),
                                 PROGRAM,
                                 "--kernel=zero-copy",
-                                "--nic=" + nic + ":" + TAP,
+                                "--nic=" + nic + ":" + TAPS.get(0),
+                                "--nic=" + nic + ":" + TAPS.get(1),
                                 "--timeout=3600",
                                 "--stdin",
                                 "bash");

@@ -114,6 +114,31 @@ class UplinkRefusalsIT {
     }
 
     @Test
+    void shouldUseTheSocketsAndSayWhyWhenTheUplinkIsABridge() {
+        host.namespace().ip("link add br0 up type bridge");
+        String reason = "br0 is a bridge device; AF_XDP serves a NIC, a bond of NICs";
+        assertRefused(reason, XDP, "--uplink=br0", "--xdp-mode=copy");
+
+        host.start(XDP, "--uplink=br0");
+
+        assertTrue(host.get("/status").contains("Trouble: not used: " + reason));
+        assertFalse(host.namespace().ip("link show br0").contains("xdp"));
+        host.terminate();
+        host.namespace().ip("link del br0");
+    }
+
+    @Test
+    void shouldNameTheLimitWhenItMayNotLockEnoughMemory() {
+        Host limited = lab.host("limited");
+        limited.namespace().ip("link add eth0 up type veth peer name wire");
+        limited.by("prlimit", "--memlock=8388608", "setpriv", "--bounding-set=-ipc_lock,-sys_resource", Host.DIST.resolve("bin/weaved").toString());
+        limited.launch(XDP, UPLINK);
+        limited.awaitExit();
+        String last = limited.log().getLast();
+        assertTrue(last.contains("grant CAP_IPC_LOCK, or raise the limit with ulimit -l"), last);
+    }
+
+    @Test
     void shouldLeaveNoProgramWhenKilledOrReset() {
         host.start(XDP, UPLINK);
         assertTrue(hasProgram());

@@ -1,34 +1,46 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Alone;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
 import weave.testkit.Seed;
+import weave.testkit.Soak;
 
 /**
  * A daemon with AF_XDP on a real NIC driver in an emulated machine, and one with default flags at
  * the other end of the link. The tests of a class share one boot.
  *
  * <pre>
- *   box ─ weaved ─ eth0 ═══ tap0 ─ weaved ─ container
- *   └────── guest ─────┘    └──────── peer ────────┘
+ *   box ─ weaved ─ eth0 ═══ tap0 ─ switch ─ weaved ─ container
+ *                  eth1 ═══ tap1 ───┘
+ *   └────── guest ─────┘    └──────────── peer ─────────────┘
  * </pre>
  */
 @Alone
@@ -39,12 +51,18 @@ abstract class ZeroCopyCases {
     static final String PEER = "192.0.2.1";
     static final String GUEST = "192.0.2.2";
 
+    static final String XDP = "--datapath=xdp --uplink=eth0";
+    static final int JUMBO_MTU = 9_000;
+
+    private static final String SWITCH = "switch";
+    private static final int VLAN = 7;
     private static final String BOX = "10.32.9.9";
     private static final int ICMP_OVERHEAD = 28;
     private static final int TRANSFER_BYTES = 2_000_000;
-    private static final int JUMBO_MTU = 9_000;
 
     @RegisterExtension final Lab lab = new Lab();
+
+    private final Deque<Runnable> undo = new ArrayDeque<>();
 
     Host peer;
     Guest guest;
@@ -55,7 +73,11 @@ abstract class ZeroCopyCases {
     void boot(String nic) throws IOException, InterruptedException, GeneralSecurityException {
         peer = lab.host("peer");
         guest = new Guest(peer, nic);
-        peer.address(PEER, Guest.TAP, JUMBO_MTU);
+        peer.namespace().ip("link add " + SWITCH + " address 02:00:5e:00:53:01 type bridge");
+        for (String tap : Guest.TAPS) {
+            peer.namespace().ip("link set " + tap + " master " + SWITCH + " up");
+        }
+        peer.address(PEER, SWITCH, JUMBO_MTU);
         guest.run("ip address add " + GUEST + "/24 dev eth0; ip link set eth0 up").orFail();
         peer.start();
         container = lab.container(peer);
@@ -76,8 +98,204 @@ abstract class ZeroCopyCases {
                         served.toString());
     }
 
+    @BeforeEach
+    void setDefaultMtu() {
+        setMtu(Lab.ETHERNET_MTU);
+    }
+
     @AfterEach
-    void stopDaemon() {
+    void restore() {
+        stopDaemon();
+        while (!undo.isEmpty()) {
+            undo.pop().run();
+        }
+    }
+
+    /** Changes the guest until the end of the test. */
+    void configure(String commands, String undoing) {
+        undo.push(() -> guest.run(undoing).orFail());
+        guest.run(commands).orFail();
+    }
+
+    @Test
+    void shouldCarryFullSizeFramesWithZeroCopyWhenSettingsAreDefault() {
+        startDaemon(XDP);
+        awaitAllQueuesServed();
+        assertZeroCopy(true);
+        assertHostReceivesFramesUpTo(Lab.ETHERNET_MTU);
+        assertContainersExchangeTraffic();
+        assertNoStepDown();
+    }
+
+    @Test
+    void shouldKeepZeroCopyWhenABondBelowAVlanFailsOver() throws Exception {
+        bond("active-backup");
+        for (String tap : Guest.TAPS) {
+            VlanTrunk.add(peer.namespace(), tap, VLAN);
+            undo.push(() -> VlanTrunk.remove(peer.namespace(), tap));
+        }
+        guest.run(
+                        """
+                        for nic in eth0 eth1; do ethtool -K $nic rxvlan off; done
+                        ip link add link bond0 name vlan up type vlan id %d
+                        ip address add %s/24 dev vlan
+                        """
+                                .formatted(VLAN, GUEST))
+                .orFail();
+        startDaemon("--datapath=xdp --uplink=vlan");
+        awaitUplink("/Nics", "eth0 (active), eth1 (standby)");
+        assertContainersExchangeTraffic();
+
+        guest.run("ip link set eth0 down").orFail();
+
+        awaitUplink("/Nics", "eth0 (standby), eth1 (active)");
+        assertContainersExchangeTraffic();
+        assertZeroCopy(true);
+        assertNoStepDown();
+    }
+
+    @Soak
+    @Test
+    void shouldFollowWhenMembersJoinAndLeaveABond() {
+        bond("active-backup");
+        guest.run("ip link set eth1 nomaster; ip address add " + GUEST + "/24 dev bond0").orFail();
+        startDaemon("--datapath=xdp --uplink=bond0");
+        awaitUplink("/Nics", "eth0 (active)");
+
+        guest.run("ip link set eth1 master bond0").orFail();
+        awaitUplink("/Nics", "eth0 (active), eth1 (standby)");
+        guest.run("ip link set eth0 nomaster").orFail();
+
+        awaitUplink("/Nics", "eth1 (active)");
+        assertContainersExchangeTraffic();
+        assertZeroCopy(true);
+        assertNoStepDown();
+        assertFalse(guest.run("ip link show eth0").orFail().contains("xdp"));
+    }
+
+    /** Both NICs become members of {@code bond0}, which has no address yet. */
+    void bond(String mode) {
+        configure(
+                """
+                ip -batch - <<END
+                address flush dev eth0
+                link set eth0 down
+                link add bond0 up type bond mode %s miimon 100
+                link set eth0 master bond0
+                link set eth1 master bond0
+                END
+                [ %1$s != active-backup ] || echo eth0 >/sys/class/net/bond0/bonding/primary
+                """
+                        .formatted(mode),
+                """
+                ip -batch - <<END
+                link del bond0
+                link set eth1 down
+                link set eth0 up
+                address add %s/24 dev eth0
+                END
+                """
+                        .formatted(GUEST));
+        undo.addLast(() -> peer.namespace().ip("neigh flush dev " + SWITCH));
+    }
+
+    /** Both drivers send by an interrupt of its own here, which busy polling does not serve. */
+    @Soak
+    @Test
+    void shouldSendWhenItPollsBusily() {
+        guest.run("ethtool -L eth0 combined 2").orFail();
+        startDaemon(XDP + " --busy-poll=50 --idle=yield");
+        awaitAllQueuesServed();
+        assertContainersExchangeTraffic();
+        assertZeroCopy(true);
+        assertNoStepDown();
+    }
+
+    /** The flood uses up the fill ring; that is overload, not a fault of the driver. */
+    @Soak
+    @Test
+    void shouldReceiveAgainWhenAStoppedDaemonContinues() throws Exception {
+        startDaemon(XDP);
+        awaitAllQueuesServed();
+        guest.run("kill -STOP $(cat /run/weaved.pid)").orFail();
+        try (DatagramSocket socket = peer.namespace().call(() -> new DatagramSocket())) {
+            DatagramPacket junk =
+                    new DatagramPacket(new byte[100], 100, new InetSocketAddress(GUEST, 6783));
+            Await.until(
+                    "the fill ring runs empty",
+                    Guest.SOON,
+                    () -> {
+                        flood(socket, junk);
+                        return guest.run(
+                                                "ss --xdp -ae | grep -q 'fill ring empty:[1-9]'")
+                                        .exit()
+                                == 0;
+                    });
+        } finally {
+            guest.run("kill -CONT $(cat /run/weaved.pid)").orFail();
+        }
+        assertHostReceivesFramesUpTo(Lab.ETHERNET_MTU);
+        assertContainersExchangeTraffic();
+        assertTrue(uplink().at("/KernelDrops/FillRingEmpty").asLong() > 0);
+    }
+
+    private static void flood(DatagramSocket socket, DatagramPacket packet) {
+        try {
+            for (int i = 0; i < 1_000; i++) {
+                socket.send(packet);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Soak
+    @Test
+    void shouldKeepZeroCopyWhenTheLinkGoesDownAndUp() {
+        startDaemon(XDP + " --queues=2");
+        awaitAllQueuesServed();
+        guest.run("ip link set eth0 down").orFail();
+        awaitUplink("/Uplink", "eth0, the kernel's sockets carry: eth0 is down or gone");
+        guest.run("ip link set eth0 up").orFail();
+        awaitUplink("/Uplink", "eth0, in use");
+        assertContainersExchangeTraffic();
+        assertZeroCopy(true);
+        assertNoStepDown();
+    }
+
+    /** Attaching the program adds queues to virtio-net. */
+    void awaitAllQueuesServed() {
+        guest.await(
+                """
+                set -- /sys/class/net/eth0/queues/rx-*
+                [ "$(ss --xdp -aH | grep -c eth0:)" = $# ]
+                """);
+    }
+
+    /** The daemon's report of its uplink. */
+    JsonNode uplink() {
+        try {
+            String report =
+                    guest.run("busybox wget -Y off -qO- http://127.0.0.1:6784/report").orFail();
+            return new ObjectMapper().readTree(report).at("/Router/OverlayDiagnostics/xdp");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void awaitUplink(String path, String expected) {
+        Await.until(
+                () -> expected + ": " + uplink(),
+                Guest.SOON,
+                () -> uplink().at(path).asText().equals(expected));
+    }
+
+    void assertNoStepDown() {
+        JsonNode uplink = uplink();
+        assertEquals("zero copy", uplink.at("/Mode").asText(), uplink::toString);
+    }
+
+    private void stopDaemon() {
         System.out.println(
                 guest.run(
                                 """
@@ -100,12 +318,14 @@ abstract class ZeroCopyCases {
 
     /** Sets the MTU at both ends of the link. */
     void setMtu(int mtu) {
-        peer.namespace().ip("link set " + Guest.TAP + " mtu " + mtu);
+        for (String link : List.of(Guest.TAPS.get(0), Guest.TAPS.get(1), SWITCH)) {
+            peer.namespace().ip("link set " + link + " mtu " + mtu);
+        }
         guest.run("ip link set eth0 mtu " + mtu).orFail();
     }
 
-    /** Starts the guest's daemon, and attaches its container the first time. */
-    void startDaemon(String flags) {
+    /** Starts the guest's daemon in the background. */
+    void launchDaemon(String flags) {
         guest.run(
                         """
                         weaved --name=02:00:5e:00:53:99 --db-prefix=/run/weave %s %s \\
@@ -114,6 +334,11 @@ abstract class ZeroCopyCases {
                         """
                                 .formatted(flags, PEER))
                 .orFail();
+    }
+
+    /** Starts the guest's daemon, waits for its connection, and attaches its container once. */
+    void startDaemon(String flags) {
+        launchDaemon(flags);
         Await.until(
                 () -> "the guest connects: " + guest.run("cat /run/weaved.log").stdout(),
                 Guest.SOON,
@@ -155,7 +380,7 @@ abstract class ZeroCopyCases {
     }
 
     /** Full-size frames, and TCP in both directions, compared by SHA-256. */
-    void assertContainersExchangeTraffic() throws IOException {
+    void assertContainersExchangeTraffic() {
         String[] ping = ping(BOX, Lab.CONTAINER_MTU).split(" ");
         Await.until(
                 "the guest's container answers",
@@ -163,6 +388,7 @@ abstract class ZeroCopyCases {
                 () -> container.namespace().run(ping).exit() == 0);
         guest.await("ip netns exec box " + ping(container.ip(), Lab.CONTAINER_MTU));
 
+        JsonNode before = uplink();
         String download =
                 "ip netns exec box busybox wget -Y off -qO /run/served/data http://"
                         + container.ip()
@@ -172,13 +398,13 @@ abstract class ZeroCopyCases {
         String upload = "busybox wget -Y off -qO- http://" + BOX + "/data | sha256sum";
         assertEquals(digest + "  -\n", container.namespace().run("sh", "-c", upload).orFail());
 
-        String report = guest.run("busybox wget -Y off -qO- http://127.0.0.1:6784/report").orFail();
-        JsonNode uplink = new ObjectMapper().readTree(report).at("/Router/OverlayDiagnostics/xdp");
+        JsonNode uplink = uplink();
         // Most of the transfer must have gone through AF_XDP, not through the UDP sockets beside
         // it.
-        long framesMin = TRANSFER_BYTES / JUMBO_MTU;
-        assertTrue(uplink.at("/Arrived/Datagram").asLong() > framesMin, uplink::toString);
-        assertTrue(uplink.at("/Departed/Frame").asLong() > framesMin, uplink::toString);
+        for (String counter : List.of("/Arrived/Datagram", "/Departed/Frame")) {
+            long count = uplink.at(counter).asLong() - before.at(counter).asLong();
+            assertTrue(count > TRANSFER_BYTES / JUMBO_MTU, uplink::toString);
+        }
         assertEquals(0, uplink.at("/Arrived/WrongUdpChecksum").asLong(), uplink::toString);
     }
 

@@ -1,6 +1,8 @@
 package weave.tools.hosts;
 
-import java.io.IOException;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,27 +12,88 @@ import weave.testkit.Soak;
 
 /** Intel's igb, which rounds the length of its receive buffers down to a multiple of 1,024. */
 class ZeroCopyIT extends ZeroCopyCases {
-    private static final String XDP = "--datapath=xdp --uplink=eth0";
-
     @BeforeAll
     void bootWithIgb() throws Exception {
         boot("igb");
     }
 
+    @Soak
     @Test
-    void shouldCarryFullSizeFramesWithZeroCopyWhenSettingsAreDefault() throws IOException {
-        setMtu(Lab.ETHERNET_MTU);
-        startDaemon(XDP);
-        assertZeroCopy(true);
+    void shouldStepDownWhenTheNicTruncatesFrames() {
+        startDaemon(XDP + " --xdp-chunk-size=2048");
+        awaitUplink("/Mode", "copied in the driver");
+        awaitAllQueuesServed();
+        assertZeroCopy(false);
         assertHostReceivesFramesUpTo(Lab.ETHERNET_MTU);
         assertContainersExchangeTraffic();
+        String status = guest.run("busybox wget -Y off -qO- http://127.0.0.1:6784/status").orFail();
+        assertTrue(
+                status.contains("eth0 stepped down from zero-copy to copy: the NIC truncated"),
+                status);
+    }
+
+    @Soak
+    @Test
+    void shouldResizeTheFillRingsWhenQueuesAndRingsGrow() {
+        configure(
+                "ethtool -L eth0 combined 1", "ethtool -L eth0 combined 2; ethtool -G eth0 rx 256");
+        startDaemon(XDP);
+        guest.run("ethtool -L eth0 combined 4").orFail();
+        awaitUplink("/CardQueues", "4");
+        awaitAllQueuesServed();
+        guest.run("ethtool -G eth0 rx 2048").orFail();
+        guest.await("[ $(ss --xdp -ae | grep -c 'fr(entries:4096') = 4 ]");
+        assertContainersExchangeTraffic();
+        assertZeroCopy(true);
+        assertNoStepDown();
+    }
+
+    @Soak
+    @Test
+    void shouldSayHowToReceiveWhenTheNicStripsVlanTags() {
+        configure(
+                "ethtool -K eth0 rxvlan on; ip link add link eth0 name vlan up type vlan id 7",
+                "ip link del vlan");
+        startDaemon("--datapath=xdp --uplink=vlan");
+        guest.await("grep -q 'eth0 strips VLAN tags.*ethtool -K eth0 rxvlan off' /run/weaved.log");
+    }
+
+    @Soak
+    @ParameterizedTest
+    @CsvSource({"zero-copy, 3050", "copy, 3818"})
+    void shouldNameTheMtuWhenItRulesTheModeOut(String mode, int limit) {
+        setMtu(JUMBO_MTU);
+        String output =
+                guest.run("weaved --db-prefix=/run/weave " + XDP + " --xdp-mode=" + mode).stdout();
+        String reason =
+                "MTU 9000 needs multi-buffer support in the driver, as does any above "
+                        + limit
+                        + "; lower the MTU of eth0";
+        assertTrue(output.contains(reason), output);
+    }
+
+    /** Sleeve fills its datagrams up to the path MTU. */
+    @Soak
+    @Test
+    void shouldSendJumboDatagramsByAfXdp() {
+        // With UDP segmentation the emulated NIC loses large datagrams of the kernel's sockets.
+        configure(
+                "ethtool -K eth0 tx-udp-segmentation off",
+                "ethtool -K eth0 tx-udp-segmentation on");
+        setMtu(JUMBO_MTU);
+        startDaemon(XDP + " --no-fastdp");
+        guest.await(
+                "busybox wget -Y off -qO- http://127.0.0.1:6784/status/connections | grep mtu=89");
+        long before = uplink().at("/Departed/TooLong").asLong();
+        assertContainersExchangeTraffic();
+        assertEquals(before, uplink().at("/Departed/TooLong").asLong());
     }
 
     /** Above 3,046 bytes igb refuses XDP programs, and the daemon uses generic mode. */
     @Soak
     @ParameterizedTest
     @CsvSource({"1770, true", "2100, true", "3046, true", "3500, false", "9000, false"})
-    void shouldLoseNoFrameWhenTheMtuIsLarger(int mtu, boolean zeroCopy) throws IOException {
+    void shouldLoseNoFrameWhenTheMtuIsLarger(int mtu, boolean zeroCopy) {
         setMtu(mtu);
         startDaemon(XDP);
         assertZeroCopy(zeroCopy);
@@ -40,7 +103,7 @@ class ZeroCopyIT extends ZeroCopyCases {
 
     @Soak
     @Test
-    void shouldLoseNoFrameWhenTheMtuIsRaisedWhileItRuns() throws IOException {
+    void shouldLoseNoFrameWhenTheMtuIsRaisedWhileItRuns() {
         setMtu(1_000);
         startDaemon(XDP);
         setMtu(Lab.ETHERNET_MTU);
@@ -53,7 +116,6 @@ class ZeroCopyIT extends ZeroCopyCases {
     @Soak
     @Test
     void shouldPassTheHostsFullSizeFramesWhenTheBenchReceives() {
-        setMtu(Lab.ETHERNET_MTU);
         guest.run(
                         "weave-bench xdp rxdrop --device eth0 --program overlay --mode zero-copy"
                                 + " --queues 2 --seconds 60 >/run/weaved.log 2>&1 & echo $!"

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,7 @@ import weave.kernel.link.Links;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.tools.log.CapturedLog;
+import weave.xdp.port.XdpNic;
 
 /** The interface is made anew; time passes as the test says. */
 @Privileged
@@ -37,7 +39,8 @@ class HostUplinkTest {
         makeLink();
         host.call(() -> {
             UplinkSettings settings =
-                    new UplinkSettings(Optional.of("eth0"), Optional.of(UplinkMode.GENERIC), false);
+                    new UplinkSettings(
+                            Optional.of("eth0"), Optional.of(UplinkMode.GENERIC), true, 0, false);
             Tuning tuning = Tuning.builder().queues(1).build();
             UplinkDevice device = device("eth0").orElseThrow();
             try (CapturedLog log = new CapturedLog();
@@ -71,7 +74,13 @@ class HostUplinkTest {
     /** Without {@code /sys}, which is that of another namespace here. */
     private static Optional<UplinkDevice> device(String name) {
         try (Links links = new Links()) {
-            return links.byName(name).map(link -> new UplinkDevice(link, 1, false));
+            return links.byName(name)
+                    .map(link -> {
+                        XdpNic xdp = new XdpNic(name, link.index(), 1, 1, 0);
+                        UplinkNic nic = new UplinkNic(link, xdp, true, false, false);
+                        return new UplinkDevice(
+                                link, new DeviceStack(List.of(), 0, List.of(nic), ""));
+                    });
         }
     }
 

@@ -79,6 +79,20 @@ public final class Links implements AutoCloseable {
         return find("find link " + index, question(index));
     }
 
+    /** The link with this index and its details, if there is one. */
+    public Optional<LinkDetails> details(int index) {
+        return message("find link " + index, question(index)).map(LinkDetails::of);
+    }
+
+    /** The members of a bond, or the ports of a bridge. */
+    public List<LinkDetails> members(Link master) {
+        RequestWriter request = question(0).putInt(IFLA_MASTER, master.index());
+        return socket.dump("list members of " + master.name(), request).stream()
+                .map(LinkDetails::of)
+                .filter(member -> member.link().masterIndex() == master.index())
+                .toList();
+    }
+
     /**
      * Makes a bridge that forwards at once and to everyone: no spanning tree, no delay of new
      * ports, no snooping of multicast groups. It is down.
@@ -371,9 +385,13 @@ public final class Links implements AutoCloseable {
     }
 
     private Optional<Link> find(String operation, RequestWriter request) {
+        return message(operation, request).map(Link::of);
+    }
+
+    private Optional<NetlinkMessage> message(String operation, RequestWriter request) {
         try {
             List<NetlinkMessage> answers = socket.request(operation, request);
-            return answers.stream().filter(m -> m.type() == RTM_NEWLINK).map(Link::of).findFirst();
+            return answers.stream().filter(m -> m.type() == RTM_NEWLINK).findFirst();
         } catch (LinuxException refused) {
             if (refused.errno() == Errno.ENODEV) {
                 return Optional.empty();

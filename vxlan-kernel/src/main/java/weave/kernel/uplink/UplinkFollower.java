@@ -2,6 +2,7 @@ package weave.kernel.uplink;
 
 import static weave.linux.netlink.NetlinkConstants.NETLINK_ROUTE;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_DELNEIGH;
+import static weave.linux.netlink.RtnetlinkConstants.RTM_NEWLINK;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_NEWNEIGH;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV4_IFADDR;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV4_ROUTE;
@@ -27,6 +28,7 @@ import weave.linux.LinuxException;
 import weave.linux.call.CallState;
 import weave.linux.call.Pollfd;
 import weave.linux.call.Polling;
+import weave.linux.netlink.Ifinfomsg;
 import weave.linux.netlink.Ndmsg;
 
 /**
@@ -65,6 +67,9 @@ public final class UplinkFollower implements AutoCloseable {
 
         /** All addresses that we have on the link now. */
         void addressesChanged(Set<InetAddress> addresses);
+
+        /** The kernel has reported a change of a link that is {@link #watch watched}. */
+        default void watchedLinkChanged() {}
     }
 
     private final int linkIndex;
@@ -73,6 +78,7 @@ public final class UplinkFollower implements AutoCloseable {
     private final NextHopSearch search;
     private final Thread thread;
     private volatile Set<Inet4Address> destinations = Set.of();
+    private volatile Set<Integer> watched = Set.of();
     private volatile boolean stopped;
 
     // Used on the follower's thread only.
@@ -111,6 +117,11 @@ public final class UplinkFollower implements AutoCloseable {
      */
     public void destinations(Set<Inet4Address> wanted) {
         destinations = Set.copyOf(wanted);
+    }
+
+    /** Sets the indices of the links whose changes are reported. May be called on any thread. */
+    public void watch(Set<Integer> links) {
+        watched = Set.copyOf(links);
     }
 
     private void run() {
@@ -161,16 +172,27 @@ public final class UplinkFollower implements AutoCloseable {
     private boolean hear() {
         long lostBefore = events.lost();
         boolean matters = false;
+        boolean isWatched = false;
         try {
             List<NetlinkMessage> messages = events.receive();
             while (!messages.isEmpty()) {
                 matters |= messages.stream().anyMatch(this::matters);
+                isWatched |= messages.stream().anyMatch(this::isOfWatchedLink);
                 messages = events.receive();
             }
         } catch (MalformedMessageException unreadable) {
             matters = true;
         }
+        if (isWatched) {
+            listener.watchedLinkChanged();
+        }
         return matters || events.lost() != lostBefore;
+    }
+
+    private boolean isOfWatchedLink(NetlinkMessage message) {
+        return message.type() == RTM_NEWLINK
+                && watched.contains(
+                        Ifinfomsg.ifi_index(message.memory(), message.body(Ifinfomsg.SIZE)));
     }
 
     /**

@@ -1,11 +1,15 @@
 package weave.xdp.port;
 
+import java.util.Arrays;
+import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import weave.core.frame.Checksum;
 import weave.core.frame.Ethernet;
 import weave.core.frame.Udp;
 import weave.core.udp.NextHops;
 import weave.core.udp.UdpAddress;
 import weave.linux.Errno;
+import weave.xdp.program.VlanTag;
 import weave.xdp.socket.CompletionRing;
 import weave.xdp.socket.FramePool;
 import weave.xdp.socket.TxRing;
@@ -21,6 +25,9 @@ import weave.xdp.socket.XdpSocket;
  *   a frame:   | free | metadata | Ethernet, IPv4, UDP | payload                      |
  *              0      40         64                    106                  frame size
  * </pre>
+ *
+ * A VLAN tag moves the Ethernet header four bytes to the left. A payload that is longer than one
+ * frame continues at the beginning of further ones, if the socket is multi-buffer.
  */
 final class FrameSender {
     /**
@@ -38,6 +45,21 @@ final class FrameSender {
     private static final int VAIN_CALLS_MAX = 64;
 
     private static final int COMPLETIONS_MAX = 256;
+
+    /** The greatest number of frames that wait in the TX ring, however large that is. */
+    static final int WAITING_MAX = 2048;
+
+    /** Enough for jumbo frames, and within the limit of every multi-buffer driver. */
+    private static final int PIECES_MAX = 3;
+
+    /** Other sockets that were sent by, and may still complete frames. */
+    private XdpSocket[] former = {};
+
+    /** The slots of the TX ring beyond {@link #WAITING_MAX}. */
+    private int unusedSlots;
+
+    /** The VLAN tag with its TPID; 0 for none. */
+    private int tag;
 
     /** {@code null} while there is no socket to send by. */
     private XdpSocket socket;
@@ -76,26 +98,87 @@ final class FrameSender {
      * @param other {@code null} to send by none
      */
     void reopen(XdpSocket other) {
+        former = new XdpSocket[0];
+        use(other);
+    }
+
+    /**
+     * Changes over to another socket while the old one stays open. To be called while egress stands
+     * still.
+     *
+     * <p>Frames cannot be taken back from the old TX ring. If they left when that NIC's link
+     * returns, the switch would learn the bond's MAC on a standby port. So their MAC addresses are
+     * zeroed, which switches discard.
+     *
+     * @param other {@code null} to send by none
+     */
+    void failOver(XdpSocket other) {
+        if (other == socket) {
+            return;
+        }
+        if (socket != null) {
+            for (int age = tx.waiting() - 1; age >= 0; age--) {
+                buffer.setMemory(tx.recentOffset(age), Ethernet.TYPE_OFFSET, (byte) 0);
+            }
+            if (!Arrays.asList(former).contains(socket)) {
+                former = Arrays.copyOf(former, former.length + 1);
+                former[former.length - 1] = socket;
+            }
+        }
+        use(other);
+    }
+
+    private void use(XdpSocket other) {
         socket = other;
         isUnsent = false;
         if (other != null) {
             tx = other.tx();
             completion = other.completion();
+            unusedSlots = Math.max(0, tx.size() - WAITING_MAX);
             vainCallsMax = other.isZeroCopy() ? 1 : VAIN_CALLS_MAX;
         }
     }
 
-    /** The greatest length of a payload in bytes. */
+    /** Sets the VLAN of the frames: no tag or one. To be called while egress stands still. */
+    void vlan(List<VlanTag> tags) {
+        assert tags.isEmpty() || tags.size() == 1 && !checksumsLeft : tags;
+        tag = 0;
+        for (VlanTag one : tags) {
+            int type = one.isService() ? Ethernet.TYPE_VLAN_SERVICE : Ethernet.TYPE_VLAN;
+            tag = type << Short.SIZE | one.id();
+        }
+    }
+
+    /** The greatest length in bytes of a payload in one frame. */
     int payloadMax() {
         return umem.memory().frameSize() - PAYLOAD_OFFSET;
     }
 
+    /** Returns how many frames a payload takes; 0 if the socket cannot send one so long. */
+    int piecesOf(int length) {
+        if (length <= payloadMax()) {
+            return 1;
+        }
+        int count = Math.ceilDiv(PAYLOAD_OFFSET + length, umem.memory().frameSize());
+        return count <= PIECES_MAX && socket != null && socket.isMultiBuffer() && !checksumsLeft
+                ? count
+                : 0;
+    }
+
     /** Tells whether there is a free frame to write into. */
     boolean hasFrame() {
-        if (pool.count() == 0 && socket != null) {
-            complete();
+        return hasFrames(1);
+    }
+
+    /** Tells whether there are so many free frames. */
+    boolean hasFrames(int count) {
+        if (pool.count() < count && socket != null) {
+            complete(completion);
+            for (XdpSocket other : former) {
+                complete(other.completion());
+            }
         }
-        return pool.count() > 0;
+        return pool.count() >= count;
     }
 
     /**
@@ -112,7 +195,12 @@ final class FrameSender {
 
     /** Tells whether the ring has room for another frame. */
     boolean hasRoom() {
-        return socket != null && tx.room(1) > 0;
+        return hasRoom(1);
+    }
+
+    /** Tells whether the ring has room for so many frames. */
+    boolean hasRoom(int count) {
+        return socket != null && tx.room(unusedSlots + count) == unusedSlots + count;
     }
 
     /**
@@ -129,23 +217,72 @@ final class FrameSender {
             long destination,
             boolean dontFragment) {
         int frame = payload - OuterHeaders.LENGTH;
+        int begin = putHeaders(frame, length, hops, hop, destination, dontFragment);
+        int frameLength = payload + length - begin;
+        if (checksumsLeft) {
+            umem.checksum(frame, OuterHeaders.UDP_OFFSET, Udp.CHECKSUM_OFFSET);
+            tx.appendWithMetadata(begin, Ethernet.pad(buffer, begin, frameLength));
+        } else {
+            OuterHeaders.completeChecksum(buffer, frame, length);
+            tx.append(begin, Ethernet.pad(buffer, begin, frameLength));
+        }
+        framesSent++;
+        bytesSent += length;
+    }
+
+    /**
+     * Copies a datagram into several frames and sends them with the next flush. To be called only
+     * if there are frames and room for its {@link #piecesOf pieces}.
+     *
+     * @param offset where the payload begins; it is not in a frame of the pool
+     */
+    void sendInPieces(
+            int offset,
+            int length,
+            NextHops hops,
+            int hop,
+            long destination,
+            boolean dontFragment) {
+        int count = piecesOf(length);
+        int first = payloadMax();
+        int frameSize = umem.memory().frameSize();
+        int payload = take();
+        buffer.putBytes(payload, buffer, offset, first);
+        int frame = payload - OuterHeaders.LENGTH;
+        int begin = putHeaders(frame, length, hops, hop, destination, dontFragment);
+        OuterHeaders.completeChecksum(
+                buffer, frame, first, Checksum.sum(buffer, offset + first, length - first));
+        tx.appendContinued(begin, payload + first - begin);
+        for (int i = 1, done = first; i < count; i++, done += frameSize) {
+            int piece = pool.take();
+            int pieceLength = Math.min(frameSize, length - done);
+            buffer.putBytes(piece, buffer, offset + done, pieceLength);
+            if (i < count - 1) {
+                tx.appendContinued(piece, pieceLength);
+            } else {
+                tx.append(piece, pieceLength);
+            }
+        }
+        framesSent++;
+        bytesSent += length;
+    }
+
+    /** Returns where the frame begins: at {@code frame}, or a VLAN tag's length before it. */
+    private int putHeaders(
+            int frame, int length, NextHops hops, int hop, long destination, boolean dontFragment) {
         int source = hops.source(hop);
         int ip = UdpAddress.ip(destination);
         int id = dontFragment ? 0 : identification++ & 0xFFFF;
         int port = UdpAddress.port(destination);
-        OuterHeaders.putEthernet(buffer, frame, hops.sourceMac(hop), hops.destinationMac(hop));
         OuterHeaders.putIp(buffer, frame, source, ip, length, id, dontFragment);
         OuterHeaders.putUdp(buffer, frame, source, sourcePort, ip, port, length);
-        int frameLength = OuterHeaders.LENGTH + length;
-        if (checksumsLeft) {
-            umem.checksum(frame, OuterHeaders.UDP_OFFSET, Udp.CHECKSUM_OFFSET);
-            tx.appendWithMetadata(frame, Ethernet.pad(buffer, frame, frameLength));
-        } else {
-            OuterHeaders.completeChecksum(buffer, frame, length);
-            tx.append(frame, Ethernet.pad(buffer, frame, frameLength));
+        if (tag == 0) {
+            OuterHeaders.putEthernet(buffer, frame, hops.sourceMac(hop), hops.destinationMac(hop));
+            return frame;
         }
-        framesSent++;
-        bytesSent += length;
+        OuterHeaders.putTaggedEthernet(
+                buffer, frame, hops.sourceMac(hop), hops.destinationMac(hop), tag);
+        return frame - Ethernet.VLAN_TAG_LENGTH;
     }
 
     /**
@@ -164,12 +301,15 @@ final class FrameSender {
         while (waiting > 0 && vainCalls < vainCallsMax && !isDown(errno) && tx.needsWakeup()) {
             errno = -socket.wakeTransmitter();
             // The kernel takes only as many frames as it has room to give back.
-            complete();
+            complete(completion);
             int left = tx.waiting();
             vainCalls = left == waiting ? vainCalls + 1 : 0;
             waiting = left;
         }
-        complete();
+        if (vainCalls > 0 && socket.pollsBusily() && !isDown(errno)) {
+            socket.wakeDriver();
+        }
+        complete(completion);
         isUnsent = waiting > 0 && !isDown(errno) && tx.needsWakeup();
     }
 
@@ -186,14 +326,14 @@ final class FrameSender {
         return isUnsent;
     }
 
-    private void complete() {
-        for (int count = completion.available(COMPLETIONS_MAX);
+    private void complete(CompletionRing ring) {
+        for (int count = ring.available(COMPLETIONS_MAX);
                 count > 0;
-                count = completion.available(COMPLETIONS_MAX)) {
+                count = ring.available(COMPLETIONS_MAX)) {
             for (int i = 0; i < count; i++) {
-                pool.give(umem.frame(completion.next()));
+                pool.give(umem.frame(ring.next()));
             }
-            completion.release();
+            ring.release();
         }
     }
 

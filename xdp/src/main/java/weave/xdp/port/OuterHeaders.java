@@ -49,6 +49,21 @@ final class OuterHeaders {
     }
 
     /**
+     * Writes an Ethernet header with a VLAN tag. It begins four bytes before {@code offset}, so
+     * that the other headers stay where they are without a tag.
+     *
+     * @param tag the TPID in the upper half, the VLAN id in the lower
+     */
+    static void putTaggedEthernet(
+            MutableDirectBuffer buffer, int offset, long sourceMac, long destinationMac, int tag) {
+        int frame = offset - Ethernet.VLAN_TAG_LENGTH;
+        Ethernet.putDestination(buffer, frame, destinationMac);
+        Ethernet.putSource(buffer, frame, sourceMac);
+        putInt(buffer, frame + Ethernet.TYPE_OFFSET, tag);
+        Ethernet.putType(buffer, offset, Ethernet.TYPE_IPV4);
+    }
+
+    /**
      * Writes the IPv4 header with its checksum.
      *
      * @param payloadLength the length of the datagram's payload in bytes
@@ -103,8 +118,20 @@ final class OuterHeaders {
 
     /** Completes the checksum that {@link #putUdp} has begun. The payload must be in place. */
     static void completeChecksum(MutableDirectBuffer buffer, int offset, int payloadLength) {
+        completeChecksum(buffer, offset, payloadLength, 0);
+    }
+
+    /**
+     * The same for a payload of which only the first bytes follow the headers.
+     *
+     * @param payloadLength of those bytes; even if there are more
+     * @param restSum the sum of the others
+     */
+    static void completeChecksum(
+            MutableDirectBuffer buffer, int offset, int payloadLength, int restSum) {
         int udp = offset + UDP_OFFSET;
-        int sum = Checksum.sum(buffer, udp, Udp.HEADER_LENGTH + payloadLength);
+        int sum =
+                Checksum.add(Checksum.sum(buffer, udp, Udp.HEADER_LENGTH + payloadLength), restSum);
         buffer.putShort(
                 udp + Udp.CHECKSUM_OFFSET,
                 (short) Checksum.complementNotZero(sum),

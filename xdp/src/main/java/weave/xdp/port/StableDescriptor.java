@@ -31,6 +31,24 @@ final class StableDescriptor implements AutoCloseable {
         LinuxException.check("dup3", Files.dup3(state, fd, number, Files.O_CLOEXEC));
     }
 
+    /** Makes it readable whenever one of these sockets is. It keeps none of them open. */
+    void becomeAnyOf(int[] fds) {
+        int epoll =
+                LinuxException.check(
+                        "epoll_create1", Polling.epoll_create1(state, Polling.EPOLL_CLOEXEC));
+        try {
+            for (int fd : fds) {
+                LinuxException.check(
+                        "epoll_ctl",
+                        Polling.epoll_ctl(
+                                state, epoll, Polling.EPOLL_CTL_ADD, fd, Polling.EPOLLIN));
+            }
+            become(epoll);
+        } finally {
+            Files.close(state, epoll);
+        }
+    }
+
     /** Makes it refer to nothing, so that the socket can be closed. */
     void becomeNothing() {
         int fd = nothing(state);

@@ -1,10 +1,15 @@
 package weave.xdp.port;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import weave.core.udp.DatagramSender;
 import weave.core.udp.NextHopTable;
 import weave.core.udp.Uplink;
 import weave.xdp.socket.ChunkSize;
+import weave.xdp.socket.CopyMode;
 import weave.xdp.socket.FramePool;
 import weave.xdp.socket.Umem;
 import weave.xdp.socket.XdpSocket;
@@ -12,15 +17,20 @@ import weave.xdp.socket.XdpSocketConfig;
 
 /**
  * The part of an {@link XdpUplink} that belongs to one queue of the dataplane. Of n shares, number
- * q serves the queues q, q + n, q + 2n and so on of the network card, and sends by the first of
- * them. It has its own sockets and memory. Its methods are cold, and for the control thread.
+ * q serves the queues q, q + n, q + 2n and so on of every NIC, and sends by queue q of one NIC. It
+ * has its own sockets and memory. Its methods are cold, and for the control thread.
  *
- * <pre>
- *   memory:  | receive: a ring and a batch per queue | send: two rings | blocks |
- * </pre>
+ * <p>The memory has address space for all queues that the NICs can be given. Only the part in use
+ * is registered with the kernel, and takes pages.
  */
 public final class UplinkShare implements Uplink {
-    private static final int RING_SIZE = 2048;
+    private static final int RECEIVE_FRAMES_MIN = 2048;
+
+    /** With zero copy the NIC's ring holds frames; so many more absorb bursts. */
+    private static final int FRAMES_BEYOND_NIC = 1024;
+
+    /** Offsets are ints, so the memory stays well below 2 GiB. */
+    private static final int RECEIVE_BYTES_MAX = 3 << 29;
 
     /**
      * The length of the jumbo frames that most cards can receive. The MTU may be raised so far
@@ -28,25 +38,35 @@ public final class UplinkShare implements Uplink {
      */
     private static final int FRAME_LENGTH_JUMBO = 9_238;
 
+    /** A socket and the queue that it is bound to. */
+    record Bound(XdpNic nic, int queue, XdpSocket socket) {}
+
     private final int number;
     private final int shares;
-    private final XdpUplinkConfig atFirst;
     private final NextHopTable nextHops;
     private final int frameSize;
     private final int joinedLengthMax;
-    private final int receiveFrames;
+    private final int socketsMax;
+    private final int receiveFramesMax;
     private final int sendFrames;
     private final Umem umem;
     private final FramePool receivePool;
     private final FramePool sendPool;
 
     /**
-     * A descriptor for each socket, which is readable when the socket is, and stays the same when
-     * sockets are replaced.
+     * Descriptors that stay the same when sockets are replaced: one for each socket of the
+     * beginning, and one for all that are added later.
      */
     private final StableDescriptor[] fds;
 
-    private XdpSocket[] sockets = {};
+    private final List<Bound> sockets = new ArrayList<>();
+
+    /** Datagrams that closed sockets have received, by queue. */
+    private final Map<Integer, Long> receivedByClosed = new HashMap<>();
+
+    private XdpUplinkConfig config;
+    private int receiveFrames;
+    private XdpSocket sending;
     private XdpSource source;
     private XdpTarget target;
     private long lentByClosed;
@@ -55,28 +75,53 @@ public final class UplinkShare implements Uplink {
      * @param number from 0 to the number of shares minus 1
      */
     UplinkShare(XdpUplinkConfig config, int number, NextHopTable nextHops) {
+        this.config = config;
         this.number = number;
         this.nextHops = nextHops;
         shares = config.shares();
-        atFirst = config;
-        frameSize = ChunkSize.of(config.copyMode(), config.mtu());
+        frameSize =
+                config.chunkSize() == 0
+                        ? ChunkSize.of(config.copyMode(), config.mtu())
+                        : config.chunkSize();
         joinedLengthMax = Math.max(config.frameLengthMax(), FRAME_LENGTH_JUMBO);
-        int queuesMax = queuesOf(config.queues());
-        receiveFrames = queuesMax * (RING_SIZE + config.batch());
-        sendFrames = 2 * RING_SIZE;
+        int atFirst = 0;
+        int possible = config.spareNics() * queuesOf(config.nics().getFirst().queuesMax());
+        for (XdpNic nic : config.nics()) {
+            atFirst += queuesOf(nic.queues());
+            possible += queuesOf(Math.max(nic.queues(), nic.queuesMax()));
+        }
+        int framesEach = framesPerSocket(config) + config.batch();
+        int limit = Math.min(Umem.SOCKETS_MAX, RECEIVE_BYTES_MAX / frameSize / framesEach);
+        // Huge pages are taken at once, so nothing is reserved in them.
+        socketsMax = Math.min(config.hugePages() ? atFirst : possible, limit);
+        receiveFramesMax = socketsMax * framesEach;
+        // Each NIC that loses its link may keep a TX ring of frames.
+        sendFrames = (1 + config.nics().size()) * FrameSender.WAITING_MAX;
         int blockFrames =
                 XdpTarget.blockFrames(config.blockLength(), frameSize)
-                        + queuesMax
+                        + socketsMax
                                 * XdpSource.blockFrames(config.batch(), joinedLengthMax, frameSize);
-        int frames = receiveFrames + sendFrames + blockFrames;
+        int frames = receiveFramesMax + sendFrames + blockFrames;
         umem = new Umem(frames, frameSize, config.hugePages(), config.metadata());
-        receivePool = umem.pool(receiveFrames);
+        umem.registerOnlyTaken();
         sendPool = umem.pool(sendFrames);
-        fds = new StableDescriptor[queuesMax];
+        receivePool = umem.pool(0);
+        fds = new StableDescriptor[Math.min(socketsMax, atFirst + 1)];
         Arrays.setAll(fds, _ -> new StableDescriptor());
     }
 
-    /** Returns how many queues this share serves if the card has {@code queues} queues. */
+    /** Returns how many frames a socket's fill ring gets. */
+    static int framesPerSocket(XdpUplinkConfig config) {
+        int frames = RECEIVE_FRAMES_MIN;
+        if (config.copyMode() != CopyMode.COPY) {
+            for (XdpNic nic : config.nics()) {
+                frames = Math.max(frames, nic.ringSize() + FRAMES_BEYOND_NIC);
+            }
+        }
+        return frames;
+    }
+
+    /** Returns how many queues this share serves of a NIC that has {@code queues} queues. */
     private int queuesOf(int queues) {
         return queues <= number ? 0 : Math.ceilDiv(queues - number, shares);
     }
@@ -87,63 +132,115 @@ public final class UplinkShare implements Uplink {
     }
 
     /**
-     * Opens a socket for each queue that this share serves, and uses these sockets from now on. To
-     * be called while the agents stand still.
+     * Opens a socket for each queue that this share serves and has memory for, and receives by them
+     * from now on. It sends by none before {@link #sendBy}. To be called while the agents stand
+     * still.
      *
-     * @param queues the number of the card's queues that all shares serve together, at most as many
-     *     as in the beginning
      * @throws weave.linux.LinuxException if the kernel refuses; no socket is open then
      */
-    void open(XdpUplinkConfig now, int queues) {
-        XdpSocket[] opened = new XdpSocket[queuesOf(queues)];
+    void open(XdpUplinkConfig now) {
+        config = now;
+        int wanted = 0;
+        for (XdpNic nic : now.nics()) {
+            wanted += queuesOf(nic.queues());
+        }
+        int count = Math.min(wanted, socketsMax);
+        int frames = Math.min(receiveFramesMax, count * (framesPerSocket(now) + now.batch()));
+        if (frames > receiveFrames) {
+            umem.grow(receivePool, frames - receiveFrames);
+            receiveFrames = frames;
+        }
         try {
-            for (int i = 0; i < opened.length; i++) {
-                opened[i] = XdpSocket.open(socket(now, number + i * shares), umem, receivePool);
-                fds[i].become(opened[i].fd());
+            for (int queue = number; sockets.size() < count; queue += shares) {
+                for (XdpNic nic : now.nics()) {
+                    if (queue < nic.queues() && sockets.size() < count) {
+                        sockets.add(
+                                new Bound(
+                                        nic,
+                                        queue,
+                                        XdpSocket.open(socket(nic, queue), umem, receivePool)));
+                    }
+                }
             }
+            pollSockets();
         } catch (RuntimeException refused) {
-            close(opened);
+            close(sockets);
             throw refused;
         }
-        use(opened);
+        use();
     }
 
-    private XdpSocketConfig socket(XdpUplinkConfig now, int queue) {
-        return XdpSocketConfig.of(now.device(), now.interfaceIndex(), queue)
-                .withRingSize(RING_SIZE)
-                .withCopyMode(now.copyMode())
-                .withMultiBuffer(!ChunkSize.holds(now.copyMode(), frameSize, now.mtu()))
-                .withBusyPollBudget(now.pollsBusily() ? now.batch() : 0);
+    private XdpSocketConfig socket(XdpNic nic, int queue) {
+        return XdpSocketConfig.of(nic.name(), nic.index(), queue)
+                .withRingSize(Integer.highestOneBit(2 * framesPerSocket(config) - 1))
+                .withCopyMode(config.copyMode())
+                .withMultiBuffer(config.needsMultiBuffer(frameSize))
+                .withBusyPollBudget(config.pollsBusily() ? config.batch() : 0);
     }
 
-    private void use(XdpSocket[] others) {
-        sockets = others;
-        if (source != null) {
-            source.reopen(others);
-        } else if (others.length > 0) {
-            source = new XdpSource(others, umem, receivePool, atFirst.batch(), joinedLengthMax);
+    private void pollSockets() {
+        int single = sockets.size() <= fds.length ? sockets.size() : fds.length - 1;
+        for (int i = 0; i < single; i++) {
+            fds[i].become(sockets.get(i).socket().fd());
         }
+        if (single < sockets.size()) {
+            int[] rest = new int[sockets.size() - single];
+            Arrays.setAll(rest, i -> sockets.get(single + i).socket().fd());
+            fds[single].becomeAnyOf(rest);
+        }
+    }
+
+    private void use() {
+        XdpSocket[] all = new XdpSocket[sockets.size()];
+        Arrays.setAll(all, i -> sockets.get(i).socket());
+        if (source != null) {
+            source.reopen(all);
+        } else if (all.length > 0) {
+            source = new XdpSource(all, umem, receivePool, config.batch(), joinedLengthMax);
+        }
+        sending = null;
         if (target != null) {
-            target.reopen(others.length == 0 ? null : others[0]);
+            target.reopen(null, config.vlan());
+        }
+    }
+
+    /**
+     * Sends by one of these NICs from now on; the shares spread over them. To be called while the
+     * agents stand still.
+     *
+     * @param active the indices of the NICs that carry traffic
+     */
+    void sendBy(List<Integer> active) {
+        List<XdpSocket> usable = new ArrayList<>();
+        for (Bound bound : sockets) {
+            if (bound.queue() == number && active.contains(bound.nic().index())) {
+                usable.add(bound.socket());
+            }
+        }
+        sending = usable.isEmpty() ? null : usable.get(number % usable.size());
+        if (target != null) {
+            target.failOver(sending);
         }
     }
 
     /** Closes the sockets. Afterwards the kernel has none of our frames. */
     void closeSockets() {
-        XdpSocket[] closing = sockets;
-        sockets = new XdpSocket[0];
-        close(closing);
-        use(sockets);
+        for (int i = 0; i < sockets.size(); i++) {
+            receivedByClosed.merge(sockets.get(i).queue(), source.received(i), Long::sum);
+        }
+        close(sockets);
+        use();
     }
 
-    private void close(XdpSocket[] closing) {
-        for (int i = 0; i < closing.length; i++) {
-            if (closing[i] != null) {
-                fds[i].becomeNothing();
-                closing[i].close(receivePool, sendPool);
-                lentByClosed += closing[i].lent() - closing[i].returned();
-            }
+    private void close(List<Bound> closing) {
+        for (StableDescriptor fd : fds) {
+            fd.becomeNothing();
         }
+        for (Bound bound : closing) {
+            bound.socket().close(receivePool, sendPool);
+            lentByClosed += bound.socket().lent() - bound.socket().returned();
+        }
+        closing.clear();
     }
 
     @Override
@@ -156,13 +253,14 @@ public final class UplinkShare implements Uplink {
         assert target == null : "one egress";
         target =
                 new XdpTarget(
-                        sockets[0],
+                        sending,
                         umem,
                         sendPool,
-                        atFirst.blockLength(),
+                        config.blockLength(),
                         kernel,
                         nextHops,
-                        atFirst.port());
+                        config.port());
+        target.reopen(sending, config.vlan());
         return target;
     }
 
@@ -178,29 +276,18 @@ public final class UplinkShare implements Uplink {
         return numbers;
     }
 
-    /**
-     * The descriptor of the socket of one of the card's queues, for the XDP program. This share
-     * must serve that queue.
-     */
-    int socketFd(int queue) {
-        return sockets[queue / shares].fd();
+    /** The open sockets. */
+    List<Bound> sockets() {
+        return sockets;
     }
 
-    /**
-     * The number of datagrams that have come by one of the card's queues. This share must serve
-     * that queue. May be called on any thread.
-     */
+    /** The number of datagrams that have come by this queue of all NICs. */
     long received(int queue) {
-        return source.received(queue / shares);
-    }
-
-    boolean isZeroCopy() {
-        for (XdpSocket socket : sockets) {
-            if (!socket.isZeroCopy()) {
-                return false;
-            }
+        long sum = receivedByClosed.getOrDefault(queue, 0L);
+        for (int i = 0; i < sockets.size(); i++) {
+            sum += sockets.get(i).queue() == queue ? source.received(i) : 0;
         }
-        return true;
+        return sum;
     }
 
     int framesMissing() {
@@ -209,8 +296,8 @@ public final class UplinkShare implements Uplink {
 
     long framesLent() {
         long lent = lentByClosed;
-        for (XdpSocket socket : sockets) {
-            lent += socket.lent() - socket.returned();
+        for (Bound bound : sockets) {
+            lent += bound.socket().lent() - bound.socket().returned();
         }
         return lent;
     }

@@ -30,13 +30,14 @@ public final class XdpSource implements DatagramSource {
     private final Umem umem;
     private final FramePool pool;
     private XdpSocket[] sockets;
-    private final FrameJoiner[] joiners;
+    private FrameJoiner[] joiners = {};
+    private final int joinedLengthMax;
     private final int batch;
     private final OuterDecoder decoder = new OuterDecoder();
     private final Tally arrivals = new Tally(Arrival.values().length);
 
     /** The number of datagrams that came by each socket. */
-    private final AtomicLongArray received;
+    private AtomicLongArray received;
 
     /** The frames of the current batch. Ingress may read them until the next one. */
     private final int[] held;
@@ -45,7 +46,7 @@ public final class XdpSource implements DatagramSource {
      * The number of frames that came from each socket and have not been replaced in its fill ring
      * yet.
      */
-    private final int[] taken;
+    private int[] taken;
 
     private final int[] offsets;
     private final int[] lengths;
@@ -69,23 +70,16 @@ public final class XdpSource implements DatagramSource {
      */
     public XdpSource(
             XdpSocket[] sockets, Umem umem, FramePool pool, int batch, int joinedLengthMax) {
-        this.sockets = sockets.clone();
+        this.joinedLengthMax = joinedLengthMax;
         this.umem = umem;
         this.pool = pool;
         this.batch = batch;
         held = new int[batch];
-        taken = new int[sockets.length];
-        received = new AtomicLongArray(sockets.length);
         offsets = new int[batch];
         lengths = new int[batch];
         sources = new long[batch];
         destinationPorts = new int[batch];
-        joiners = new FrameJoiner[sockets.length];
-        int share = pool.count() / sockets.length;
-        for (int i = 0; i < sockets.length; i++) {
-            joiners[i] = joiner(umem, batch, joinedLengthMax);
-            refill(sockets[i].fill(), share);
-        }
+        reopen(sockets.clone());
     }
 
     private static FrameJoiner joiner(Umem umem, int batch, int lengthMax) {
@@ -107,18 +101,21 @@ public final class XdpSource implements DatagramSource {
     /**
      * Changes over to other sockets. The old ones must be closed and their frames be in the pool.
      * To be called while ingress stands still.
-     *
-     * @param others at most as many as in the beginning
      */
     void reopen(XdpSocket[] others) {
-        assert others.length <= joiners.length;
         for (int i = 0; i < heldCount; i++) {
             pool.give(held[i]);
         }
         heldCount = 0;
         count = 0;
         turn = 0;
-        Arrays.fill(taken, 0);
+        taken = new int[others.length];
+        received = new AtomicLongArray(others.length);
+        int known = joiners.length;
+        joiners = Arrays.copyOf(joiners, Math.max(known, others.length));
+        for (int i = known; i < joiners.length; i++) {
+            joiners[i] = joiner(umem, batch, joinedLengthMax);
+        }
         sockets = others;
         for (int i = 0; i < others.length; i++) {
             joiners[i].forget();
@@ -266,8 +263,8 @@ public final class XdpSource implements DatagramSource {
     }
 
     /**
-     * Returns how many datagrams have come by a socket so far. The number is its place among the
-     * sockets that we began with. May be called on any thread.
+     * Returns how many datagrams have come by one of the current sockets. For the thread that
+     * replaces them.
      */
     long received(int socket) {
         return received.getOpaque(socket);

@@ -1,5 +1,6 @@
 package weave.xdp.port;
 
+import java.util.List;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import weave.core.frame.FrameMemory;
@@ -10,6 +11,7 @@ import weave.core.udp.NextHops;
 import weave.core.udp.SendBlock;
 import weave.core.udp.SendPath;
 import weave.core.udp.UdpAddress;
+import weave.xdp.program.VlanTag;
 import weave.xdp.socket.FramePool;
 import weave.xdp.socket.Umem;
 import weave.xdp.socket.XdpSocket;
@@ -22,7 +24,7 @@ import weave.xdp.socket.XdpSocket;
  *
  * <p>A datagram that may become too long for a frame, or for which no frame is free, is built in a
  * separate block. If it turns out short enough, and a frame is free by then, it is copied into
- * that.
+ * that. A jumbo datagram is copied into several frames.
  */
 public final class XdpTarget implements DatagramTarget {
     private final FrameSender frames;
@@ -81,8 +83,14 @@ public final class XdpTarget implements DatagramTarget {
      *
      * @param other {@code null} to send everything by the kernel's sockets
      */
-    void reopen(XdpSocket other) {
+    void reopen(XdpSocket other, List<VlanTag> vlan) {
         frames.reopen(other);
+        frames.vlan(vlan);
+    }
+
+    /** Changes over to the socket of another NIC. To be called while egress stands still. */
+    void failOver(XdpSocket other) {
+        frames.failOver(other);
     }
 
     /** Returns how many frames in a row are needed for the block. */
@@ -138,13 +146,19 @@ public final class XdpTarget implements DatagramTarget {
         Departure departure = departure(path, hops, hop, sourceIp, length, offset);
         departures.increment(departure);
         if (departure == Departure.FRAME) {
-            int payload = isInBlock(offset) ? moveToFrame(offset, headLength) : offset;
+            boolean isJumbo = length > payloadMax;
+            int payload = isInBlock(offset) && !isJumbo ? moveToFrame(offset, headLength) : offset;
             if (tailLength > 0) {
                 tail.wrap(tailAddress, tailLength);
                 buffer.putBytes(payload + headLength, tail, 0, tailLength);
             }
             boolean dontFragment = path != SendPath.FRAGMENTABLE;
-            frames.send(payload, length, hops, hop, destination, dontFragment);
+            if (isJumbo) {
+                frames.sendInPieces(payload, length, hops, hop, destination, dontFragment);
+                block.release(offset);
+            } else {
+                frames.send(payload, length, hops, hop, destination, dontFragment);
+            }
         } else {
             append(
                     path,
@@ -195,10 +209,11 @@ public final class XdpTarget implements DatagramTarget {
         if (sourceIp != 0 && sourceIp != hops.source(hop)) {
             return Departure.FROM_OTHER_ADDRESS;
         }
-        if (length > payloadMax || length > hops.mtu(hop) - OuterHeaders.IP_OVERHEAD) {
+        int pieces = frames.piecesOf(length);
+        if (pieces == 0 || length > hops.mtu(hop) - OuterHeaders.IP_OVERHEAD) {
             return Departure.TOO_LONG;
         }
-        if (!frames.hasRoom() || isInBlock(offset) && !frames.hasFrame()) {
+        if (!frames.hasRoom(pieces) || isInBlock(offset) && !frames.hasFrames(pieces)) {
             return Departure.WITHOUT_ROOM;
         }
         return Departure.FRAME;

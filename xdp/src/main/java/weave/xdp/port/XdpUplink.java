@@ -1,7 +1,10 @@
 package weave.xdp.port;
 
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -9,44 +12,49 @@ import java.util.Set;
 import weave.core.udp.NextHopTable;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
+import weave.xdp.port.UplinkShare.Bound;
 import weave.xdp.program.PacketOutcome;
 import weave.xdp.program.RedirectToSocket;
 import weave.xdp.program.XdpAttachment;
 import weave.xdp.program.XdpMode;
+import weave.xdp.socket.XdpCounts;
+import weave.xdp.socket.XdpSocket;
 
 /**
- * A network interface that is used by AF_XDP. There is a socket on each of its queues, and an XDP
- * program that gives the overlay's packets to these sockets. Each queue of the dataplane has an
- * {@link UplinkShare}, which serves some of the interface's queues. All methods are cold, and for
- * the control thread.
+ * An uplink that is used by AF_XDP: one NIC, or the members of a bond. There is a socket on each
+ * queue of each NIC, and an XDP program that gives the overlay's packets to these sockets. Each
+ * queue of the dataplane has an {@link UplinkShare}, which serves some of the NICs' queues. All
+ * methods are cold, and for the control thread.
  */
 public final class XdpUplink implements AutoCloseable {
     private final Set<InetAddress> addresses = new HashSet<>();
-    private final int queuesMax;
     private final UplinkShare[] shares;
-    private final RedirectToSocket program;
+
+    /** By the index of the NIC. */
+    private final Map<Integer, XdpAttachment> attachments = new HashMap<>();
+
+    private final Map<PacketOutcome, Long> outcomesOfClosed = new EnumMap<>(PacketOutcome.class);
+    private XdpCounts dropsOfClosed = XdpCounts.NONE;
+
+    /** {@code null} while it is detached. */
+    private RedirectToSocket program;
+
     private XdpUplinkConfig config;
-    private XdpAttachment attachment;
+    private List<Integer> active = List.of();
+    private int queuesMax;
 
     private XdpUplink(XdpUplinkConfig config, NextHopTable nextHops) {
-        assert config.shares() >= 1 && config.shares() <= config.queues() : config;
         this.config = config;
-        queuesMax = config.queues();
         shares = new UplinkShare[config.shares()];
         Arrays.setAll(shares, number -> new UplinkShare(config, number, nextHops));
-        program =
-                config.mode() == XdpMode.GENERIC
-                        ? RedirectToSocket.onlyWhole(
-                                config.port(), config.withVxlan(), config.mtu())
-                        : new RedirectToSocket(config.port(), config.withVxlan());
     }
 
     /**
      * Opens the sockets and attaches the program. Nothing arrives by them before {@link #addresses}
-     * is called.
+     * is called. All NICs are {@link #activate active}.
      *
      * @throws LinuxException if the kernel refuses: {@code EBUSY} or {@code EEXIST} if another
-     *     program is on the interface
+     *     program is on a NIC
      */
     public static XdpUplink open(XdpUplinkConfig config, NextHopTable nextHops) {
         XdpUplink uplink = new XdpUplink(config, nextHops);
@@ -60,15 +68,19 @@ public final class XdpUplink implements AutoCloseable {
     }
 
     /**
-     * Opens everything again, on another interface or on the same one after it has changed. To be
-     * called while the agents stand still. If the kernel refuses, everything goes by its own
-     * sockets until the next call.
+     * Replaces the sockets, for other NICs, other queues or another mode. The program stays on a
+     * NIC where it can, since attaching resets many NICs and changes the number of queues of some.
+     * To be called while the agents stand still. All NICs are {@link #activate active} afterwards.
      *
-     * @param now the new configuration. No more queues are served than in the beginning; the number
-     *     of shares, the mode and the memory stay as they were
-     * @throws LinuxException if the kernel refuses
+     * @param now the new configuration; the number of shares and the chunk size stay as they were
+     * @throws LinuxException if the kernel refuses; the uplink is {@link #detach detached} then
      */
     public void reopen(XdpUplinkConfig now) {
+        if (now.mode() != config.mode()
+                || !now.vlan().equals(config.vlan())
+                || now.mode() == XdpMode.GENERIC && now.mtu() != config.mtu()) {
+            detach();
+        }
         closeSockets();
         config = now;
         try {
@@ -76,54 +88,177 @@ public final class XdpUplink implements AutoCloseable {
                 throw new LinuxException(
                         "receive packets of " + now.mtu() + " bytes",
                         Errno.EMSGSIZE,
-                        "what was opened has no room for them");
+                        "the MTU exceeds the buffers allocated at the start; restart weaved");
             }
             openSockets();
         } catch (LinuxException refused) {
-            closeSockets();
+            detach();
             throw refused;
         }
     }
 
     private void openSockets() {
-        int queues = Math.min(queuesMax, config.queues());
+        List<Integer> all = new ArrayList<>();
+        for (XdpNic nic : config.nics()) {
+            all.add(nic.index());
+            queuesMax = Math.max(queuesMax, nic.queues());
+        }
+        for (int index : List.copyOf(attachments.keySet())) {
+            if (!all.contains(index) || !attachments.get(index).isAttached()) {
+                attachments.remove(index).close();
+            }
+        }
         for (UplinkShare share : shares) {
-            share.open(config, queues);
+            share.open(config);
         }
-        attachment = XdpAttachment.attach(program, config.interfaceIndex(), config.mode(), queues);
-        for (int queue = 0; queue < queues; queue++) {
-            attachment.bind(queue, shareOf(queue).socketFd(queue));
+        if (program == null) {
+            program =
+                    config.mode() == XdpMode.GENERIC
+                            ? RedirectToSocket.onlyWhole(
+                                    config.port(), config.withVxlan(), config.mtu())
+                            : new RedirectToSocket(config.port(), config.withVxlan());
+            addresses.forEach(address -> program.addresses().add(address, config.vlan()));
+        }
+        for (XdpNic nic : config.nics()) {
+            if (!attachments.containsKey(nic.index())) {
+                int queues = Math.max(nic.queues(), nic.queuesMax());
+                attachments.put(
+                        nic.index(),
+                        XdpAttachment.attach(program, nic.index(), config.mode(), queues));
+            }
+        }
+        activate(all);
+        for (Bound bound : sockets()) {
+            // With zero copy the driver found the fill ring empty when the socket was bound.
+            bound.socket().wakeReceiver();
         }
     }
 
-    private UplinkShare shareOf(int queue) {
-        return shares[queue % shares.length];
+    /**
+     * Sets the NICs that carry traffic. Nothing is sent by the others, and the program passes their
+     * packets to the kernel: a bond then drops them or, just after a fail-over, delivers them to
+     * the UDP sockets. To be called while the agents stand still.
+     *
+     * @param nics their indices
+     */
+    public void activate(List<Integer> nics) {
+        active = List.copyOf(nics);
+        for (UplinkShare share : shares) {
+            share.sendBy(active);
+        }
+        for (Bound bound : sockets()) {
+            XdpAttachment attachment = attachments.get(bound.nic().index());
+            if (active.contains(bound.nic().index())) {
+                attachment.bind(bound.queue(), bound.socket().fd());
+            } else {
+                attachment.unbind(bound.queue());
+            }
+        }
     }
 
-    /** Removes the program and closes the sockets. Afterwards the kernel has none of our frames. */
+    /** The indices of the NICs that carry traffic. */
+    public List<Integer> active() {
+        return active;
+    }
+
+    private List<Bound> sockets() {
+        List<Bound> all = new ArrayList<>();
+        for (UplinkShare share : shares) {
+            all.addAll(share.sockets());
+        }
+        return all;
+    }
+
+    /**
+     * Removes the program and closes the sockets, so that the kernel's sockets carry everything
+     * until {@link #reopen}. To be called while the agents stand still.
+     */
+    public void detach() {
+        attachments.values().forEach(XdpAttachment::close);
+        attachments.clear();
+        closeSockets();
+        if (program != null) {
+            outcomesOfClosed.putAll(outcomes());
+            program.close();
+            program = null;
+        }
+    }
+
+    /** Afterwards the kernel has none of our frames. */
     private void closeSockets() {
-        if (attachment != null) {
-            attachment.close();
-            attachment = null;
-        }
+        dropsOfClosed = drops();
+        active = List.of();
         for (UplinkShare share : shares) {
             share.closeSockets();
         }
     }
 
-    /** Sets the addresses whose packets are ours. The packets must be in no VLAN. */
+    /** Sets the addresses whose packets are ours, in the configured VLAN. */
     public void addresses(Set<InetAddress> ours) {
         for (InetAddress gone : Set.copyOf(addresses)) {
-            if (!ours.contains(gone)) {
-                program.addresses().remove(gone, List.of());
-                addresses.remove(gone);
+            if (!ours.contains(gone) && addresses.remove(gone) && program != null) {
+                program.addresses().remove(gone, config.vlan());
             }
         }
         for (InetAddress address : ours) {
-            if (addresses.add(address)) {
-                program.addresses().add(address, List.of());
+            if (addresses.add(address) && program != null) {
+                program.addresses().add(address, config.vlan());
             }
         }
+    }
+
+    /** Wakes the kernel on each socket where it has work left. */
+    public void wakeIfPending() {
+        for (Bound bound : sockets()) {
+            bound.socket().wakeIfPending();
+        }
+    }
+
+    /**
+     * Reads the counters in the order in which a packet passes them, so that one that moves on
+     * meanwhile is counted twice rather than missed.
+     */
+    public UplinkSample sample() {
+        Map<PacketOutcome, Long> outcomes = outcomes();
+        List<UplinkSample.Socket> samples = new ArrayList<>();
+        for (Bound bound : sockets()) {
+            XdpSocket socket = bound.socket();
+            samples.add(
+                    new UplinkSample.Socket(
+                            bound.nic().name(),
+                            bound.queue(),
+                            active.contains(bound.nic().index()),
+                            socket.tx().size(),
+                            socket.indices(),
+                            socket.counts()));
+        }
+        long received = 0;
+        for (Arrival arrival : Arrival.values()) {
+            received += count(arrival);
+        }
+        return new UplinkSample(
+                outcomes.get(PacketOutcome.REDIRECTED),
+                outcomes.get(PacketOutcome.TRUNCATED),
+                received,
+                samples);
+    }
+
+    /** The kernel's drop counters of all sockets so far. */
+    public XdpCounts drops() {
+        XdpCounts sum = dropsOfClosed;
+        for (Bound bound : sockets()) {
+            sum = sum.plus(bound.socket().counts());
+        }
+        return sum;
+    }
+
+    /** The number of queues that have no socket, as there is no memory for them. */
+    public int queuesUnserved() {
+        int queues = 0;
+        for (XdpNic nic : config.nics()) {
+            queues += nic.queues();
+        }
+        return attachments.isEmpty() ? 0 : queues - sockets().size();
     }
 
     /** The shares, in the order of the dataplane's queues. */
@@ -131,14 +266,14 @@ public final class XdpUplink implements AutoCloseable {
         return List.of(shares);
     }
 
-    /** The greatest number of the interface's queues that are ever served. */
+    /** The greatest number of queues that a NIC has had. */
     public int queues() {
         return queuesMax;
     }
 
-    /** The number of datagrams that have come by one of the interface's queues. */
+    /** The number of datagrams that have come by this queue of all NICs. */
     public long received(int queue) {
-        return shareOf(queue).received(queue);
+        return shares[queue % shares.length].received(queue);
     }
 
     /** The number of received frames that had this outcome. */
@@ -161,27 +296,35 @@ public final class XdpUplink implements AutoCloseable {
 
     /** Tells whether the network card itself writes and reads our memory, on all queues. */
     public boolean isZeroCopy() {
-        for (UplinkShare share : shares) {
-            if (!share.isZeroCopy()) {
+        for (Bound bound : sockets()) {
+            if (!bound.socket().isZeroCopy()) {
                 return false;
             }
         }
-        return attachment != null;
+        return !attachments.isEmpty();
     }
 
     /**
-     * Tells whether the program is still attached. It is not if the interface is gone, or if
+     * Tells whether the program is still attached to all NICs. It is not if one is gone, or if
      * somebody has removed the program.
      */
     public boolean isAttached() {
-        return attachment != null && attachment.isAttached();
+        for (XdpAttachment attachment : attachments.values()) {
+            if (!attachment.isAttached()) {
+                return false;
+            }
+        }
+        return !attachments.isEmpty();
     }
 
     /**
      * What the XDP program did with the interface's packets so far, before any came to the sockets.
      */
     public Map<PacketOutcome, Long> outcomes() {
-        return program.outcomes();
+        Map<PacketOutcome, Long> all =
+                program == null ? new EnumMap<>(PacketOutcome.class) : program.outcomes();
+        outcomesOfClosed.forEach((outcome, count) -> all.merge(outcome, count, Long::sum));
+        return all;
     }
 
     /** The number of frames that got lost, which must be 0. Only for use after {@link #close}. */
@@ -205,10 +348,9 @@ public final class XdpUplink implements AutoCloseable {
     /** Closes everything. To be called after the agents have ended. */
     @Override
     public void close() {
-        closeSockets();
+        detach();
         for (UplinkShare share : shares) {
             share.close();
         }
-        program.close();
     }
 }

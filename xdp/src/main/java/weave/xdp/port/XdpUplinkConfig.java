@@ -1,5 +1,7 @@
 package weave.xdp.port;
 
+import java.util.List;
+import weave.xdp.program.VlanTag;
 import weave.xdp.program.XdpMode;
 import weave.xdp.socket.ChunkSize;
 import weave.xdp.socket.CopyMode;
@@ -7,11 +9,13 @@ import weave.xdp.socket.CopyMode;
 /**
  * How an interface is used by AF_XDP.
  *
- * @param device the interface's name, for messages
- * @param interfaceIndex the interface's index, in the network namespace of the thread that opens
- *     the uplink
- * @param queues the number of the interface's receive queues, all of which are served
- * @param shares the number of the dataplane's queues that serve them, at most as many
+ * @param nics the NICs whose receive queues are served, at least one
+ * @param spareNics how many more NICs like the first may be added without new memory
+ * @param vlan the tags of the VLAN that the overlay's addresses are in: none or one
+ * @param chunkSize 0 for the size that is safe with every driver. With another size the driver is
+ *     trusted to use all of a chunk
+ * @param shares the number of the dataplane's queues that serve them, at most as many as each NIC
+ *     has queues
  * @param mtu the interface's MTU in bytes; if it is raised afterwards, longer packets are dropped
  * @param port the UDP port of sleeve
  * @param withVxlan whether VXLAN is received as well, on the next port
@@ -26,9 +30,10 @@ import weave.xdp.socket.CopyMode;
  *     or for which no frame is free
  */
 public record XdpUplinkConfig(
-        String device,
-        int interfaceIndex,
-        int queues,
+        List<XdpNic> nics,
+        int spareNics,
+        List<VlanTag> vlan,
+        int chunkSize,
         int shares,
         int mtu,
         int port,
@@ -40,6 +45,50 @@ public record XdpUplinkConfig(
         boolean pollsBusily,
         int batch,
         int blockLength) {
+    public XdpUplinkConfig {
+        nics = List.copyOf(nics);
+        vlan = List.copyOf(vlan);
+    }
+
+    /** For one NIC with a fixed number of queues, without a VLAN. */
+    public XdpUplinkConfig(
+            String device,
+            int interfaceIndex,
+            int queues,
+            int shares,
+            int mtu,
+            int port,
+            boolean withVxlan,
+            XdpMode mode,
+            CopyMode copyMode,
+            boolean metadata,
+            boolean hugePages,
+            boolean pollsBusily,
+            int batch,
+            int blockLength) {
+        this(
+                List.of(new XdpNic(device, interfaceIndex, queues, queues, 0)),
+                0,
+                List.of(),
+                0,
+                shares,
+                mtu,
+                port,
+                withVxlan,
+                mode,
+                copyMode,
+                metadata,
+                hugePages,
+                pollsBusily,
+                batch,
+                blockLength);
+    }
+
+    /** Tells whether packets may need several chunks of this size. */
+    boolean needsMultiBuffer(int chunk) {
+        return !ChunkSize.holds(chunkSize == 0 ? copyMode : CopyMode.COPY, chunk, mtu);
+    }
+
     /** The length in bytes of the longest frame that may arrive. */
     int frameLengthMax() {
         return ChunkSize.frameLengthMax(mtu);

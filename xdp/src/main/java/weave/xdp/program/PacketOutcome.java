@@ -16,7 +16,9 @@ public enum PacketOutcome {
     CUT_OFF("passed: shorter than their headers, or those are not in the first buffer"),
     INCOMPLETE(
             "passed: with a checksum yet to be computed, or too long for the link: several in one"),
-    MALFORMED("passed: of a version or with lengths that cannot be");
+    MALFORMED("passed: of a version or with lengths that cannot be"),
+    TRUNCATED(
+            "passed: for the overlay, but cut short at 1,024 bytes or more, as by a small buffer");
 
     private final String meaning;
 

@@ -68,7 +68,7 @@ import weave.linux.bpf.XdpMd;
  * if (IP has more than payloadMax behind its header
  *     or checksum is the pseudo-header's sum)     INCOMPLETE      // if onlyWhole
  * if (addresses has not {destination, vlan})      TO_OTHER_ADDRESS
- * if (length of IP beyond the packet's)           MALFORMED
+ * if (length of IP beyond the packet's)           packet < 1024 bytes ? MALFORMED : TRUNCATED
  * return bpf_redirect_map(&sockets, ctx->rx_queue_index, XDP_PASS);
  * }</pre>
  *
@@ -90,6 +90,9 @@ public final class RedirectToSocket extends XdpProgram implements AutoCloseable 
 
     private static final int COUNTER = -28;
     private static final int ANY = -1;
+
+    /** The shortest receive buffer that a driver makes of a chunk. */
+    private static final int BUFFER_LENGTH_MIN = 1024;
 
     private final OwnAddresses addresses = new OwnAddresses();
     private final OutcomeCounters outcomes;
@@ -234,7 +237,7 @@ public final class RedirectToSocket extends XdpProgram implements AutoCloseable 
                 .mov(R1, R6)
                 .call(BPF_FUNC_xdp_get_buff_len)
                 .load32(R1, R10, HeaderParser.END)
-                .jumpIf(R1, GREATER, R0, PacketOutcome.MALFORMED.name())
+                .jumpIf(R1, GREATER, R0, "short")
                 .load32(R2, R6, XdpMd.RX_QUEUE_INDEX_OFFSET)
                 .loadMap(R1, sockets)
                 .mov(R3, XDP_PASS)
@@ -243,7 +246,10 @@ public final class RedirectToSocket extends XdpProgram implements AutoCloseable 
                 .mov(R9, PacketOutcome.REDIRECTED.ordinal())
                 .jumpIf(R7, EQUAL, XDP_REDIRECT, "count")
                 .mov(R9, PacketOutcome.WITHOUT_SOCKET.ordinal())
-                .jump("count");
+                .jump("count")
+                .label("short")
+                .jumpIf(R0, LESS, BUFFER_LENGTH_MIN, PacketOutcome.MALFORMED.name())
+                .jump(PacketOutcome.TRUNCATED.name());
     }
 
     /** Counts the outcome in R9, and puts the program's result from R7 into R0. */

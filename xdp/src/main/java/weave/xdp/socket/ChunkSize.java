@@ -41,6 +41,11 @@ public final class ChunkSize {
         return frameLengthMax(mtu) <= capacity(mode, chunkSize);
     }
 
+    /** Returns the greatest MTU whose frames fit one chunk. */
+    public static int mtuMax(CopyMode mode, int chunkSize) {
+        return capacity(mode, chunkSize) - ETHERNET_OVERHEAD;
+    }
+
     /** Returns the length in bytes of the longest frame that an interface of this MTU receives. */
     public static int frameLengthMax(int mtu) {
         return mtu + ETHERNET_OVERHEAD;

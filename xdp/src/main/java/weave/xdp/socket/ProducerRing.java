@@ -73,6 +73,16 @@ public abstract sealed class ProducerRing permits FillRing, TxRing {
         return producer - consumerCached;
     }
 
+    /** The number of slots. */
+    public final int size() {
+        return size;
+    }
+
+    /** Returns where the slot is that was filled {@code age} slots before the last one. */
+    final int recent(int age, int slotLength) {
+        return ring.slot(producer - 1 - age, slotLength);
+    }
+
     /** Tells whether the kernel sleeps and has to be woken. */
     public final boolean needsWakeup() {
         return ring.needsWakeup();

@@ -121,7 +121,12 @@ final class SocketSetup {
                     case Errno.EBUSY -> "another socket has this queue";
                     case Errno.EOPNOTSUPP ->
                             config.copyMode() == CopyMode.ZERO_COPY
-                                    ? "the driver of " + config.device() + " has no zero copy"
+                                    ? "the driver of "
+                                            + config.device()
+                                            + " has no zero copy"
+                                            + (config.multiBuffer()
+                                                    ? " for multi-buffer packets"
+                                                    : "")
                                     : "the driver of " + config.device() + " cannot do it";
                     case Errno.EINVAL ->
                             "there is no such queue, or the kernel is too old for what is asked";

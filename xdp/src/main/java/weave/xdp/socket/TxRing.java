@@ -32,6 +32,11 @@ public final class TxRing extends ProducerRing {
         append(offset, length, XdpConstants.XDP_TX_METADATA);
     }
 
+    /** Returns the offset that was added {@code age} slots before the last one. */
+    public int recentOffset(int age) {
+        return (int) memory.getLong(recent(age, SLOT_LENGTH) + XdpDesc.ADDR_OFFSET);
+    }
+
     private void append(int offset, int length, int options) {
         int slot = put(offset, SLOT_LENGTH);
         memory.putLong(slot + XdpDesc.ADDR_OFFSET, offset);

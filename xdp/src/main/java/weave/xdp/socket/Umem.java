@@ -4,8 +4,10 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.agrona.concurrent.UnsafeBuffer;
 import weave.core.frame.FrameMemory;
+import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.linux.call.CallState;
+import weave.linux.call.Memory;
 import weave.linux.call.Sockets;
 import weave.linux.socket.SocketConstants;
 import weave.linux.xdp.XdpConstants;
@@ -29,7 +31,8 @@ public final class Umem implements AutoCloseable {
     /** The number of bytes that the kernel leaves free before a received frame. */
     public static final int HEADROOM = 256;
 
-    private static final int SOCKETS_MAX = 127;
+    /** The greatest number of sockets that share one memory. */
+    public static final int SOCKETS_MAX = 127;
 
     private final FrameMemory memory;
     private final UnsafeBuffer buffer;
@@ -37,6 +40,7 @@ public final class Umem implements AutoCloseable {
     private final boolean metadata;
     private final XdpSocket[] sockets = new XdpSocket[SOCKETS_MAX];
     private int pooled;
+    private boolean registersAll = true;
 
     /**
      * @param frameSize 2048 or 4096: see {@link ChunkSize}
@@ -120,24 +124,53 @@ public final class Umem implements AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment request = arena.allocate(XdpUmemReg.LAYOUT);
             XdpUmemReg.addr(request, 0, memory.address(0));
-            XdpUmemReg.len(request, 0, memory.segment().byteSize());
+            long length = (long) (registersAll ? memory.frameCount() : pooled) * memory.frameSize();
+            XdpUmemReg.len(request, 0, length);
             XdpUmemReg.chunk_size(request, 0, memory.frameSize());
             if (metadata) {
                 XdpUmemReg.flags(request, 0, XdpConstants.XDP_UMEM_TX_METADATA_LEN);
                 XdpUmemReg.tx_metadata_len(request, 0, (int) XskTxMetadata.SIZE);
             }
-            LinuxException.check(
-                    "register "
-                            + (memory.segment().byteSize() >> 10)
-                            + " kB of memory for frames"
-                            + (metadata ? " with metadata" : ""),
+            // Without CAP_IPC_LOCK the kernel charges the memory to RLIMIT_MEMLOCK.
+            Memory.lockWithoutLimit(state);
+            int result =
                     Sockets.setsockopt(
                             state,
                             fd,
                             SocketConstants.SOL_XDP,
                             XdpConstants.XDP_UMEM_REG,
                             request.address(),
-                            (int) XdpUmemReg.SIZE));
+                            (int) XdpUmemReg.SIZE);
+            String operation =
+                    "register "
+                            + (length >> 10)
+                            + " kB of memory for frames"
+                            + (metadata ? " with metadata" : "");
+            if (result == -Errno.ENOBUFS) {
+                throw new LinuxException(
+                        operation,
+                        Errno.ENOBUFS,
+                        "that exceeds the limit of locked memory; grant CAP_IPC_LOCK, or raise the"
+                                + " limit with ulimit -l or systemd's LimitMEMLOCK");
+            }
+            LinuxException.check(operation, result);
+        }
+    }
+
+    /**
+     * From now on registers only the frames that pools and blocks have taken when the first socket
+     * is opened. The kernel pins what is registered; the rest costs address space only.
+     */
+    public void registerOnlyTaken() {
+        registersAll = false;
+    }
+
+    /** Adds the next {@code frames} frames to a pool. To be called only while no socket is open. */
+    public void grow(FramePool pool, int frames) {
+        assert anySocket() == null : "a socket is open";
+        int first = block(frames);
+        for (int i = frames - 1; i >= 0; i--) {
+            pool.give(first + i * memory.frameSize());
         }
     }
 

@@ -9,4 +9,16 @@ package weave.xdp.socket;
  * @param withoutMemory how often the fill ring was empty when a frame arrived
  * @param invalid slots of ours that named no valid memory: a bug of ours
  */
-public record XdpCounts(long dropped, long ringFull, long withoutMemory, long invalid) {}
+public record XdpCounts(long dropped, long ringFull, long withoutMemory, long invalid) {
+    /** No drops. */
+    public static final XdpCounts NONE = new XdpCounts(0, 0, 0, 0);
+
+    /** Returns the sums of these counts and others. */
+    public XdpCounts plus(XdpCounts other) {
+        return new XdpCounts(
+                dropped + other.dropped,
+                ringFull + other.ringFull,
+                withoutMemory + other.withoutMemory,
+                invalid + other.invalid);
+    }
+}

@@ -6,6 +6,8 @@ import weave.linux.LinuxException;
 import weave.linux.call.CallState;
 import weave.linux.call.Datagrams;
 import weave.linux.call.FileDescriptor;
+import weave.linux.call.Pollfd;
+import weave.linux.call.Polling;
 import weave.linux.socket.SocketConstants;
 import weave.linux.xdp.XdpConstants;
 import weave.linux.xdp.XdpStatistics;
@@ -48,7 +50,7 @@ import weave.linux.xdp.XdpStatistics;
  * {@link #wakeTransmitter} returns {@code -ENXIO} or {@code -ENETDOWN}, and the rings stand still.
  *
  * <p>{@link #open} makes the system calls {@code socket}, {@code setsockopt}, {@code getsockopt},
- * {@code mmap} and {@code bind}; afterwards only the two wake-ups are system calls. One thread at a
+ * {@code mmap} and {@code bind}; afterwards only the wake-ups are system calls. One thread at a
  * time receives ({@link #fill}, {@link #rx}, {@link #wakeReceiver}) and one sends ({@link #tx},
  * {@link #completion}, {@link #wakeTransmitter}). {@link #refill} and {@link #complete} use the
  * same pool, so they are only for one thread that both receives and sends. Two threads need a pool
@@ -69,6 +71,8 @@ public final class XdpSocket implements AutoCloseable {
     private final TxRing tx;
     private final boolean zeroCopy;
     private final boolean pollsBusily;
+    private final boolean multiBuffer;
+    private final MemorySegment pollfd = Arena.ofAuto().allocate(Pollfd.LAYOUT);
     private boolean open = true;
 
     /**
@@ -86,8 +90,10 @@ public final class XdpSocket implements AutoCloseable {
         this.umem = umem;
         this.pool = pool;
         pollsBusily = config.busyPollBudget() > 0;
+        multiBuffer = config.multiBuffer();
         SocketSetup setup = new SocketSetup(config, receiveState);
         file = setup.socket();
+        Pollfd.set(pollfd, 0, file.number(), Pollfd.POLLOUT);
         XdpSocket other = umem.anySocket();
         int number = umem.join(this);
         receiving = umem.loans(2 * number + 1);
@@ -161,6 +167,11 @@ public final class XdpSocket implements AutoCloseable {
         return pollsBusily;
     }
 
+    /** Tells whether a packet may consist of several frames. */
+    public boolean isMultiBuffer() {
+        return multiBuffer;
+    }
+
     /**
      * Gives the kernel frames of the pool to receive into, at most {@code wanted}. Returns how
      * many.
@@ -201,6 +212,51 @@ public final class XdpSocket implements AutoCloseable {
      */
     public int wakeTransmitter() {
         return Datagrams.sendto(sendState, file.number(), 0, 0, SocketConstants.MSG_DONTWAIT, 0, 0);
+    }
+
+    /**
+     * Wakes the driver's transmit path of a socket that {@link #pollsBusily}. There {@link
+     * #wakeTransmitter} only polls the NAPI instance that receives, which does not send if transmit
+     * has an interrupt of its own. {@code poll(2)} wakes the driver in any case.
+     */
+    public void wakeDriver() {
+        Polling.poll(sendState, pollfd.address(), 1, 0);
+    }
+
+    /**
+     * Wakes the kernel where it has work left, in case the agents sleep: a wake-up is lost while a
+     * NIC resets, and some drivers report completions only when woken. Cold; may be called on any
+     * thread while the socket is open.
+     */
+    public void wakeIfPending() {
+        RingIndices now = indices();
+        if (now.fillNeedsWakeup()) {
+            Datagrams.recvfrom(new CallState(), fd(), 0, 0, SocketConstants.MSG_DONTWAIT, 0, 0);
+        }
+        if (now.uncompleted() > 0) {
+            Datagrams.sendto(new CallState(), fd(), 0, 0, SocketConstants.MSG_DONTWAIT, 0, 0);
+        }
+    }
+
+    /** Reads the rings' indices. Cold; may be called on any thread while the socket is open. */
+    public RingIndices indices() {
+        // Along a frame's way backwards, so that no difference is negative.
+        int rxConsumer = mappings[2].consumerAcquire();
+        int rxProducer = mappings[2].producerAcquire();
+        int fillConsumer = mappings[0].consumerAcquire();
+        int completionConsumer = mappings[1].consumerAcquire();
+        int completionProducer = mappings[1].producerAcquire();
+        int txConsumer = mappings[3].consumerAcquire();
+        return new RingIndices(
+                mappings[0].producerAcquire(),
+                fillConsumer,
+                rxProducer,
+                rxConsumer,
+                mappings[3].producerAcquire(),
+                txConsumer,
+                completionProducer,
+                completionConsumer,
+                mappings[0].needsWakeup());
     }
 
     /** The number of frames that were ever lent to the kernel. */

@@ -102,7 +102,7 @@ class UplinkTest {
     }
 
     @Test
-    void shouldReceiveFramesLongerThanThoseOfTheMemory() throws Exception {
+    void shouldUseSeveralChunksWhenDatagramsAreJumbo() throws Exception {
         try (UplinkPair pair = new UplinkPair(1, MTU_JUMBO).leftXdp(1, MTU_JUMBO, XdpMode.DRIVER);
                 DatagramSocket other = socket(pair)) {
             Uplink uplink = pair.leftUplink();
@@ -116,7 +116,7 @@ class UplinkTest {
                 assertArrayEquals(there, receive(other));
             }
             assertEquals(COUNT, arrived(uplink.source()));
-            assertTrue(uplink.target().count(Departure.TOO_LONG) > COUNT / 4);
+            assertEquals(COUNT, uplink.target().count(Departure.FRAME));
         }
     }
 

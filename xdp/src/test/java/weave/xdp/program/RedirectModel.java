@@ -148,7 +148,10 @@ final class RedirectModel {
             if (!own.contains(destination.toString())) {
                 return PacketOutcome.TO_OTHER_ADDRESS;
             }
-            return end > whole ? PacketOutcome.MALFORMED : null;
+            if (end <= whole) {
+                return null;
+            }
+            return whole < 1024 ? PacketOutcome.MALFORMED : PacketOutcome.TRUNCATED;
         }
 
         private void require(int length) {

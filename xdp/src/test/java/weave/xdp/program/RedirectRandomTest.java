@@ -75,6 +75,8 @@ class RedirectRandomTest {
             }
             assertEquals(expected, program.outcomes());
             assertEquals(onlyWhole, expected.remove(PacketOutcome.INCOMPLETE) > OUTCOMES_MIN);
+            // The random packets are too short for it.
+            expected.remove(PacketOutcome.TRUNCATED);
             expected.forEach(
                     (outcome, count) -> assertTrue(count > OUTCOMES_MIN, outcome + ": " + count));
         }

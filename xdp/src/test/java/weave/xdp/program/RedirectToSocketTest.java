@@ -246,11 +246,19 @@ class RedirectToSocketTest {
         loaded.bind(0);
         assertOutcome(PacketOutcome.REDIRECTED, packet -> packet.payload = 8900);
         assertOutcome(
-                PacketOutcome.MALFORMED,
+                PacketOutcome.TRUNCATED,
                 packet -> {
                     packet.payload = 8900;
                     packet.lengthError = 1;
                 });
+    }
+
+    @Test
+    void shouldCountAsTruncatedWhenAPacketEndsWhereAReceiveBufferMay() {
+        loaded.bind(0);
+        byte[] whole = packet(packet -> packet.payload = 1400);
+        assertOutcome(PacketOutcome.MALFORMED, Arrays.copyOf(whole, 1023));
+        assertOutcome(PacketOutcome.TRUNCATED, Arrays.copyOf(whole, 1024));
     }
 
     @Test
