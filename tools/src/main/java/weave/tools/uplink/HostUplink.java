@@ -239,7 +239,7 @@ public final class HostUplink implements AutoCloseable {
         uplink.addresses(addresses);
     }
 
-    /** Follows the interface and checks for losses, until the kernel's sockets carry for good. */
+    /** Follows the interface and checks for losses. */
     private void look() {
         try {
             Optional<UplinkDevice> now = finder.apply(device.name());

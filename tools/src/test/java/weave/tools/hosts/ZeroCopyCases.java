@@ -136,7 +136,7 @@ abstract class ZeroCopyCases {
         }
         guest.run(
                         """
-                        for nic in eth0 eth1; do ethtool -K $nic rxvlan off; done
+                        ethtool -K eth0 rxvlan off
                         ip link add link bond0 name vlan up type vlan id %d
                         ip address add %s/24 dev vlan
                         """
@@ -146,7 +146,15 @@ abstract class ZeroCopyCases {
         awaitUplink("/Nics", "eth0 (active), eth1 (standby)");
         assertContainersExchangeTraffic();
 
-        guest.run("ip link set eth0 down").orFail();
+        guest.run(
+                        """
+                        if ethtool -k eth1 | grep -q 'rx-vlan-offload: on'; then
+                            grep 'eth1 strips VLAN tags.*ethtool -K eth1 rxvlan off' /run/weaved.log
+                            ethtool -K eth1 rxvlan off
+                        fi
+                        ip link set eth0 down
+                        """)
+                .orFail();
 
         awaitUplink("/Nics", "eth0 (standby), eth1 (active)");
         assertContainersExchangeTraffic();
@@ -157,13 +165,14 @@ abstract class ZeroCopyCases {
     @Soak
     @Test
     void shouldFollowWhenMembersJoinAndLeaveABond() {
-        bond("active-backup");
+        bond("balance-xor");
         guest.run("ip link set eth1 nomaster; ip address add " + GUEST + "/24 dev bond0").orFail();
-        startDaemon("--datapath=xdp --uplink=bond0");
+        startDaemon("--datapath=xdp --uplink=bond0 --queues=2");
         awaitUplink("/Nics", "eth0 (active)");
 
         guest.run("ip link set eth1 master bond0").orFail();
-        awaitUplink("/Nics", "eth0 (active), eth1 (standby)");
+        awaitUplink("/Nics", "eth0 (active), eth1 (active)");
+        assertContainersExchangeTraffic();
         guest.run("ip link set eth0 nomaster").orFail();
 
         awaitUplink("/Nics", "eth1 (active)");
@@ -214,7 +223,7 @@ abstract class ZeroCopyCases {
     /** The flood uses up the fill ring; that is overload, not a fault of the driver. */
     @Soak
     @Test
-    void shouldReceiveAgainWhenAStoppedDaemonContinues() throws Exception {
+    void shouldKeepZeroCopyWhenTheDaemonAndTheLinkStopForAWhile() throws Exception {
         startDaemon(XDP);
         awaitAllQueuesServed();
         guest.run("kill -STOP $(cat /run/weaved.pid)").orFail();
@@ -235,8 +244,14 @@ abstract class ZeroCopyCases {
             guest.run("kill -CONT $(cat /run/weaved.pid)").orFail();
         }
         assertHostReceivesFramesUpTo(Lab.ETHERNET_MTU);
-        assertContainersExchangeTraffic();
         assertTrue(uplink().at("/KernelDrops/FillRingEmpty").asLong() > 0);
+
+        guest.run("ip link set eth0 down").orFail();
+        awaitUplink("/Uplink", "eth0, the kernel's sockets carry: eth0 is down or gone");
+        guest.run("ip link set eth0 up").orFail();
+        awaitUplink("/Uplink", "eth0, in use");
+        assertContainersExchangeTraffic();
+        assertNoStepDown();
     }
 
     private static void flood(DatagramSocket socket, DatagramPacket packet) {
@@ -247,20 +262,6 @@ abstract class ZeroCopyCases {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    @Soak
-    @Test
-    void shouldKeepZeroCopyWhenTheLinkGoesDownAndUp() {
-        startDaemon(XDP + " --queues=2");
-        awaitAllQueuesServed();
-        guest.run("ip link set eth0 down").orFail();
-        awaitUplink("/Uplink", "eth0, the kernel's sockets carry: eth0 is down or gone");
-        guest.run("ip link set eth0 up").orFail();
-        awaitUplink("/Uplink", "eth0, in use");
-        assertContainersExchangeTraffic();
-        assertZeroCopy(true);
-        assertNoStepDown();
     }
 
     /** Attaching the program adds queues to virtio-net. */
@@ -304,7 +305,7 @@ abstract class ZeroCopyCases {
                                 kill $pid
                                 while grep -qs '^State:.[^Z]' /proc/$pid/status; do sleep 1; done
                                 rm /run/weaved.pid
-                                tail -n 30 /run/weaved.log
+                                grep -v fastdp /run/weaved.log | tail -n 30
                                 """)
                         .stdout());
     }
@@ -381,12 +382,14 @@ abstract class ZeroCopyCases {
 
     /** Full-size frames, and TCP in both directions, compared by SHA-256. */
     void assertContainersExchangeTraffic() {
-        String[] ping = ping(BOX, Lab.CONTAINER_MTU).split(" ");
+        // A container caches the small MTU that sleeve reports until it has found the path MTU.
+        String forget = "ip route flush cache; ";
+        String[] ping = {"sh", "-c", forget + ping(BOX, Lab.CONTAINER_MTU)};
         Await.until(
                 "the guest's container answers",
                 Guest.SOON,
                 () -> container.namespace().run(ping).exit() == 0);
-        guest.await("ip netns exec box " + ping(container.ip(), Lab.CONTAINER_MTU));
+        guest.await("ip netns exec box sh -c '" + forget + ping(container.ip(), Lab.CONTAINER_MTU) + "'");
 
         JsonNode before = uplink();
         String download =

@@ -49,16 +49,6 @@ class ZeroCopyIT extends ZeroCopyCases {
     }
 
     @Soak
-    @Test
-    void shouldSayHowToReceiveWhenTheNicStripsVlanTags() {
-        configure(
-                "ethtool -K eth0 rxvlan on; ip link add link eth0 name vlan up type vlan id 7",
-                "ip link del vlan");
-        startDaemon("--datapath=xdp --uplink=vlan");
-        guest.await("grep -q 'eth0 strips VLAN tags.*ethtool -K eth0 rxvlan off' /run/weaved.log");
-    }
-
-    @Soak
     @ParameterizedTest
     @CsvSource({"zero-copy, 3050", "copy, 3818"})
     void shouldNameTheMtuWhenItRulesTheModeOut(String mode, int limit) {
