@@ -56,6 +56,7 @@ public final class HostUplink implements AutoCloseable {
     private final UplinkSettings settings;
     private final int queuesWanted;
     private final NextHopTable nextHops = new NextHopTable();
+    private final UplinkHealth health;
     private final UplinkOpener opener;
     private final XdpUplink uplink;
     private final LossDetector detector = new LossDetector();
@@ -78,17 +79,6 @@ public final class HostUplink implements AutoCloseable {
     private UplinkFollower follower;
     private Set<Inet4Address> destinations = Set.of();
 
-    /** Why it is not used at the moment; empty if it is. */
-    private String trouble = "";
-
-    /** Why it loses traffic in a forced mode; empty if it does not. */
-    private String loss = "";
-
-    /** Why it has left the last mode; empty if it has not. */
-    private String stepDown = "";
-
-    private List<String> warnings = List.of();
-    private int stepDowns;
     private int looksUntilRetry;
 
     private HostUplink(
@@ -102,6 +92,7 @@ public final class HostUplink implements AutoCloseable {
         this.settings = settings;
         this.host = host;
         latest = device;
+        health = new UplinkHealth(device.name());
         queuesWanted = tuning.queues();
         opener = new UplinkOpener(settings, port, withVxlan, tuning);
         UplinkOpener.Opened opened = opener.open(device, nextHops);
@@ -246,21 +237,24 @@ public final class HostUplink implements AutoCloseable {
             latest = now.orElse(latest);
             if (now.isEmpty()) {
                 detector.interrupt();
-                say(device.name() + " is down or gone");
+                health.unused(device.name() + " is down or gone");
             } else if (mode == null || !latest.obstacle(settings).isEmpty()) {
                 detach();
-                say(mode == null ? "every AF_XDP mode lost traffic" : latest.obstacle(settings));
+                health.unused(
+                        mode == null
+                                ? "every AF_XDP mode lost traffic"
+                                : latest.obstacle(settings));
             } else if (isAsOpened(latest)) {
-                say("");
+                health.inUse();
                 failOver();
-                warn();
+                health.inspect(latest.stack().nics(), uplink.queuesUnserved());
                 checkForLoss();
             } else if (--looksUntilRetry <= 0) {
                 reopen();
             }
         } catch (HostException | LinuxException | IllegalStateException refused) {
             looksUntilRetry = LOOKS_UNTIL_RETRY;
-            say(refused.getMessage());
+            health.unused(refused.getMessage());
         } finally {
             control.schedule(LOOK_NANOS, this::look);
         }
@@ -299,44 +293,16 @@ public final class HostUplink implements AutoCloseable {
         }
         Optional<String> cause = detector.check(sample);
         if (settings.isModeForced()) {
-            reportLoss(cause);
+            health.checked(mode, cause);
         } else {
             cause.ifPresent(this::stepDown);
         }
     }
 
-    private void reportLoss(Optional<String> cause) {
-        boolean wasLosing = !loss.isEmpty();
-        loss =
-                cause.map(why ->
-                                device.name()
-                                        + " loses traffic: "
-                                        + why
-                                        + "; --xdp-mode="
-                                        + mode.word()
-                                        + " keeps the mode: restart weaved without that flag")
-                        .orElse("");
-        if (cause.isPresent() && !wasLosing) {
-            LOG.log(Level.WARNING, "Uplink: " + loss);
-        } else if (cause.isEmpty() && wasLosing) {
-            LOG.log(Level.INFO, "Uplink: " + device.name() + " no longer loses traffic");
-        }
-    }
-
     private void stepDown(String cause) {
-        Optional<UplinkMode> lower = mode.lower();
         opener.refusals().put(mode, "it lost traffic: " + cause);
-        stepDowns++;
-        stepDown =
-                device.name()
-                        + " stepped down from "
-                        + mode.word()
-                        + " to "
-                        + lower.map(UplinkMode::word).orElse("the kernel's sockets")
-                        + ": "
-                        + cause;
-        LOG.log(Level.WARNING, "Uplink: " + stepDown);
-        mode = lower.orElse(null);
+        health.steppedDown(mode, cause);
+        mode = mode.lower().orElse(null);
         if (mode == null) {
             detach();
         } else {
@@ -348,7 +314,6 @@ public final class HostUplink implements AutoCloseable {
         if (openedMode != null) {
             whileStill.accept(uplink::detach);
             openedMode = null;
-            warnings = List.of();
             stopFollower();
         }
     }
@@ -365,15 +330,7 @@ public final class HostUplink implements AutoCloseable {
         stopFollower();
         try {
             whileStill.accept(this::replaceSockets);
-            LOG.log(
-                    Level.INFO,
-                    "Uplink: "
-                            + device.name()
-                            + " is opened again, "
-                            + mode.text()
-                            + ", queues: "
-                            + device.queues());
-            trouble = "";
+            health.reopened(mode, device.queues());
         } finally {
             if (uplink.isAttached()) {
                 startFollower();
@@ -395,63 +352,14 @@ public final class HostUplink implements AutoCloseable {
         openedMode = mode;
     }
 
-    /** Logs what keeps traffic from AF_XDP without losing it. */
-    private void warn() {
-        List<String> now = new ArrayList<>();
-        for (UplinkNic nic : latest.stack().nics()) {
-            if (nic.hidesVlan()) {
-                String name = nic.link().name();
-                now.add(
-                        name
-                                + " strips VLAN tags, so the kernel's sockets receive: run ethtool"
-                                + " -K "
-                                + name
-                                + " rxvlan off");
-            }
-        }
-        int unserved = uplink.queuesUnserved();
-        if (unserved > 0) {
-            now.add(
-                    "no memory is reserved for "
-                            + unserved
-                            + " queues of "
-                            + device.name()
-                            + ", so the kernel's sockets receive from them: restart weaved, or"
-                            + " reduce the queues with ethtool -L");
-        }
-        now.stream()
-                .filter(warning -> !warnings.contains(warning))
-                .forEach(warning -> LOG.log(Level.WARNING, "Uplink: " + warning));
-        warnings = now;
-    }
-
-    private void say(String why) {
-        if (!why.equals(trouble)) {
-            trouble = why;
-            LOG.log(
-                    why.isEmpty() ? Level.INFO : Level.WARNING,
-                    why.isEmpty()
-                            ? "Uplink: " + device.name() + " is back"
-                            : "Uplink: " + why + ": the kernel's sockets carry");
-        }
-    }
-
     /** Why it does less than it should, in one line. On the control thread. */
     public Optional<String> trouble() {
-        List<String> all = new ArrayList<>();
-        if (!stepDown.isEmpty()) {
-            all.add(stepDown);
-        }
-        if (!trouble.isEmpty() && mode != null) {
-            all.add(trouble + ": the kernel's sockets carry");
-        }
-        all.addAll(warnings);
-        return all.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", all));
+        return health.trouble();
     }
 
     /** Why it loses traffic, which it does only in a forced mode. On the control thread. */
     public Optional<String> loss() {
-        return loss.isEmpty() ? Optional.empty() : Optional.of(loss);
+        return Optional.of(health.loss()).filter(why -> !why.isEmpty());
     }
 
     /** The NICs below the interface; empty if it is one itself. */
@@ -486,11 +394,11 @@ public final class HostUplink implements AutoCloseable {
         }
         return new UplinkStatus(
                 device.name(),
-                trouble.isEmpty() ? "in use" : "the kernel's sockets carry: " + trouble,
+                health.state(),
                 Optional.ofNullable(mode),
                 nics(),
-                loss,
-                stepDowns,
+                health.loss(),
+                health.stepDowns(),
                 uplink.drops(),
                 uplink.isZeroCopy(),
                 new EnumMap<>(opener.refusals()),

@@ -33,7 +33,8 @@ import weave.xdp.socket.XdpSocketConfig;
 class UplinkLossIT {
     private static final String XDP = "--datapath=xdp";
     private static final String UPLINK = "--uplink=eth0";
-    private static final String CAUSE = "packets were redirected to AF_XDP sockets and never arrived";
+    private static final String CAUSE =
+            "packets were redirected to AF_XDP sockets and never arrived";
     private static final int FRAMES = 64;
 
     @RegisterExtension final Lab lab = new Lab();
@@ -51,7 +52,13 @@ class UplinkLossIT {
         one = lab.host("one");
         two = lab.host("two");
         String queues = " numrxqueues 1 numtxqueues 1";
-        one.namespace().ip("link add eth0" + queues + " type veth peer name eth0 netns " + two.namespace().name() + queues);
+        one.namespace()
+                .ip(
+                        "link add eth0"
+                                + queues
+                                + " type veth peer name eth0 netns "
+                                + two.namespace().name()
+                                + queues);
         one.namespace().ip("link add spare up type veth peer name spare-end");
         one.address(Lab.address(0, 1), "eth0", Lab.ETHERNET_MTU);
         two.address(Lab.address(0, 2), "eth0", Lab.ETHERNET_MTU);
@@ -125,7 +132,8 @@ class UplinkLossIT {
     @Test
     void shouldKeepTheModeWhenItIsOverloaded() throws Exception {
         start(XDP, UPLINK);
-        DatagramPacket junk = new DatagramPacket(new byte[100], 100, new InetSocketAddress(one.address(), 6783));
+        DatagramPacket junk =
+                new DatagramPacket(new byte[100], 100, new InetSocketAddress(one.address(), 6783));
         try (DatagramSocket socket = two.namespace().call(() -> new DatagramSocket())) {
             for (int round = 0; round < 4; round++) {
                 long dropped = one.counter("FillRingEmpty");
@@ -149,18 +157,22 @@ class UplinkLossIT {
             stray = one.namespace().call(() -> XdpSocket.open(config, umem, umem.pool(FRAMES)));
         }
         int uplink = index("eth0");
-        int id = one.namespace().call(() -> {
-            try (XdpPrograms programs = new XdpPrograms()) {
-                return programs.on(uplink).getFirst().programId();
-            }
-        });
+        int id =
+                one.namespace()
+                        .call(() -> {
+                            try (XdpPrograms programs = new XdpPrograms()) {
+                                return programs.on(uplink).getFirst().programId();
+                            }
+                        });
         int replaced = 0;
         try (BpfProgram program = BpfProgram.ofId(id);
                 Arena arena = Arena.ofConfined()) {
             for (int mapId : program.description().mapIds()) {
                 try (BpfMap map = BpfMap.ofId(mapId)) {
                     if (map.description().name().equals("weave_sockets")) {
-                        map.update(arena.allocateFrom(JAVA_INT, 0), arena.allocateFrom(JAVA_INT, stray.fd()));
+                        map.update(
+                                arena.allocateFrom(JAVA_INT, 0),
+                                arena.allocateFrom(JAVA_INT, stray.fd()));
                         replaced++;
                     }
                 }

@@ -131,7 +131,12 @@ class UplinkRefusalsIT {
     void shouldNameTheLimitWhenItMayNotLockEnoughMemory() {
         Host limited = lab.host("limited");
         limited.namespace().ip("link add eth0 up type veth peer name wire");
-        limited.by("prlimit", "--memlock=8388608", "setpriv", "--bounding-set=-ipc_lock,-sys_resource", Host.DIST.resolve("bin/weaved").toString());
+        limited.by(
+                "prlimit",
+                "--memlock=8388608",
+                "setpriv",
+                "--bounding-set=-ipc_lock,-sys_resource",
+                Host.DIST.resolve("bin/weaved").toString());
         limited.launch(XDP, UPLINK);
         limited.awaitExit();
         String last = limited.log().getLast();

@@ -235,9 +235,7 @@ abstract class ZeroCopyCases {
                     Guest.SOON,
                     () -> {
                         flood(socket, junk);
-                        return guest.run(
-                                                "ss --xdp -ae | grep -q 'fill ring empty:[1-9]'")
-                                        .exit()
+                        return guest.run("ss --xdp -ae | grep -q 'fill ring empty:[1-9]'").exit()
                                 == 0;
                     });
         } finally {
@@ -389,7 +387,11 @@ abstract class ZeroCopyCases {
                 "the guest's container answers",
                 Guest.SOON,
                 () -> container.namespace().run(ping).exit() == 0);
-        guest.await("ip netns exec box sh -c '" + forget + ping(container.ip(), Lab.CONTAINER_MTU) + "'");
+        guest.await(
+                "ip netns exec box sh -c '"
+                        + forget
+                        + ping(container.ip(), Lab.CONTAINER_MTU)
+                        + "'");
 
         JsonNode before = uplink();
         String download =

@@ -33,8 +33,23 @@ class LossDetectorTest {
 
     private Optional<String> check() {
         int rx = START + (int) received + unread;
-        RingIndices rings = new RingIndices(rx + RING, rx + heldByDriver, rx, rx - unread, submitted, taken, completed, completed - unreaped, true);
-        return detector.check(new UplinkSample(redirected, truncated, received, List.of(new UplinkSample.Socket("eth0", 0, isActive, RING, rings, drops))));
+        RingIndices rings =
+                new RingIndices(
+                        rx + RING,
+                        rx + heldByDriver,
+                        rx,
+                        rx - unread,
+                        submitted,
+                        taken,
+                        completed,
+                        completed - unreaped,
+                        true);
+        return detector.check(
+                new UplinkSample(
+                        redirected,
+                        truncated,
+                        received,
+                        List.of(new UplinkSample.Socket("eth0", 0, isActive, RING, rings, drops))));
     }
 
     /** Returns the first cause that is found while this happens each second; empty if none is. */
@@ -65,25 +80,37 @@ class LossDetectorTest {
     @Test
     void shouldFindNothingWhenIdleOrBusy() {
         assertEquals("", run(LONG, () -> {}));
-        assertEquals("", run(LONG, () -> {
-            carry(1_000_000);
-            // More and more are in the middle of a NAPI poll.
-            redirected++;
-        }));
+        assertEquals(
+                "",
+                run(
+                        LONG,
+                        () -> {
+                            carry(1_000_000);
+                            // More and more are in the middle of a NAPI poll.
+                            redirected++;
+                        }));
     }
 
     @Test
     void shouldFindNothingWhenOverloaded() {
         assertEquals("", run(LONG, () -> drop(0, 5_000, 0)));
         assertEquals("", run(LONG, () -> drop(5_000, 0, 5_000)));
-        assertEquals("", run(LONG, () -> {
-            carry(RING);
-            drop(5_000, 0, 0);
-        }));
-        assertEquals("", run(LONG, () -> {
-            redirected += 10;
-            unread += 10;
-        }));
+        assertEquals(
+                "",
+                run(
+                        LONG,
+                        () -> {
+                            carry(RING);
+                            drop(5_000, 0, 0);
+                        }));
+        assertEquals(
+                "",
+                run(
+                        LONG,
+                        () -> {
+                            redirected += 10;
+                            unread += 10;
+                        }));
     }
 
     @Test
@@ -127,7 +154,9 @@ class LossDetectorTest {
             assertEquals("", run(10, () -> {}));
         }
         redirected++;
-        assertEquals(Optional.of("3 packets were redirected to AF_XDP sockets and never arrived"), check());
+        assertEquals(
+                Optional.of("3 packets were redirected to AF_XDP sockets and never arrived"),
+                check());
     }
 
     @Test
@@ -146,21 +175,28 @@ class LossDetectorTest {
 
     @Test
     void shouldFindInvalidDescriptorsWhenTheyRecur() {
-        assertEquals("the kernel rejected 3 descriptors as invalid", run(4, () -> drops = drops.plus(new XdpCounts(0, 0, 0, 1))));
+        assertEquals(
+                "the kernel rejected 3 descriptors as invalid",
+                run(4, () -> drops = drops.plus(new XdpCounts(0, 0, 0, 1))));
     }
 
     @Test
     void shouldFindAStallWhenTheKernelTakesNoFrame() {
         submitted++;
-        assertEquals("eth0 queue 0 stopped sending: 1 submitted frames are not completed", run(10, () -> {}));
+        assertEquals(
+                "eth0 queue 0 stopped sending: 1 submitted frames are not completed",
+                run(10, () -> {}));
     }
 
     @Test
     void shouldFindAStallWhenTheKernelCompletesNoFrame() {
-        String cause = run(10, () -> {
-            submitted += 100;
-            taken += 100;
-        });
+        String cause =
+                run(
+                        10,
+                        () -> {
+                            submitted += 100;
+                            taken += 100;
+                        });
         assertTrue(cause.contains("stopped sending"), cause);
     }
 

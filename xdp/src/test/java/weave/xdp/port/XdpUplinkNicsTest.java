@@ -59,7 +59,15 @@ class XdpUplinkNicsTest {
     XdpUplinkNicsTest() {
         String queues = " numrxqueues " + QUEUES + " numtxqueues " + QUEUES;
         for (String nic : List.of("eth0", "eth1")) {
-            left.ip("link add " + nic + queues + " type veth peer name " + nic + " netns " + right.name() + queues);
+            left.ip(
+                    "link add "
+                            + nic
+                            + queues
+                            + " type veth peer name "
+                            + nic
+                            + " netns "
+                            + right.name()
+                            + queues);
             left.ip("link set " + nic + " up");
             right.ip("link set " + nic + " up");
             left.awaitUp(nic);
@@ -107,13 +115,19 @@ class XdpUplinkNicsTest {
         send();
         sender.activate(List.of(index(left, "eth1")));
         left.ip("link set eth0 up");
-        Await.until("the port forwards", LONG, () -> right.run("bridge", "link").orFail().contains("forwarding"));
+        Await.until(
+                "the port forwards",
+                LONG,
+                () -> right.run("bridge", "link").orFail().contains("forwarding"));
         assertEquals(1, uncompleted());
 
-        Await.until("the frame leaves", LONG, () -> {
-            sender.wakeIfPending();
-            return uncompleted() == 0;
-        });
+        Await.until(
+                "the frame leaves",
+                LONG,
+                () -> {
+                    sender.wakeIfPending();
+                    return uncompleted() == 0;
+                });
 
         assertFalse(isLearned());
         sender.activate(List.of(index(left, "eth0")));
@@ -160,12 +174,16 @@ class XdpUplinkNicsTest {
             for (int i = 0; i < fds.length; i++) {
                 Pollfd.set(all, i * Pollfd.SIZE, fds[i], Pollfd.POLLIN);
             }
-            return Polling.poll(new CallState(), all.address(), fds.length, (int) LONG.toMillis()) > 0;
+            return Polling.poll(new CallState(), all.address(), fds.length, (int) LONG.toMillis())
+                    > 0;
         }
     }
 
     private static void awaitOutcome(XdpUplink uplink, PacketOutcome outcome) {
-        Await.until(() -> outcome + ": " + uplink.outcomes(), LONG, () -> uplink.outcomes().get(outcome) == 1);
+        Await.until(
+                () -> outcome + ": " + uplink.outcomes(),
+                LONG,
+                () -> uplink.outcomes().get(outcome) == 1);
     }
 
     private static int receive(XdpUplink uplink) {
@@ -173,18 +191,39 @@ class XdpUplinkNicsTest {
     }
 
     private void send() {
-        target.submit(SendPath.DONT_FRAGMENT, target.claim(100), 100, 0, 0, UdpAddress.pack(RIGHT, PORT), 0, 1);
+        target.submit(
+                SendPath.DONT_FRAGMENT,
+                target.claim(100),
+                100,
+                0,
+                0,
+                UdpAddress.pack(RIGHT, PORT),
+                0,
+                1);
         target.flush();
     }
 
     private void openSender(List<VlanTag> vlan) throws Exception {
         NextHopTable hops = new NextHopTable();
-        hops.publishRelease(NextHops.builder().add(new NextHop(RIGHT, LEFT, 0x0200_0000_0001L, 0x0200_0000_0002L, MTU)).build());
+        hops.publishRelease(
+                NextHops.builder()
+                        .add(new NextHop(RIGHT, LEFT, 0x0200_0000_0001L, 0x0200_0000_0002L, MTU))
+                        .build());
         sender = open(left, config(left, QUEUES, vlan), hops);
         Tuning tuning = Tuning.builder().queues(1).build();
         Endpoint endpoint = left.call(() -> Endpoint.open(0, PORT, tuning)).getFirst();
         opened.push(endpoint);
-        target = sender.shares().getFirst().target(new DatagramSender(endpoint, new CallState(), new RecordedRefusals(), 0, 64, false));
+        target =
+                sender.shares()
+                        .getFirst()
+                        .target(
+                                new DatagramSender(
+                                        endpoint,
+                                        new CallState(),
+                                        new RecordedRefusals(),
+                                        0,
+                                        64,
+                                        false));
         opened.push(target);
     }
 
@@ -194,7 +233,8 @@ class XdpUplinkNicsTest {
         return uplink;
     }
 
-    private XdpUplink open(NetworkNamespace host, XdpUplinkConfig config, NextHopTable hops) throws Exception {
+    private XdpUplink open(NetworkNamespace host, XdpUplinkConfig config, NextHopTable hops)
+            throws Exception {
         XdpUplink uplink = host.call(() -> XdpUplink.open(config, hops));
         opened.push(() -> {
             uplink.close();
@@ -204,8 +244,26 @@ class XdpUplinkNicsTest {
     }
 
     private static XdpUplinkConfig config(NetworkNamespace host, int queues, List<VlanTag> vlan) {
-        List<XdpNic> nics = List.of(new XdpNic("eth0", index(host, "eth0"), queues, QUEUES, 0), new XdpNic("eth1", index(host, "eth1"), queues, QUEUES, 0));
-        return new XdpUplinkConfig(nics, 0, vlan, 0, 1, MTU, PORT, false, XdpMode.DRIVER, CopyMode.COPY, false, false, false, 64, 1 << 16);
+        List<XdpNic> nics =
+                List.of(
+                        new XdpNic("eth0", index(host, "eth0"), queues, QUEUES, 0),
+                        new XdpNic("eth1", index(host, "eth1"), queues, QUEUES, 0));
+        return new XdpUplinkConfig(
+                nics,
+                0,
+                vlan,
+                0,
+                1,
+                MTU,
+                PORT,
+                false,
+                XdpMode.DRIVER,
+                CopyMode.COPY,
+                false,
+                false,
+                false,
+                64,
+                1 << 16);
     }
 
     private static int index(NetworkNamespace host, String nic) {
