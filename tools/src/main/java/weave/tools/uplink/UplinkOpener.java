@@ -149,23 +149,25 @@ final class UplinkOpener {
         if (!isMtuSuspect(device, mode, refused)) {
             return refused.getMessage();
         }
-        int limit = mtuInOneChunk(mode);
         String need =
-                device.mtu() <= limit
+                isAtAttach(refused)
                         ? " may exceed the driver's limit for XDP"
                         : " needs multi-buffer support in "
                                 + (mode == UplinkMode.GENERIC
                                         ? "the kernel (Linux 6.6)"
                                         : "the driver")
                                 + ", as does any above "
-                                + limit;
+                                + mtuInOneChunk(mode);
         return refused.getMessage() + "; MTU " + device.mtu() + need;
     }
 
     private boolean isMtuSuspect(UplinkDevice device, UplinkMode mode, LinuxException refused) {
-        boolean isAtAttach = refused.operation().startsWith("attach");
         return isUnsupported(refused)
-                && device.mtu() > (isAtAttach ? ETHERNET_MTU : mtuInOneChunk(mode));
+                && device.mtu() > (isAtAttach(refused) ? ETHERNET_MTU : mtuInOneChunk(mode));
+    }
+
+    private static boolean isAtAttach(LinuxException refused) {
+        return refused.operation().startsWith("attach");
     }
 
     private int mtuInOneChunk(UplinkMode mode) {

@@ -363,7 +363,7 @@ abstract class ZeroCopyCases {
     void assertZeroCopy(boolean expected) {
         String sockets = guest.run("ss --xdp -ae").orFail();
         assertTrue(sockets.contains(expected ? "zc:1" : "zc:0"), sockets);
-        assertEquals(expected, !sockets.contains("zc:0"), sockets);
+        assertEquals(expected, sockets.contains("zc:1"), sockets);
     }
 
     /** With zero copy the host's own frames arrive in the daemon's chunks, too. */

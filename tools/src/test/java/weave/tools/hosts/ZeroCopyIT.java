@@ -50,16 +50,13 @@ class ZeroCopyIT extends ZeroCopyCases {
 
     @Soak
     @ParameterizedTest
-    @CsvSource({"zero-copy, 3050", "copy, 3818"})
-    void shouldNameTheMtuWhenItRulesTheModeOut(String mode, int limit) {
+    @CsvSource({"zero-copy, needs multi-buffer support", "copy, may exceed the driver"})
+    void shouldNameTheMtuWhenItRulesTheModeOut(String mode, String reason) {
         setMtu(JUMBO_MTU);
         String output =
                 guest.run("weaved --db-prefix=/run/weave " + XDP + " --xdp-mode=" + mode).stdout();
-        String reason =
-                "MTU 9000 needs multi-buffer support in the driver, as does any above "
-                        + limit
-                        + "; lower the MTU of eth0";
-        assertTrue(output.contains(reason), output);
+        assertTrue(output.contains("MTU 9000 " + reason), output);
+        assertTrue(output.contains("; lower the MTU of eth0"), output);
     }
 
     /** Sleeve fills its datagrams up to the path MTU. */

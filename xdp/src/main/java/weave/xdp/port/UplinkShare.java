@@ -136,9 +136,10 @@ public final class UplinkShare implements Uplink {
      * from now on. It sends by none before {@link #sendBy}. To be called while the agents stand
      * still.
      *
+     * @param queuesAtAttach by the index of a NIC, how many queues it had before the program came
      * @throws weave.linux.LinuxException if the kernel refuses; no socket is open then
      */
-    void open(XdpUplinkConfig now) {
+    void open(XdpUplinkConfig now, Map<Integer, Integer> queuesAtAttach) {
         config = now;
         int wanted = 0;
         for (XdpNic nic : now.nics()) {
@@ -154,11 +155,13 @@ public final class UplinkShare implements Uplink {
             for (int queue = number; sockets.size() < count; queue += shares) {
                 for (XdpNic nic : now.nics()) {
                     if (queue < nic.queues() && sockets.size() < count) {
+                        boolean isAdded = queue >= queuesAtAttach.get(nic.index());
                         sockets.add(
                                 new Bound(
                                         nic,
                                         queue,
-                                        XdpSocket.open(socket(nic, queue), umem, receivePool)));
+                                        XdpSocket.open(
+                                                socket(nic, queue, isAdded), umem, receivePool)));
                     }
                 }
             }
@@ -170,10 +173,15 @@ public final class UplinkShare implements Uplink {
         use();
     }
 
-    private XdpSocketConfig socket(XdpNic nic, int queue) {
+    /**
+     * A queue that was added after attaching never gets zero copy. virtio-net removes such queues
+     * with the program, then fails to release their buffer pools, and the kernel later crashes on
+     * the freed memory. Closing in the right order would not help when the daemon is killed.
+     */
+    private XdpSocketConfig socket(XdpNic nic, int queue, boolean isAdded) {
         return XdpSocketConfig.of(nic.name(), nic.index(), queue)
                 .withRingSize(Integer.highestOneBit(2 * framesPerSocket(config) - 1))
-                .withCopyMode(config.copyMode())
+                .withCopyMode(isAdded ? CopyMode.COPY : config.copyMode())
                 .withMultiBuffer(config.needsMultiBuffer(frameSize))
                 .withBusyPollBudget(config.pollsBusily() ? config.batch() : 0);
     }

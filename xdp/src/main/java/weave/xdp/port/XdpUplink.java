@@ -33,6 +33,9 @@ public final class XdpUplink implements AutoCloseable {
     /** By the index of the NIC. */
     private final Map<Integer, XdpAttachment> attachments = new HashMap<>();
 
+    /** By the index of the NIC, how many queues it had before the program was attached. */
+    private final Map<Integer, Integer> queuesAtAttach = new HashMap<>();
+
     private final Map<PacketOutcome, Long> outcomesOfClosed = new EnumMap<>(PacketOutcome.class);
     private XdpCounts dropsOfClosed = XdpCounts.NONE;
 
@@ -108,8 +111,13 @@ public final class XdpUplink implements AutoCloseable {
                 attachments.remove(index).close();
             }
         }
+        for (XdpNic nic : config.nics()) {
+            if (!attachments.containsKey(nic.index())) {
+                queuesAtAttach.put(nic.index(), nic.queues());
+            }
+        }
         for (UplinkShare share : shares) {
-            share.open(config);
+            share.open(config, queuesAtAttach);
         }
         if (program == null) {
             program =
@@ -294,14 +302,14 @@ public final class XdpUplink implements AutoCloseable {
         return sum;
     }
 
-    /** Tells whether the network card itself writes and reads our memory, on all queues. */
+    /** Tells whether the network card itself writes and reads our memory, on any queue. */
     public boolean isZeroCopy() {
         for (Bound bound : sockets()) {
-            if (!bound.socket().isZeroCopy()) {
-                return false;
+            if (bound.socket().isZeroCopy()) {
+                return true;
             }
         }
-        return !attachments.isEmpty();
+        return false;
     }
 
     /**

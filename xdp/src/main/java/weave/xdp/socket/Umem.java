@@ -107,19 +107,21 @@ public final class Umem implements AutoCloseable {
     }
 
     /**
-     * Returns an open socket that uses this memory, through which another one can share it; {@code
-     * null} if there is none.
+     * Returns an open socket through which one in this mode can share the memory; {@code null} if
+     * there is none. A sharing socket inherits the mode, so each mode has its own registration.
      */
-    XdpSocket anySocket() {
+    XdpSocket sharable(CopyMode mode) {
         for (XdpSocket socket : sockets) {
-            if (socket != null) {
+            if (socket != null
+                    && (mode == CopyMode.ANY
+                            || socket.isZeroCopy() == (mode == CopyMode.ZERO_COPY))) {
                 return socket;
             }
         }
         return null;
     }
 
-    /** Registers this memory with the kernel, for the first socket that uses it. */
+    /** Registers this memory with the kernel, for the first socket of a mode. */
     void register(CallState state, int fd) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment request = arena.allocate(XdpUmemReg.LAYOUT);
@@ -167,7 +169,7 @@ public final class Umem implements AutoCloseable {
 
     /** Adds the next {@code frames} frames to a pool. To be called only while no socket is open. */
     public void grow(FramePool pool, int frames) {
-        assert anySocket() == null : "a socket is open";
+        assert sharable(CopyMode.ANY) == null : "a socket is open";
         int first = block(frames);
         for (int i = frames - 1; i >= 0; i--) {
             pool.give(first + i * memory.frameSize());
@@ -225,7 +227,7 @@ public final class Umem implements AutoCloseable {
     /** Frees the memory. To be called after all sockets are closed. */
     @Override
     public void close() {
-        assert anySocket() == null : "a socket is open";
+        assert sharable(CopyMode.ANY) == null : "a socket is open";
         memory.close();
     }
 }

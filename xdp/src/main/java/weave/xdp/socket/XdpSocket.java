@@ -94,7 +94,7 @@ public final class XdpSocket implements AutoCloseable {
         SocketSetup setup = new SocketSetup(config, receiveState);
         file = setup.socket();
         Pollfd.set(pollfd, 0, file.number(), Pollfd.POLLOUT);
-        XdpSocket other = umem.anySocket();
+        XdpSocket other = umem.sharable(config.copyMode());
         int number = umem.join(this);
         receiving = umem.loans(2 * number + 1);
         sending = umem.loans(2 * number + 2);
