@@ -38,7 +38,12 @@ class ReleasedNamesIT {
     void start() throws IOException {
         kernel = lab.host("kernel");
         xdp = lab.host("xdp");
-        lab.cable(kernel, xdp);
+        // The map of sockets has an entry for each queue that the NIC can have.
+        String queues = " numrxqueues 1 numtxqueues 1";
+        String peer = " type veth peer name eth0 netns " + xdp.namespace().name() + queues;
+        kernel.namespace().ip("link add eth0" + queues + peer);
+        kernel.address(Lab.address(0, 1), "eth0", Lab.ETHERNET_MTU);
+        xdp.address(Lab.address(0, 2), "eth0", Lab.ETHERNET_MTU);
         Path policies = Files.writeString(lab.folder().resolve("policies.yaml"), "# none\n");
         kernel.start(
                 "--datapath=vxlan",

@@ -21,7 +21,16 @@ final class OutcomeCounters implements AutoCloseable {
                     BPF_MAP_TYPE_PERCPU_ARRAY,
                     Integer.BYTES,
                     Long.BYTES,
-                    PacketOutcome.values().length);
+                    PacketOutcome.TRUNCATED.ordinal());
+
+    /** The counter of {@link PacketOutcome#TRUNCATED}: the other map's layout is released. */
+    private final BpfMap truncated =
+            BpfMap.create(
+                    "weave_truncated", BPF_MAP_TYPE_PERCPU_ARRAY, Integer.BYTES, Long.BYTES, 1);
+
+    BpfMap truncated() {
+        return truncated;
+    }
 
     BpfMap map() {
         return map;
@@ -34,8 +43,9 @@ final class OutcomeCounters implements AutoCloseable {
             MemorySegment key = arena.allocate(JAVA_INT);
             MemorySegment values = arena.allocate(map.valueLength(), Long.BYTES);
             for (PacketOutcome outcome : PacketOutcome.values()) {
-                key.set(JAVA_INT, 0, outcome.ordinal());
-                map.lookup(key, values);
+                boolean isTruncated = outcome == PacketOutcome.TRUNCATED;
+                key.set(JAVA_INT, 0, isTruncated ? 0 : outcome.ordinal());
+                (isTruncated ? truncated : map).lookup(key, values);
                 counts.put(
                         outcome,
                         values.elements(JAVA_LONG).mapToLong(one -> one.get(JAVA_LONG, 0)).sum());
@@ -47,5 +57,6 @@ final class OutcomeCounters implements AutoCloseable {
     @Override
     public void close() {
         map.close();
+        truncated.close();
     }
 }

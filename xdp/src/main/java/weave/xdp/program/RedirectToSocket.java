@@ -184,7 +184,7 @@ public final class RedirectToSocket extends XdpProgram implements AutoCloseable 
      */
     private boolean isJumpedTo(PacketOutcome outcome) {
         return switch (outcome) {
-            case REDIRECTED, WITHOUT_SOCKET -> false;
+            case REDIRECTED, WITHOUT_SOCKET, TRUNCATED -> false;
             case INCOMPLETE -> payloadMax != ANY;
             default -> true;
         };
@@ -249,7 +249,10 @@ public final class RedirectToSocket extends XdpProgram implements AutoCloseable 
                 .jump("count")
                 .label("short")
                 .jumpIf(R0, LESS, BUFFER_LENGTH_MIN, PacketOutcome.MALFORMED.name())
-                .jump(PacketOutcome.TRUNCATED.name());
+                .mov(R7, XDP_PASS)
+                .mov(R9, 0)
+                .loadMap(R1, outcomes.truncated())
+                .jump("increment");
     }
 
     /** Counts the outcome in R9, and puts the program's result from R7 into R0. */
@@ -257,10 +260,11 @@ public final class RedirectToSocket extends XdpProgram implements AutoCloseable 
         return asm.label("pass")
                 .mov(R7, XDP_PASS)
                 .label("count")
+                .loadMap(R1, outcomes.map())
+                .label("increment")
                 .store32(R10, COUNTER, R9)
                 .mov(R2, R10)
                 .add(R2, COUNTER)
-                .loadMap(R1, outcomes.map())
                 .call(BPF_FUNC_map_lookup_elem)
                 .jumpIf(R0, EQUAL, 0, "counted")
                 .load64(R1, R0, 0)
