@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.agrona.concurrent.IdleStrategy;
+import weave.core.frame.LoneFrames;
 import weave.linux.call.CallState;
 import weave.linux.call.Pollfd;
 import weave.linux.call.Polling;
@@ -32,6 +33,7 @@ public final class PollIdleStrategy implements IdleStrategy, AutoCloseable {
 
     private final BooleanSupplier hasLent;
     private final Patience patience = new Patience(System.nanoTime());
+    private final LoneFrames lone = new LoneFrames();
     private int idled;
 
     /** Whether the doorbell was told that we are about to sleep. */
@@ -85,9 +87,14 @@ public final class PollIdleStrategy implements IdleStrategy, AutoCloseable {
             isQuiet = false;
             patience.worked(System.nanoTime());
             reset();
+            if (workCount == 1 && lone.isExpected()) {
+                // The frame has just woken its receiver, which may be waiting for this CPU.
+                looksOn();
+            }
         } else if (isQuiet || !looksOn()) {
             idle();
         }
+        lone.note(workCount);
     }
 
     /** Lets others go first, if work is likely to come sooner than we could be woken. */

@@ -7,6 +7,7 @@ import java.util.List;
 import weave.core.frame.FrameBatch;
 import weave.core.frame.FrameMemory;
 import weave.core.frame.GatherBatch;
+import weave.core.frame.LoneFrames;
 import weave.core.frame.VnetHeader;
 import weave.core.tuning.Tuning;
 import weave.linux.Errno;
@@ -55,6 +56,7 @@ public final class TapPort implements FramePort {
     private final FrameMemory memory;
     private final Arena arena = Arena.ofShared();
     private final MemorySegment vectors = arena.allocate(Iovec.SIZE * PIECES_MAX, Long.BYTES);
+    private final LoneFrames lone = new LoneFrames();
     private final int slots;
     private final int slotLength;
 
@@ -191,9 +193,15 @@ public final class TapPort implements FramePort {
 
     @Override
     public int receive(CallState state, FrameBatch into) {
+        int taken = read(state, into, lone.isExpected() ? 1 : slots);
+        lone.note(taken);
+        return taken;
+    }
+
+    private int read(CallState state, FrameBatch into, int framesMax) {
         int taken = 0;
         int frameLengthMax = slotLength - HEADROOM;
-        while (taken < slots && !into.isFull()) {
+        while (taken < framesMax && !into.isFull()) {
             int offset = taken * slotLength + HEADROOM;
             int result =
                     Files.read(

@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import weave.core.frame.FrameMemory;
+import weave.core.frame.LoneFrames;
 import weave.linux.LinuxException;
 import weave.linux.call.CallState;
 import weave.linux.call.Datagrams;
@@ -35,6 +36,7 @@ public final class DatagramReceiver implements DatagramSource {
     private final CallState state;
     private final int fd;
     private final int port;
+    private final LoneFrames lone = new LoneFrames();
     private int received;
 
     /** Makes a receiver whose memory lies in small pages. */
@@ -93,10 +95,12 @@ public final class DatagramReceiver implements DatagramSource {
     @Override
     public int receive() {
         resetLengths();
+        int batch = lone.isExpected() ? 1 : slots;
         int result =
                 Datagrams.recvmmsg(
-                        state, fd, messages.address(), slots, SocketConstants.MSG_DONTWAIT, 0);
+                        state, fd, messages.address(), batch, SocketConstants.MSG_DONTWAIT, 0);
         received = Math.max(result, 0);
+        lone.note(received);
         return received;
     }
 
