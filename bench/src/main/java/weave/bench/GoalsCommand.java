@@ -47,8 +47,8 @@ final class GoalsCommand implements Runnable {
             paramLabel = "<goal>",
             completionCandidates = GoalNames.class,
             description =
-                    "The goals to measure; speed stands for the four after it:"
-                            + " ${COMPLETION-CANDIDATES}. [all]")
+                    "The goals to measure: ${COMPLETION-CANDIDATES}. speed selects the four main"
+                            + " goals of sleeve. [all]")
     private List<String> only = List.of();
 
     @Option(

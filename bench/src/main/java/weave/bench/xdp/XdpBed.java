@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.joining;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -90,6 +92,9 @@ final class XdpBed implements AutoCloseable {
             }
             index = index(own, device);
             hasJumboMtu = !isPair && !ChunkSize.holds(CopyMode.ANY, ChunkSize.LARGE, deviceMtu());
+            if (!isPair) {
+                requireQueues();
+            }
             otherIndex = isPair ? index(other, DEVICE) : 0;
             attachment = Namespace.await(begin("attach", () -> attach(plan.mode())));
             if (isPair) {
@@ -100,6 +105,21 @@ final class XdpBed implements AutoCloseable {
         } catch (RuntimeException e) {
             close();
             throw e;
+        }
+    }
+
+    /**
+     * Refuses queues that the NIC does not have yet. Attaching a program adds some to virtio-net,
+     * and zero copy on those crashes Linux 7.3 when they are removed again.
+     */
+    private void requireQueues() {
+        Path present = Path.of("/sys/class/net", device, "queues");
+        if (Files.isDirectory(present) && !Files.exists(present.resolve("rx-" + (queues - 1)))) {
+            throw new BenchException(
+                    device
+                            + " has fewer than "
+                            + queues
+                            + " receive queues: lower --queues, or add some with ethtool -L");
         }
     }
 
