@@ -78,6 +78,7 @@ public final class HostUplink implements AutoCloseable {
     private ControlLoop control;
     private UplinkFollower follower;
     private Set<Inet4Address> destinations = Set.of();
+    private boolean hasAddress;
 
     private int looksUntilRetry;
 
@@ -228,6 +229,7 @@ public final class HostUplink implements AutoCloseable {
                         + ": "
                         + (all.isEmpty() ? "none that we listen at" : all));
         uplink.addresses(addresses);
+        hasAddress = !addresses.isEmpty();
     }
 
     /** Follows the interface and checks for losses. */
@@ -247,7 +249,8 @@ public final class HostUplink implements AutoCloseable {
             } else if (isAsOpened(latest)) {
                 health.inUse();
                 failOver();
-                health.inspect(latest.stack().nics(), uplink.queuesUnserved());
+                boolean isBarePort = latest.link().masterIndex() != 0 && !hasAddress;
+                health.inspect(latest.stack().nics(), uplink.queuesUnserved(), isBarePort);
                 checkForLoss();
             } else if (--looksUntilRetry <= 0) {
                 reopen();

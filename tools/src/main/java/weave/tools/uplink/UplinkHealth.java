@@ -77,9 +77,20 @@ final class UplinkHealth {
         LOG.log(Level.WARNING, "Uplink: " + stepDown);
     }
 
-    /** Notes what keeps traffic from AF_XDP without losing it. */
-    void inspect(List<UplinkNic> nics, int queuesUnserved) {
+    /**
+     * Notes what keeps traffic from AF_XDP without losing it.
+     *
+     * @param isBarePort whether the uplink belongs to a bridge or a bond, and has no address itself
+     */
+    void inspect(List<UplinkNic> nics, int queuesUnserved, boolean isBarePort) {
         List<String> now = new ArrayList<>();
+        if (isBarePort) {
+            now.add(
+                    device
+                            + " is a port of a bridge or a bond and has no address, so the UDP"
+                            + " sockets carry all traffic: set --uplink to the interface that has"
+                            + " the address");
+        }
         for (UplinkNic nic : nics) {
             if (nic.hidesVlan()) {
                 String name = nic.link().name();

@@ -128,6 +128,23 @@ class UplinkRefusalsIT {
     }
 
     @Test
+    void shouldWarnWhenTheUplinkIsAPortOfABridge() {
+        host.namespace().ip("link add br1 up type bridge");
+        host.namespace().ip("link add member master br1 up type veth peer name far");
+        host.namespace().ip("link set far up");
+        try {
+            host.start(XDP, "--uplink=member");
+
+            host.awaitLog("member is a port of a bridge or a bond and has no address", Host.SOON);
+            assertTrue(host.get("/status").contains("set --uplink to the interface that has"));
+        } finally {
+            host.terminate();
+            host.namespace().ip("link del member");
+            host.namespace().ip("link del br1");
+        }
+    }
+
+    @Test
     void shouldNameTheLimitWhenItMayNotLockEnoughMemory() {
         Host limited = lab.host("limited");
         limited.namespace().ip("link add eth0 up type veth peer name wire");

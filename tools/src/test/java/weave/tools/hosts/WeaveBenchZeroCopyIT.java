@@ -38,7 +38,7 @@ class WeaveBenchZeroCopyIT {
     void boot() throws IOException, InterruptedException {
         peer = lab.host("peer");
         guest = new Guest(peer, "igb");
-        peer.address("192.0.2.1", Guest.TAP, Lab.ETHERNET_MTU);
+        peer.address("192.0.2.1", Guest.TAPS.getFirst(), Lab.ETHERNET_MTU);
         guest.run("ip address add " + GUEST + "/24 dev eth0; ip link set eth0 up").orFail();
         // Otherwise the hash decides whether a ping meets the measured queue.
         guest.run("ethtool -X eth0 equal 1").orFail();
