@@ -22,6 +22,7 @@ import weave.core.control.ForwardingSnapshot;
 import weave.core.control.ForwardingTable;
 import weave.core.dataplane.Dataplane;
 import weave.core.dataplane.DataplaneConfig;
+import weave.core.engine.DataplaneCounter;
 import weave.core.fastdp.EspKernel;
 import weave.core.fastdp.KernelDatapath;
 import weave.core.overlay.EspKeys;
@@ -225,7 +226,14 @@ public final class Node implements AutoCloseable {
                         new SecureRandom());
         mesh.onShortIdsInvalidated(() -> shortId.change(mesh.shortId()));
         closer.add(this::stopMesh);
+        host.datapath()
+                .ifPresent(datapath -> closer.add(datapath.bypass().follow(this::framesCarried)));
         parts = NodeParts.of(config, name, store, host, dataplane, loop, mesh);
+    }
+
+    private long framesCarried() {
+        return dataplane.read(DataplaneCounter.FRAMES_CAPTURED)
+                + dataplane.read(DataplaneCounter.FRAMES_RECEIVED);
     }
 
     /** In the order of preference. */

@@ -79,7 +79,7 @@ record NodeDatapath(
                                 odp,
                                 BridgeType.BRIDGED_FASTDP,
                                 bridgeEnd,
-                                NodeBypass.none(config)));
+                                WatchedBypass.none(config)));
             }
         }
         removeOdp(config);
@@ -91,7 +91,7 @@ record NodeDatapath(
             default -> throw new HostException("--datapath: " + reason);
         }
         return bridged(
-                Optional.empty(), BridgeType.BRIDGE, tap, NodeBypass.ofUserSpace(config, tap));
+                Optional.empty(), BridgeType.BRIDGE, tap, WatchedBypass.ofUserSpace(config, tap));
     }
 
     private static NodeDatapath bridged(
@@ -128,7 +128,7 @@ record NodeDatapath(
                             BridgeType.FASTDP,
                             portsOf(odp),
                             tap,
-                            NodeBypass.none(config)));
+                            WatchedBypass.none(config)));
         } catch (LinuxException refused) {
             throw new HostException("--no-bridged-fastdp: " + refused.getMessage(), refused);
         }
@@ -169,7 +169,7 @@ record NodeDatapath(
                             Optional.of(vxlan),
                             BridgeType.BRIDGE,
                             tap,
-                            NodeBypass.ofVxlan(config, vxlan)));
+                            WatchedBypass.ofVxlan(config, vxlan)));
         } catch (LinuxException refused) {
             refusals.add("no vxlan: " + refused.getMessage());
             return Optional.empty();

@@ -64,7 +64,7 @@ final class NodePolicy implements Service {
         }
         parts.host()
                 .datapath()
-                .flatMap(datapath -> datapath.bypass().programs())
+                .map(NodeDatapath::bypass)
                 .ifPresent(bypass -> bypass.guardBy(enforcer.pastPort()));
         control = new PolicyControl(enforcer, sources);
         drops = new DropWatch(enforcer::drops, control::state);

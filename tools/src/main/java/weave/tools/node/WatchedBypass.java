@@ -10,36 +10,34 @@ import weave.kernel.vxlan.BridgeBypass;
 import weave.kernel.vxlan.SleeveBypass;
 import weave.kernel.vxlan.VxlanDatapath;
 import weave.linux.LinuxException;
+import weave.linux.bpf.BpfProgram;
 import weave.tools.firewall.FilterWatch;
 import weave.tools.flags.NodeConfig;
 
 /**
- * The daemon's bridge bypass, with the watches that turn it off while rules would be skipped.
+ * A bridge bypass with the watches that turn it off while rules would be skipped.
  *
- * @param programs empty if this datapath has no bypass, or it is off for good
- * @param watches empty if the bypass is off for good
- * @param offReason why it is off for good; "" if it is not, or if the datapath has none
+ * @param programs empty if this datapath has no bypass, or it is off
+ * @param watches empty if the bypass is off
+ * @param offReason why it is off; "" if it is not, or if the datapath has none
  */
-record NodeBypass(
+record WatchedBypass(
         Optional<BridgeBypass> programs, Optional<FilterWatches> watches, String offReason)
-        implements AutoCloseable {
-    /** The label of the status line that says how containers reach other hosts. */
-    static final String CONTAINERS = "Containers";
-
+        implements NodeBypass {
     private static final Logger LOG = System.getLogger("weaved");
     private static final String NO_BYPASS = "--no-bypass";
 
     /** For Open vSwitch, which has no bypass. */
-    static NodeBypass none(NodeConfig config) {
+    static WatchedBypass none(NodeConfig config) {
         removeLeftovers(config);
         return off("");
     }
 
-    static NodeBypass ofVxlan(NodeConfig config, VxlanDatapath vxlan) {
+    static WatchedBypass ofVxlan(NodeConfig config, VxlanDatapath vxlan) {
         return config.datapath().bypass()
-                ? new NodeBypass(
+                ? new WatchedBypass(
                         Optional.of(vxlan), Optional.of(FilterWatches.ofVxlan(config, vxlan)), "")
-                : new NodeBypass(Optional.of(vxlan), Optional.empty(), NO_BYPASS);
+                : new WatchedBypass(Optional.of(vxlan), Optional.empty(), NO_BYPASS);
     }
 
     /**
@@ -50,18 +48,22 @@ record NodeBypass(
             removeLeftovers(config);
             return off(NO_BYPASS);
         }
+        return new OnDemandBypass(() -> startSleeve(config, tap), config.timeScale());
+    }
+
+    private static WatchedBypass startSleeve(NodeConfig config, String tap) {
         try {
             SleeveBypass bypass = SleeveBypass.start(config.bridge(), tap);
-            return new NodeBypass(
+            return new WatchedBypass(
                     Optional.of(bypass), Optional.of(FilterWatches.ofBridge(config, bypass)), "");
         } catch (LinuxException refused) {
-            LOG.log(Level.INFO, "containers stay on the bridge: " + refused.getMessage());
+            LOG.log(Level.DEBUG, "containers stay on the bridge: " + refused.getMessage());
             return off(refused.getMessage());
         }
     }
 
-    private static NodeBypass off(String reason) {
-        return new NodeBypass(Optional.empty(), Optional.empty(), reason);
+    static WatchedBypass off(String reason) {
+        return new WatchedBypass(Optional.empty(), Optional.empty(), reason);
     }
 
     private static void removeLeftovers(NodeConfig config) {
@@ -72,8 +74,13 @@ record NodeBypass(
         }
     }
 
-    /** The paths that frames take and why, by the labels that status shows. */
-    Map<String, String> paths() {
+    @Override
+    public void guardBy(BpfProgram guard) {
+        programs.ifPresent(bypass -> bypass.guardBy(guard));
+    }
+
+    @Override
+    public Map<String, String> paths() {
         Map<String, String> paths = new LinkedHashMap<>();
         if (programs.isEmpty() && offReason.isEmpty()) {
             return paths;

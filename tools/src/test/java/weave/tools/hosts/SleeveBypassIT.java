@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -13,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.linux.bpf.Tcx;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /**
  * Sleeve carries frames between a host without a kernel datapath and one with VXLAN. On both, they
@@ -31,6 +36,7 @@ class SleeveBypassIT {
     private Host vxlan;
     private Container left;
     private Container right;
+    private Pings traffic;
 
     @BeforeAll
     void start() {
@@ -46,8 +52,14 @@ class SleeveBypassIT {
 
     @BeforeEach
     void awaitBypass() {
-        awaitStatus(PAST);
         left.awaitReaches(right, Host.SOON);
+        traffic = Pings.between(left, right, "0.01");
+        awaitStatus(PAST);
+    }
+
+    @AfterEach
+    void stopTraffic() {
+        traffic.close();
     }
 
     private static void run(Host host, String command) {
@@ -144,6 +156,49 @@ class SleeveBypassIT {
     }
 
     @Test
+    void shouldEnforcePolicyWhenFramesBypassTheBridge() throws Exception {
+        Host guarded = lab.host("guarded");
+        lab.cable(sleeve, guarded);
+        Path file = Files.writeString(guarded.folder().resolve("policy.yaml"), "# None yet.\n");
+        guarded.start("--datapath=sleeve", "--policy=" + file, "--peers=" + Lab.address(1, 1));
+        guarded.awaitConnectedTo(sleeve);
+        Container subject = lab.attached(guarded);
+        left.awaitReaches(subject, Host.SOON);
+        try (Pings _ = Pings.between(left, subject, "0.01")) {
+            Await.until(
+                    "the bypass starts",
+                    Host.SOON,
+                    () -> guarded.get("/status/dataplane").contains(PAST));
+            Traffic.udpEcho(left, subject, 100, 5);
+            Files.writeString(
+                    file,
+                    """
+                    apiVersion: networking.k8s.io/v1
+                    kind: NetworkPolicy
+                    metadata: {name: closed}
+                    spec: {podSelector: {subnets: [%s/32]}, policyTypes: [Ingress]}
+                    """
+                            .formatted(subject.ip()));
+
+            Await.until("UDP is blocked", Host.SOON, () -> !passesUdp(subject));
+            assertTrue(guarded.get("/status/dataplane").contains(PAST));
+        } finally {
+            guarded.terminate();
+        }
+    }
+
+    private boolean passesUdp(Container to) {
+        try {
+            Traffic.udpEcho(left, to, 100, 2);
+            return true;
+        } catch (LostFrames lost) {
+            return false;
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
     void shouldFollowAnAddressWhenItMovesBetweenHosts() {
         Container away = lab.container(vxlan);
         Container here = lab.container(sleeve);
@@ -176,6 +231,27 @@ class SleeveBypassIT {
             sleeve.terminate();
             sleeve.start("--datapath=sleeve", vxlan.address());
         }
+    }
+
+    @Test
+    @Soak
+    void shouldUseTheBridgeAgainWhenTrafficHasEnded() {
+        traffic.close();
+        Await.until(
+                "the bypass stops",
+                Duration.ofMinutes(3),
+                () -> sleeve.get("/status/dataplane").contains("too little traffic"));
+        run(
+                sleeve,
+                "ebtables-nft -A FORWARD -p IPv4 --ip-proto icmp --ip-src "
+                        + right.ip()
+                        + " -j DROP");
+        try {
+            assertFalse(left.reaches(right), "a rule applies at once");
+        } finally {
+            run(sleeve, "ebtables-nft -F FORWARD");
+        }
+        awaitBypass();
     }
 
     private int programsAtPort() {

@@ -45,6 +45,8 @@ public final class SleeveBypass implements BridgeBypass, AutoCloseable {
         opened.push(guard::close);
         TapBypass tap = new TapBypass();
         opened.push(tap::close);
+        // The TAP keeps its program, which must not go on with entries that nobody updates.
+        opened.push(tap::removeAll);
         GuestPrograms guests = new GuestPrograms(control, Devices.filterName(bridge));
         BpfProgram program =
                 BpfProgram.load(
