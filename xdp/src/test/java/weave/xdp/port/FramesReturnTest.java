@@ -57,14 +57,16 @@ class FramesReturnTest {
             long leftLent = left.framesLent();
             long rightLent = right.framesLent();
             exchange(left, right, mtu, WARMUP);
-            // Compilers may still be at work in some of the rounds.
+            // A system call allocates until C2 has compiled it, and the rarest takes longest.
             long heap = Long.MAX_VALUE;
-            for (int round = 0; round < ROUNDS; round++) {
+            long deadline = System.nanoTime() + PATIENCE_NANOS;
+            int rounds = 0;
+            for (; rounds < ROUNDS || heap > 0 && System.nanoTime() - deadline < 0; rounds++) {
                 long before = THREADS.getCurrentThreadAllocatedBytes();
                 exchange(left, right, mtu, datagrams / ROUNDS);
                 heap = Math.min(heap, THREADS.getCurrentThreadAllocatedBytes() - before);
             }
-            assertEquals(WARMUP + datagrams, arrived);
+            assertEquals(WARMUP + (long) rounds * (datagrams / ROUNDS), arrived);
             left.target().flush();
             right.target().flush();
             left.source().receive();
@@ -144,7 +146,7 @@ class FramesReturnTest {
         for (int i = 0; i < count; i++) {
             random = random * 6_364_136_223_846_793_005L + 1_442_695_040_888_963_407L;
             int length = 1 + (int) ((random >>> 33) % (mtu - HEADERS));
-            SendPath path = random >>> 58 == 0 ? SendPath.MARKED : SendPath.DONT_FRAGMENT;
+            SendPath path = random >>> 61 == 0 ? SendPath.MARKED : SendPath.DONT_FRAGMENT;
             if (!target.hasRoom(length, 1)) {
                 target.flush();
             }
