@@ -162,6 +162,11 @@ final class ConnectionMaker {
         return count;
     }
 
+    /** The direct peers, as they were given, that no connection in the mesh leads to. */
+    List<String> missingPeers() {
+        return directPeers.missing(links, peers);
+    }
+
     Map<String, Target> targets() {
         return targets;
     }
@@ -320,7 +325,7 @@ final class ConnectionMaker {
             for (int i = 0; i < connections.size(); i++) {
                 // The mesh runs over IPv4.
                 if (connections.isIpv4(i) && !known.contains(connections.remote(i))) {
-                    addTarget(target(connections, i), found, valid);
+                    addTarget(DirectPeers.listeningAddress(connections, i, port), found, valid);
                 }
             }
         }
@@ -331,15 +336,6 @@ final class ConnectionMaker {
         if (hasPort && valid.size() < TARGETS_MAX && found.add(address)) {
             valid.add(Ipv4Text.format(address));
         }
-    }
-
-    /**
-     * The address at which the peer at the other end of a connection listens. An inbound connection
-     * comes from an ephemeral port; then it is the port of the mesh.
-     */
-    private long target(Connections connections, int index) {
-        long address = connections.ipv4AndPort(index);
-        return connections.outbound(index) ? address : address & ~0xFFFFL | port;
     }
 
     /**

@@ -52,6 +52,7 @@ public final class MeshRouter implements Mesh {
     private Consumer<List<String>> directPeersListener = given -> {};
     private Cancellable periodicGossip = () -> {};
     private int port;
+    private boolean begun;
     private boolean stopped;
 
     /**
@@ -157,6 +158,7 @@ public final class MeshRouter implements Mesh {
         resolver.errors().forEach(error -> LOG.log(Level.WARNING, error));
         addDirect(resolver.located(), false);
         addDirect(resolver.named(), false);
+        begun = true;
     }
 
     @Override
@@ -250,6 +252,16 @@ public final class MeshRouter implements Mesh {
     /** The number of direct peers, without those that turned out to be no peers for us. */
     public int expectedPeerCount() {
         return connectionMaker.expectedPeerCount();
+    }
+
+    /** Whether {@link #begin} has set the direct peers. */
+    public boolean hasBegun() {
+        return begun;
+    }
+
+    /** The direct peers, as they were given, that no connection in the mesh leads to. */
+    public List<String> missingPeers() {
+        return connectionMaker.missingPeers();
     }
 
     /** Whether a peer is connected to us. */
