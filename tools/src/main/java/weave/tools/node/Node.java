@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -179,7 +178,7 @@ public final class Node implements AutoCloseable {
                         config.port(),
                         host.uplink().takesVxlan(config),
                         config.mtu(),
-                        Path.of(config.databasePrefix() + "counters"),
+                        NodeState.countersFile(config.databasePrefix()),
                         host.tuning(),
                         config.timeScale());
         try {
@@ -258,7 +257,9 @@ public final class Node implements AutoCloseable {
         closer.add(services);
         services.add("key log", () -> keyLog);
         host.uplink().addTo(services, config);
-        var addresses = services.add("ipam", () -> NodeAddresses.join(parts, pods::in));
+        NodeIdentity identity = new NodeIdentity(parts);
+        services.add("identity", () -> Optional.of(identity));
+        var addresses = services.add("ipam", () -> NodeAddresses.join(parts, identity, pods::in));
         var names = services.add("dns", () -> NodeNames.join(parts));
         AddressPool pool = addresses.map(NodeAddresses::pool).orElse(AddressPool.none());
         NameRegistry registry = names.map(NodeNames::registry).orElse(NameRegistry.none());
@@ -289,7 +290,7 @@ public final class Node implements AutoCloseable {
         var links = services.add("links", () -> Optional.of(new NodeLinks(parts)));
         var sources =
                 new NodePage.Sources(
-                        () -> ready,
+                        this::isReady,
                         services::troubles,
                         directory,
                         names.map(NodeNames::nameserver),
@@ -376,6 +377,11 @@ public final class Node implements AutoCloseable {
     }
 
     /** On the control loop. */
+    private boolean isReady() {
+        return ready && services.areReady();
+    }
+
+    /** On the control loop. */
     private Report report() {
         MeshStatus status = mesh.status();
         DatapathReport way =
@@ -388,7 +394,7 @@ public final class Node implements AutoCloseable {
                         status,
                         pods.byMac(),
                         Instant.now());
-        return services.addTo(ReportBuilder.build(ready, Version.current(), status, way));
+        return services.addTo(ReportBuilder.build(isReady(), Version.current(), status, way));
     }
 
     private List<MetricGroup> metrics() {

@@ -48,7 +48,8 @@ final class NodeAddresses implements Service {
      * @param names puts what people call containers into texts
      * @return empty if none are handed out
      */
-    static Optional<NodeAddresses> join(NodeParts parts, UnaryOperator<String> names) {
+    static Optional<NodeAddresses> join(
+            NodeParts parts, NodeIdentity identity, UnaryOperator<String> names) {
         return parts.config()
                 .ipam()
                 .map(settings ->

@@ -35,6 +35,11 @@ public final class NodeState {
         }
     }
 
+    /** The file in which the dataplane keeps its counters. */
+    static Path countersFile(String prefix) {
+        return Path.of(prefix + "counters");
+    }
+
     /** Makes the folder of the state, if there is none. */
     static void makeFolder(String prefix) throws IOException {
         Path folder = Path.of(prefix + "state.db").toAbsolutePath().getParent();

@@ -3,6 +3,7 @@ package weave.tools.node;
 import java.util.List;
 import java.util.Optional;
 import weave.tools.attach.ContainerListener;
+import weave.tools.findings.Finding;
 import weave.tools.http.Routes;
 import weave.tools.metrics.MetricGroup;
 import weave.tools.report.Report;
@@ -53,6 +54,16 @@ interface Service extends AutoCloseable {
     /** Why it does not serve at present, in one line; empty if it does. On the control loop. */
     default Optional<String> trouble() {
         return Optional.empty();
+    }
+
+    /** The problems that it has found. Called on the control loop. */
+    default List<Finding> findings() {
+        return List.of();
+    }
+
+    /** Whether the daemon may report ready. Called on the control loop. */
+    default boolean isReady() {
+        return true;
     }
 
     /**

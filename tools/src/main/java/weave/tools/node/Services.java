@@ -56,6 +56,11 @@ final class Services implements AutoCloseable {
         forEach(Service::awaitReady);
     }
 
+    /** Whether no service holds readiness back. Called on the control loop. */
+    boolean areReady() {
+        return running.stream().allMatch(Service::isReady);
+    }
+
     void addRoutes(Routes routes) {
         forEach(service -> service.addRoutes(routes));
     }
