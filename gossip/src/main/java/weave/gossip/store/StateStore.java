@@ -3,7 +3,9 @@ package weave.gossip.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -46,6 +48,7 @@ public final class StateStore {
     private final Path successor;
     private final String damage;
     private SortedMap<String, byte[]> entries;
+    private volatile String writeFailure;
 
     private StateStore(Path file, SortedMap<String, byte[]> entries, String damage) {
         this.file = file;
@@ -91,6 +94,14 @@ public final class StateStore {
     /** One line about the damaged file found when opening, for the log; empty if all was well. */
     public Optional<String> damage() {
         return Optional.ofNullable(damage);
+    }
+
+    /**
+     * Why the last write failed, in one line that names the file and the cause; empty if it
+     * succeeded. Never blocks.
+     */
+    public Optional<String> writeFailure() {
+        return Optional.ofNullable(writeFailure);
     }
 
     /** A copy of the value of {@code key}. */
@@ -181,7 +192,28 @@ public final class StateStore {
     }
 
     private void write(SortedMap<String, byte[]> changed) throws IOException {
-        byte[] bytes = StateFormat.encode(changed);
+        try {
+            replaceFile(StateFormat.encode(changed));
+        } catch (IOException e) {
+            writeFailure = "cannot write " + file + ": " + cause(e);
+            throw e;
+        }
+        entries = changed;
+        writeFailure = null;
+    }
+
+    /** The kernel's reason, which some exceptions carry only in their type. */
+    private static String cause(IOException e) {
+        return switch (e) {
+            case AccessDeniedException _ -> "Permission denied";
+            case NoSuchFileException _ -> "No such file or directory";
+            case FileSystemException named when named.getReason() != null -> named.getReason();
+            case FileSystemException named -> named.getFile() + " is in the way";
+            default -> String.valueOf(e.getMessage());
+        };
+    }
+
+    private void replaceFile(byte[] bytes) throws IOException {
         if (!Files.isDirectory(file.getParent())) {
             Files.createDirectories(file.getParent());
         }
@@ -199,7 +231,6 @@ public final class StateStore {
         }
         Files.move(successor, file, StandardCopyOption.ATOMIC_MOVE);
         forceDirectory(file.getParent());
-        entries = changed;
     }
 
     private static byte[] read(Path file) throws IOException, DamagedStateException {

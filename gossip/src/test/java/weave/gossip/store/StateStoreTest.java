@@ -187,6 +187,20 @@ class StateStoreTest {
     }
 
     @Test
+    void shouldNameFileAndCauseWhenTheLastWriteFailed() throws IOException {
+        StateStore store = open();
+        assertEquals(Optional.empty(), store.writeFailure());
+        Path obstacle = obstructWrites();
+        assertThrows(IOException.class, () -> store.put("key", bytes("new")));
+        assertEquals(
+                Optional.of("cannot write " + file() + ": " + file() + ".new is in the way"),
+                store.writeFailure());
+        Files.delete(obstacle);
+        store.put("key", bytes("new"));
+        assertEquals(Optional.empty(), store.writeFailure());
+    }
+
+    @Test
     void shouldRefuseWhatCannotBeRead() {
         TreeMap<String, byte[]> entries = new TreeMap<>();
         entries.put("k".repeat(70_000), new byte[1]);
@@ -204,6 +218,12 @@ class StateStoreTest {
         Path kept = folder.resolve("weavestate.db.damaged-1");
         assertArrayEquals(damaged, Files.readAllBytes(kept), how);
         Files.delete(kept);
+    }
+
+    /** Writes fail until the returned file is deleted. */
+    private Path obstructWrites() throws IOException {
+        Path obstacle = Files.createDirectory(folder.resolve("weavestate.db.new"));
+        return Files.createFile(obstacle.resolve("in the way"));
     }
 
     private byte[] filled() throws IOException {
