@@ -14,6 +14,14 @@ record HttpAnswer(int code, String body) {
 
     /** Asks the daemon of the namespace that the calling thread is in. */
     static HttpAnswer ask(int port, String method, String path, String form) throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", port)) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.getOutputStream().write(request(method, path, form));
+            return parse(new String(socket.getInputStream().readAllBytes(), UTF_8));
+        }
+    }
+
+    static byte[] request(String method, String path, String form) {
         String request =
                 method
                         + " "
@@ -23,12 +31,10 @@ record HttpAnswer(int code, String body) {
                         + form.getBytes(UTF_8).length
                         + "\r\n\r\n"
                         + form;
-        String answer;
-        try (Socket socket = new Socket("127.0.0.1", port)) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.getOutputStream().write(request.getBytes(UTF_8));
-            answer = new String(socket.getInputStream().readAllBytes(), UTF_8);
-        }
+        return request.getBytes(UTF_8);
+    }
+
+    static HttpAnswer parse(String answer) throws IOException {
         int head = answer.indexOf("\r\n\r\n");
         if (head < 0) {
             throw new IOException("no HTTP answer: " + answer);
