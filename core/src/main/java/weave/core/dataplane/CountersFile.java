@@ -1,10 +1,12 @@
 package weave.core.dataplane;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.MappedByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import org.agrona.BufferUtil;
 import org.agrona.IoUtil;
@@ -43,6 +45,7 @@ public final class CountersFile implements AutoCloseable {
 
     private static final int METADATA_LENGTH = COUNTERS_MAX * CountersReader.METADATA_LENGTH;
     private static final int VALUES_LENGTH = COUNTERS_MAX * CountersReader.COUNTER_LENGTH;
+    private static final int LENGTH = HEADER_LENGTH + METADATA_LENGTH + VALUES_LENGTH;
 
     /**
      * Counters are not reused at once, because an agent may be in a duty cycle with a connection
@@ -76,11 +79,17 @@ public final class CountersFile implements AutoCloseable {
                 Files.createDirectories(path.getParent());
             }
             Files.deleteIfExists(path);
+            // On a full disk write(2) returns an error; a store to a sparse mapping raises SIGBUS.
+            try (OutputStream out = Files.newOutputStream(path, StandardOpenOption.CREATE_NEW)) {
+                byte[] zeros = new byte[1 << 16];
+                for (int rest = LENGTH; rest > 0; rest -= zeros.length) {
+                    out.write(zeros, 0, Math.min(rest, zeros.length));
+                }
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write the counters file " + path, e);
         }
-        long length = HEADER_LENGTH + METADATA_LENGTH + VALUES_LENGTH;
-        return new CountersFile(IoUtil.mapNewFile(path.toFile(), length));
+        return new CountersFile(IoUtil.mapExistingFile(path.toFile(), "counters"));
     }
 
     /** Allocates counters. May be used by any thread. */

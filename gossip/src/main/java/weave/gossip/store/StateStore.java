@@ -47,13 +47,27 @@ public final class StateStore {
     private final Path file;
     private final Path successor;
     private final String damage;
-    private SortedMap<String, byte[]> entries;
+
+    /** Replaced, never modified, so that readers do not wait for the disk. */
+    private volatile SortedMap<String, byte[]> entries;
+
+    /** What the file holds; differs from {@link #entries} while changes are deferred. */
+    private SortedMap<String, byte[]> written;
+
     private volatile String writeFailure;
+    private boolean defersFailures;
+    private boolean isDamagedFileInPlace;
+
+    /** Changes to a store. */
+    public interface Changes {
+        void apply() throws IOException;
+    }
 
     private StateStore(Path file, SortedMap<String, byte[]> entries, String damage) {
         this.file = file;
         this.successor = file.resolveSibling(file.getFileName() + ".new");
         this.entries = entries;
+        this.written = entries;
         this.damage = damage;
     }
 
@@ -63,7 +77,7 @@ public final class StateStore {
      *
      * @param prefix begins the file's path: a directory with a slash behind it, or with the first
      *     letters of the file name
-     * @throws IOException if the file cannot be read or, damaged, not be kept aside
+     * @throws IOException if the file cannot be read
      */
     public static StateStore open(String prefix) throws IOException {
         return open(prefix, true);
@@ -85,9 +99,20 @@ public final class StateStore {
         } catch (NoSuchFileException none) {
             return new StateStore(file, new TreeMap<>(), null);
         } catch (DamagedStateException e) {
-            String kept = keep ? "; kept as " + keepAside(file) : "";
-            String report = file + " is damaged (" + e.getMessage() + ")" + kept;
-            return new StateStore(file, new TreeMap<>(), report);
+            String report = file + " is damaged (" + e.getMessage() + ")";
+            return keep ? replacing(file, report) : new StateStore(file, new TreeMap<>(), report);
+        }
+    }
+
+    /** An empty store in place of a damaged file, which is moved aside now or before a write. */
+    private static StateStore replacing(Path file, String report) {
+        try {
+            return new StateStore(file, new TreeMap<>(), report + "; kept as " + keepAside(file));
+        } catch (IOException e) {
+            String later = "; it is moved aside when the disk is writable (" + cause(e) + ")";
+            StateStore store = new StateStore(file, new TreeMap<>(), report + later);
+            store.isDamagedFileInPlace = true;
+            return store;
         }
     }
 
@@ -104,13 +129,57 @@ public final class StateStore {
         return Optional.ofNullable(writeFailure);
     }
 
+    /** Blocks until {@link #writeFailure()} is present, and returns it. */
+    public synchronized String awaitWriteFailure() throws InterruptedException {
+        while (writeFailure == null) {
+            wait();
+        }
+        return writeFailure;
+    }
+
+    /**
+     * Writes the file although nothing has changed, with the changes that were deferred.
+     *
+     * @throws IOException if the file could not be written
+     */
+    public synchronized void rewrite() throws IOException {
+        write(entries);
+    }
+
+    /**
+     * Applies changes that the daemon must not fail on. If the disk refuses them they take effect
+     * in memory, {@link #writeFailure()} has the cause, and the next successful write stores them.
+     *
+     * @throws IOException only if {@code changes} fails for a reason of its own
+     */
+    public synchronized void deferringFailures(Changes changes) throws IOException {
+        boolean before = defersFailures;
+        defersFailures = true;
+        try {
+            changes.apply();
+        } finally {
+            defersFailures = before;
+        }
+    }
+
+    /** Sets one value as {@link #deferringFailures} does. */
+    public synchronized void putOrDefer(String key, byte[] value) {
+        try {
+            put(key, value);
+        } catch (IOException recorded) {
+            SortedMap<String, byte[]> changed = new TreeMap<>(entries);
+            changed.put(key, value.clone());
+            entries = changed;
+        }
+    }
+
     /** A copy of the value of {@code key}. */
-    public synchronized Optional<byte[]> get(String key) {
+    public Optional<byte[]> get(String key) {
         return Optional.ofNullable(entries.get(key)).map(byte[]::clone);
     }
 
     /** All keys, ascending. */
-    public synchronized SortedSet<String> keys() {
+    public SortedSet<String> keys() {
         return new TreeSet<>(entries.keySet());
     }
 
@@ -121,13 +190,7 @@ public final class StateStore {
      * @throws IOException if the file could not be written; the store is as before
      */
     public synchronized void put(String key, byte[] value) throws IOException {
-        byte[] present = entries.get(key);
-        if (present != null && Arrays.equals(present, value)) {
-            return;
-        }
-        SortedMap<String, byte[]> changed = new TreeMap<>(entries);
-        changed.put(key, value.clone());
-        write(changed);
+        putAll(Map.of(key, value));
     }
 
     /**
@@ -141,7 +204,8 @@ public final class StateStore {
         boolean isNews = false;
         for (Map.Entry<String, byte[]> value : values.entrySet()) {
             byte[] before = changed.put(value.getKey(), value.getValue().clone());
-            isNews |= before == null || !Arrays.equals(before, value.getValue());
+            isNews |= !Arrays.equals(before, value.getValue());
+            isNews |= !Arrays.equals(written.get(value.getKey()), value.getValue());
         }
         if (isNews) {
             write(changed);
@@ -183,7 +247,7 @@ public final class StateStore {
      * @throws IOException if the file could not be written; the store is as before
      */
     public synchronized void remove(String key) throws IOException {
-        if (!entries.containsKey(key)) {
+        if (!entries.containsKey(key) && !written.containsKey(key)) {
             return;
         }
         SortedMap<String, byte[]> changed = new TreeMap<>(entries);
@@ -194,12 +258,16 @@ public final class StateStore {
     private void write(SortedMap<String, byte[]> changed) throws IOException {
         try {
             replaceFile(StateFormat.encode(changed));
+            written = changed;
+            writeFailure = null;
         } catch (IOException e) {
             writeFailure = "cannot write " + file + ": " + cause(e);
-            throw e;
+            notifyAll();
+            if (!defersFailures) {
+                throw e;
+            }
         }
         entries = changed;
-        writeFailure = null;
     }
 
     /** The kernel's reason, which some exceptions carry only in their type. */
@@ -217,6 +285,10 @@ public final class StateStore {
         if (!Files.isDirectory(file.getParent())) {
             Files.createDirectories(file.getParent());
         }
+        if (isDamagedFileInPlace && Files.exists(file)) {
+            keepAside(file);
+        }
+        isDamagedFileInPlace = false;
         Files.deleteIfExists(successor); // left by a process that was killed here
         try (FileChannel channel =
                 FileChannel.open(

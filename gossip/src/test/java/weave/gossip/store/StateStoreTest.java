@@ -201,6 +201,28 @@ class StateStoreTest {
     }
 
     @Test
+    void shouldWriteDeferredChangesWhenTheDiskWorksAgain() throws Exception {
+        StateStore store = open();
+        store.put("gone", bytes("x"));
+        Path obstacle = obstructWrites();
+        store.putOrDefer("one", bytes("1"));
+        store.deferringFailures(() -> {
+            store.put("two", bytes("2"));
+            store.remove("gone");
+        });
+        assertEquals(Set.of("one", "two"), store.keys());
+        assertEquals(store.writeFailure().orElseThrow(), store.awaitWriteFailure());
+        // A deferred change is not acknowledged as written.
+        assertThrows(IOException.class, () -> store.put("one", bytes("1")));
+        assertThrows(IOException.class, () -> store.remove("gone"));
+        assertThrows(IOException.class, store::rewrite);
+        Files.delete(obstacle);
+        store.rewrite();
+        assertEquals(Optional.empty(), store.writeFailure());
+        assertEquals(Set.of("one", "two"), open().keys());
+    }
+
+    @Test
     void shouldRefuseWhatCannotBeRead() {
         TreeMap<String, byte[]> entries = new TreeMap<>();
         entries.put("k".repeat(70_000), new byte[1]);

@@ -44,6 +44,10 @@ final class WaitProgram {
                             + ": install the package, or build it where gcc is");
         }
         try {
+            Path installed = folder.resolve("w");
+            if (Files.isExecutable(installed) && Files.mismatch(program, installed) < 0) {
+                return new WaitProgram(folder.toRealPath()); // the disk may be full or read-only
+            }
             Files.createDirectories(folder);
             // Whoever a container's program runs as.
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -51,7 +55,7 @@ final class WaitProgram {
             Files.copy(program, next, StandardCopyOption.REPLACE_EXISTING);
             Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x"));
             // Containers may be waiting with the present one.
-            Files.move(next, folder.resolve("w"), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(next, installed, StandardCopyOption.ATOMIC_MOVE);
             return new WaitProgram(folder.toRealPath());
         } catch (IOException e) {
             throw new HostException(

@@ -1,6 +1,5 @@
 package weave.tools.node;
 
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
@@ -64,11 +63,7 @@ final class ClusterPeers {
         LOG.log(Level.INFO, "nodes: connecting to " + added + ", no longer to " + gone);
         change(gone, added);
         connected = wanted;
-        try {
-            store.put(KEY, String.join("\n", wanted).getBytes(StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, "cannot write down the nodes: " + e.getMessage());
-        }
+        store.putOrDefer(KEY, String.join("\n", wanted).getBytes(StandardCharsets.UTF_8));
     }
 
     private void change(Collection<String> gone, Collection<String> added) {

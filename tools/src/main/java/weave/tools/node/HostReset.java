@@ -12,6 +12,7 @@ import weave.kernel.link.Links;
 import weave.kernel.policy.PolicyEnforcer;
 import weave.linux.LinuxException;
 import weave.tools.flags.NodeConfig;
+import weave.tools.host.FallbackFile;
 import weave.tools.host.FileTrouble;
 import weave.tools.host.HostException;
 import weave.tools.host.WeaveBridge;
@@ -42,8 +43,14 @@ public final class HostReset {
     }
 
     /** A new start: what a reset before it could not remove is of no interest any more. */
-    public static void forget(NodeConfig config) throws IOException {
-        Files.deleteIfExists(leftFile(config));
+    public static void forget(NodeConfig config) {
+        try {
+            Files.deleteIfExists(leftFile(config));
+        } catch (IOException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "cannot delete " + leftFile(config) + ": " + FileTrouble.reason(e));
+        }
     }
 
     /**
@@ -157,6 +164,7 @@ public final class HostReset {
         List<String> left = new ArrayList<>();
         for (String file : FILES) {
             try {
+                Files.deleteIfExists(FallbackFile.of(Path.of(prefix + file)));
                 Files.deleteIfExists(Path.of(prefix + file));
             } catch (IOException e) {
                 left.add("cannot delete " + prefix + file + ": " + FileTrouble.reason(e));

@@ -1,8 +1,5 @@
 package weave.tools.node;
 
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalInt;
 import weave.core.peer.PeerName;
@@ -14,7 +11,6 @@ import weave.gossip.topology.ShortIds;
  * hosts know it. It differs from {@link ShortIds#preferredBy} if somebody else has that one.
  */
 final class NodeShortId {
-    private static final Logger LOG = System.getLogger("weaved");
     private static final String KEY = "short-id";
 
     private final StateStore store;
@@ -43,12 +39,8 @@ final class NodeShortId {
 
     private void persist() {
         synchronized (writing) {
-            try {
-                String line = self + " " + current();
-                store.put(KEY, line.getBytes(StandardCharsets.US_ASCII));
-            } catch (IOException e) {
-                LOG.log(Level.WARNING, "cannot keep the short id for the next start: " + e);
-            }
+            String line = self + " " + current();
+            store.putOrDefer(KEY, line.getBytes(StandardCharsets.US_ASCII));
         }
     }
 

@@ -1,8 +1,5 @@
 package weave.tools.node;
 
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,19 +13,20 @@ import weave.tools.http.Routes;
 
 /**
  * A mesh whose peers are written down whenever an operator changes them, before that is
- * acknowledged. On the control loop only; the disk has a thread of its own.
+ * acknowledged. On the control loop only; the disk has a thread of its own. Writes that the disk
+ * refuses are retried.
  */
 final class RememberedMesh implements Mesh, Service {
-    private static final Logger LOG = System.getLogger("weaved");
-
     private final MeshRouter mesh;
     private final StartPeers memory;
+    private final StateRetry retry;
     private final ExecutorService disk =
             Executors.newSingleThreadExecutor(Thread.ofVirtual().name("weaved-peers").factory());
 
     RememberedMesh(NodeParts parts) {
         this.mesh = parts.mesh();
         this.memory = new StartPeers(parts.store());
+        this.retry = StateRetry.start(parts.store());
     }
 
     @Override
@@ -61,20 +59,13 @@ final class RememberedMesh implements Mesh, Service {
 
     private CompletableFuture<Void> remember() {
         List<String> known = mesh.given();
-        return CompletableFuture.runAsync(() -> write(known), disk);
-    }
-
-    private void write(List<String> known) {
-        try {
-            memory.keep(known);
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, "cannot write down the peers: " + e.getMessage());
-        }
+        return CompletableFuture.runAsync(() -> memory.keep(known), disk);
     }
 
     /** Writes what is still to be written. */
     @Override
     public void close() {
         disk.close();
+        retry.close();
     }
 }

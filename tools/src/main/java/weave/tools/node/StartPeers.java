@@ -32,9 +32,8 @@ final class StartPeers {
      * Chooses, and writes the choice down.
      *
      * @param resume whether to go on with the last run's in any case
-     * @throws IOException if it cannot be written
      */
-    List<String> choose(List<String> supplied, boolean resume) throws IOException {
+    List<String> choose(List<String> supplied, boolean resume) {
         boolean isRestart = store.get(SUPPLIED).isPresent() && read(SUPPLIED).equals(supplied);
         List<String> chosen = resume || isRestart ? read(DIRECT) : supplied;
         LOG.log(
@@ -47,12 +46,8 @@ final class StartPeers {
         return chosen;
     }
 
-    /**
-     * Writes down whom the daemon connects to now.
-     *
-     * @throws IOException if it cannot be written
-     */
-    void keep(List<String> peers) throws IOException {
+    /** Stores the current peers, at once or when the disk is writable again. */
+    void keep(List<String> peers) {
         write(DIRECT, peers);
     }
 
@@ -70,7 +65,7 @@ final class StartPeers {
         return new String(text, StandardCharsets.UTF_8).lines().toList();
     }
 
-    private void write(String key, List<String> peers) throws IOException {
-        store.put(key, String.join("\n", peers).getBytes(StandardCharsets.UTF_8));
+    private void write(String key, List<String> peers) {
+        store.putOrDefer(key, String.join("\n", peers).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -2,6 +2,7 @@ package weave.tools.top;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import weave.core.dataplane.CountersView;
 import weave.core.engine.DataplaneCounter;
+import weave.tools.host.FallbackFile;
 
 /** Prints rates over and over. */
 public final class Top {
@@ -25,7 +27,7 @@ public final class Top {
     private Top() {}
 
     /**
-     * @param counters the daemon's file
+     * @param counters the daemon's file; its {@link FallbackFile} is read if that exists
      * @param rounds how often to print; 0 for ever
      * @param clears whether each page takes the place of the last
      * @param daemon asked before each page
@@ -39,7 +41,8 @@ public final class Top {
             Supplier<Answer> daemon,
             PrintWriter out)
             throws IOException, InterruptedException {
-        try (CountersView view = CountersView.open(counters)) {
+        Path fallback = FallbackFile.of(counters);
+        try (CountersView view = CountersView.open(Files.exists(fallback) ? fallback : counters)) {
             Reading before = new Reading(view.read(), daemon.get());
             long beforeNanos = System.nanoTime();
             for (int round = 0; rounds == 0 || round < rounds; round++) {
