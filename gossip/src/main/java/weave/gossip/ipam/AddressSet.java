@@ -10,6 +10,12 @@ import java.util.TreeMap;
 final class AddressSet {
     private final NavigableMap<Long, Long> endByStart = new TreeMap<>();
 
+    static AddressSet of(List<AddressRange> ranges) {
+        AddressSet set = new AddressSet();
+        ranges.forEach(set::add);
+        return set;
+    }
+
     void add(AddressRange range) {
         if (range.isEmpty()) {
             return;
@@ -64,6 +70,12 @@ final class AddressSet {
     boolean containsAll(AddressRange range) {
         Map.Entry<Long, Long> piece = endByStart.floorEntry(range.start());
         return range.isEmpty() || piece != null && piece.getValue() >= range.end();
+    }
+
+    /** Whether any of the range is in the set. */
+    boolean overlaps(AddressRange range) {
+        Map.Entry<Long, Long> piece = endByStart.lowerEntry(range.end());
+        return !range.isEmpty() && piece != null && piece.getValue() > range.start();
     }
 
     /** The ranges, ascending. */

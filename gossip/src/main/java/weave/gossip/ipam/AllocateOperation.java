@@ -1,28 +1,27 @@
 package weave.gossip.ipam;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import weave.core.peer.PeerName;
 
 /** Gives somebody an address in a subnet, whichever is free. */
 final class AllocateOperation implements PendingOperation {
-    /** How many peers a reason names; of the others it tells the number. */
-    private static final int NAMED_MAX = 3;
-
     private final Estate estate;
     private final IpamMessenger messenger;
     private final Election election;
+    private final UnownedUses unowned;
     private final RandomGenerator random;
     private final String ident;
-    private final Cidr subnet;
+
+    /** Empty for the default subnet, which changes with the range. */
+    private final Optional<Cidr> wanted;
+
     private final boolean isContainer;
     private final CompletableFuture<Cidr> answer = new CompletableFuture<>();
     private String waitingFor = "its turn";
@@ -31,6 +30,7 @@ final class AllocateOperation implements PendingOperation {
             Estate estate,
             IpamMessenger messenger,
             Election election,
+            UnownedUses unowned,
             RandomGenerator random,
             String ident,
             Cidr subnet,
@@ -40,7 +40,9 @@ final class AllocateOperation implements PendingOperation {
         this.election = election;
         this.random = random;
         this.ident = ident;
-        this.subnet = subnet;
+        this.unowned = unowned;
+        this.wanted =
+                Optional.of(subnet).filter(given -> !given.equals(estate.config().defaultSubnet()));
         this.isContainer = isContainer;
     }
 
@@ -49,7 +51,7 @@ final class AllocateOperation implements PendingOperation {
     }
 
     Cidr subnet() {
-        return subnet;
+        return wanted.orElse(estate.config().defaultSubnet());
     }
 
     @Override
@@ -65,19 +67,39 @@ final class AllocateOperation implements PendingOperation {
 
     @Override
     public boolean attempt() {
-        List<Cidr> present = estate.claims().of(ident, subnet.range());
-        if (!present.isEmpty()) {
-            succeed(present.getFirst());
-            return true;
+        Cidr subnet = subnet();
+        for (Cidr held : estate.claims().of(ident, subnet.range())) {
+            if (!estate.uses().isDormant(ident, held.number())) {
+                succeed(held);
+                return true;
+            }
+            if (isFrozen()) {
+                return false;
+            }
+            if (estate.restrictions().mayWake(held)) {
+                estate.uses().wake(ident, held.number());
+                succeed(held);
+                return true;
+            }
+            // Another holder got the address while this one was away.
+            estate.release(ident, held.number());
+        }
+        if (estate.gate().isChecking() && isFrozen()) {
+            return false;
         }
         if (!subnet.range().overlaps(estate.universe())) {
             String reason = "range " + subnet + " out of bounds: " + estate.config().universe();
-            estate.journal().then(() -> answer.completeExceptionally(new IpamException(reason)));
+            estate.journal()
+                    .thenAnyway(() -> answer.completeExceptionally(new IpamException(reason)));
             return true;
         }
         election.begin();
         // The ring may have come during this call, and with it another attempt of this very
         // operation.
+        if (!unowned.areSettled()) {
+            waitingFor = "the owners of addresses that are in use on this host";
+            return false;
+        }
         OptionalLong address = estate.allocate(ident, subnet, isContainer);
         if (address.isPresent()) {
             succeed(new Cidr(address.getAsLong(), subnet.prefixLength()));
@@ -92,19 +114,51 @@ final class AllocateOperation implements PendingOperation {
         answer.cancel(false);
     }
 
+    @Override
+    public boolean refuse(String cause) {
+        answer.completeExceptionally(IpamException.unsaved(cause));
+        return true;
+    }
+
+    private boolean isFrozen() {
+        Optional<String> reason = estate.gate().whyClosed();
+        reason.ifPresent(text -> waitingFor = text);
+        return reason.isPresent();
+    }
+
     private void succeed(Cidr cidr) {
         waitingFor = "the disk";
-        estate.journal().then(() -> answer.complete(cidr));
+        estate.journal()
+                .then(
+                        () -> answer.complete(cidr),
+                        cause -> {
+                            String holder = Claims.fileUnder(ident, cidr);
+                            if (estate.journal().durable().holds(holder, cidr.number())) {
+                                answer.complete(cidr);
+                            } else {
+                                estate.release(holder, cidr.number());
+                                refuse(cause);
+                            }
+                        });
     }
 
     private void askForSpace() {
-        Map<PeerName, Long> donors = estate.ring().donors(subnet.range());
-        List<PeerName> reachable =
-                byChance(donors).stream().filter(estate.mesh()::isReachable).toList();
-        if (!reachable.isEmpty() && !estate.isFrozen()) {
-            messenger.requestSpace(reachable.getFirst(), subnet.range());
+        Map<PeerName, Long> donors = estate.ring().donors(subnet().range());
+        List<PeerName> willing = willing(byChance(donors));
+        if (!willing.isEmpty() && !estate.gate().isClosed()) {
+            messenger.requestSpace(willing.getFirst(), subnet().range());
         }
-        waitingFor = reason(donors, reachable);
+        waitingFor = reason(donors, willing);
+    }
+
+    /** The donors that are reachable and do not hold back what they have of the subnet. */
+    private List<PeerName> willing(List<PeerName> donors) {
+        AddressRange range = subnet().range();
+        return donors.stream()
+                .filter(estate.mesh()::isReachable)
+                .filter(peer ->
+                        estate.others().of(peer).map(r -> r.allocatesIn(range)).orElse(true))
+                .toList();
     }
 
     /** The peers in random order; those with more addresses tend to come first. */
@@ -117,33 +171,38 @@ final class AllocateOperation implements PendingOperation {
                 .toList();
     }
 
-    private String reason(Map<PeerName, Long> donors, List<PeerName> reachable) {
+    private String reason(Map<PeerName, Long> donors, List<PeerName> willing) {
         if (estate.ring().isEmpty()) {
-            return noRing();
+            return estate.mesh().hold().orElseGet(this::noRing);
         }
-        if (estate.isOutdated()) {
-            return "another peer, to tell who owns which addresses by now";
+        Optional<String> frozen = estate.gate().whyClosed();
+        if (frozen.isPresent()) {
+            return frozen.get();
         }
-        if (estate.isFrozen()) {
-            return "the end of a repair";
+        if (!willing.isEmpty()) {
+            return "space from " + estate.display(willing.getFirst());
         }
-        if (!reachable.isEmpty()) {
-            return "space from " + estate.display(reachable.getFirst());
-        }
-        List<AddressRange> held =
-                estate.conflicts().disputedRanges().stream()
-                        .filter(range -> range.overlaps(subnet.range()))
-                        .toList();
-        if (!held.isEmpty()) {
+        AddressRange range = subnet().range();
+        Optional<AddressRange> held =
+                estate.restrictions().contested().values().stream()
+                        .flatMap(contested -> contested.ranges().stream())
+                        .filter(range::overlaps)
+                        .findFirst();
+        if (held.isPresent()) {
             return "a decision about "
-                    + held.getFirst()
-                    + ", which another peer claims: see weave"
-                    + " ipam check";
+                    + held.get()
+                    + ", which another peer claims: see weave ipam check";
+        }
+        if (estate.recovery().unverified().stream().anyMatch(range::overlaps)) {
+            return "all its peers, to confirm the ranges of this host: see weave check";
         }
         if (donors.isEmpty()) {
-            return "an address of " + subnet + " to become free: all are in use";
+            return "an address of " + subnet() + " to become free: all are in use";
         }
-        return "space of unreachable peers: " + named(donors.keySet());
+        List<String> names = donors.keySet().stream().map(estate::display).toList();
+        return donors.keySet().stream().anyMatch(estate.mesh()::isReachable)
+                ? "space that peers hold back: " + Phrases.list(names)
+                : "space of unreachable peers: " + Phrases.list(names);
     }
 
     private String noRing() {
@@ -151,15 +210,5 @@ final class AllocateOperation implements PendingOperation {
             return "a peer that has address space: none has answered yet";
         }
         return "consensus: " + election.progress();
-    }
-
-    private String named(Iterable<PeerName> peers) {
-        List<String> names = new ArrayList<>();
-        peers.forEach(peer -> names.add(estate.display(peer)));
-        StringJoiner text = new StringJoiner(", ");
-        names.stream().limit(NAMED_MAX).forEach(text::add);
-        return names.size() > NAMED_MAX
-                ? text + " and " + (names.size() - NAMED_MAX) + " more"
-                : text.toString();
     }
 }

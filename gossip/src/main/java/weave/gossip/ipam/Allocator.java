@@ -2,16 +2,21 @@ package weave.gossip.ipam;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipSender;
+import weave.gossip.mesh.ControlLoop;
 
 /**
  * Hands out addresses from this peer's part of the ring, and asks for such a part if there is none.
@@ -32,8 +37,9 @@ public final class Allocator {
     private final Departure departure;
     private final RandomGenerator random;
     private final LongSupplier clockNanos;
+    private final UnownedUses unowned;
     private Repair repair;
-    private boolean hasLeft;
+    private Safeguards safeguards;
     private final Containers containers = new Containers();
     private final Operations operations;
 
@@ -48,7 +54,9 @@ public final class Allocator {
         this.messenger = new IpamMessenger(estate, clockSeconds);
         this.election = new Election(estate, messenger, this::ringUpdated);
         this.departure = new Departure(estate, messenger);
+        this.unowned = new UnownedUses(estate, messenger, election, clockNanos);
         this.operations = new Operations(estate);
+        estate.journal().onFailure(operations::refuseAll);
     }
 
     /**
@@ -59,9 +67,25 @@ public final class Allocator {
         IpamInit init = estate.config().init();
         event(() -> {
             if (init.mode() == IpamInit.Mode.SEED && estate.ring().isEmpty()) {
-                election.divide(init.seeds());
+                election.begin();
             }
+            retry();
         });
+    }
+
+    /** Makes the usage channel and the start-up check; to be called before {@link #start}. */
+    Safeguards safeguards(IpamConfig configured, ControlLoop loop, long firstVersion) {
+        safeguards =
+                new Safeguards(
+                        this,
+                        estate,
+                        messenger,
+                        unowned,
+                        configured,
+                        loop,
+                        firstVersion,
+                        random.nextLong());
+        return safeguards;
     }
 
     IpamChannel channel() {
@@ -82,7 +106,7 @@ public final class Allocator {
     public CompletableFuture<Cidr> allocate(String ident, Cidr subnet, boolean isContainer) {
         AllocateOperation operation =
                 new AllocateOperation(
-                        estate, messenger, election, random, ident, subnet, isContainer);
+                        estate, messenger, election, unowned, random, ident, subnet, isContainer);
         return begin(ident, operation, () -> operations.begin(operation), operation.answer());
     }
 
@@ -108,13 +132,62 @@ public final class Allocator {
         return begin(ident, operation, () -> operations.begin(operation), operation.answer());
     }
 
+    /**
+     * Files an address that is configured on an interface under an ident. That never fails: if
+     * another holder or peer has the address, {@link #problems} reports it.
+     */
+    public void adopt(String ident, Cidr cidr, boolean isContainer) {
+        containers.forget(ident);
+        event(() -> {
+            estate.adopt(ident, cidr, isContainer);
+            unowned.claimAll(operations.claimed());
+        });
+    }
+
+    /** The holders, of the inventory or of pending claims, whose addresses are not filed yet. */
+    public Set<String> unfiledHolders() {
+        return Set.copyOf(estate.uses().unfiled().keySet());
+    }
+
+    /** The range in use, which is the saved one until a change is accepted. Any thread may ask. */
+    public Cidr range() {
+        return estate.config().universe();
+    }
+
+    /** The default subnet that goes with {@link #range}. Any thread may ask. */
+    public Cidr defaultSubnet() {
+        return estate.config().defaultSubnet();
+    }
+
+    /** The range that was replaced in this run. */
+    public Optional<Cidr> formerRange() {
+        return safeguards.formerRange();
+    }
+
+    /**
+     * Whether the saved state is still being compared with the peers', which takes 10 s at most.
+     */
+    public boolean isChecking() {
+        return estate.gate().isChecking();
+    }
+
+    /** What is wrong with addresses on this host. */
+    public List<IpamProblem> problems() {
+        return safeguards.problems();
+    }
+
+    /** Sets the function that turns an ident into the name by which people know its container. */
+    public void nameHolders(UnaryOperator<String> names) {
+        estate.names(names);
+    }
+
     private <T> CompletableFuture<T> begin(
             String ident,
             PendingOperation operation,
             Runnable firstTry,
             CompletableFuture<T> answer) {
         containers.forget(ident);
-        if (hasLeft) {
+        if (estate.gate().hasLeft()) {
             return CompletableFuture.failedFuture(left());
         }
         event(firstTry);
@@ -152,6 +225,7 @@ public final class Allocator {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         containers.forget(ident);
         event(() -> {
+            operations.withdraw(ident, _ -> true);
             boolean had = !estate.releaseAll(ident).isEmpty();
             answer(answer, had, "Delete: no addresses for " + ident);
         });
@@ -167,6 +241,7 @@ public final class Allocator {
     public CompletableFuture<Void> release(String ident, long address) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         event(() -> {
+            operations.withdraw(ident, claimed -> claimed == address);
             boolean had = estate.release(ident, address);
             answer(
                     answer,
@@ -186,7 +261,7 @@ public final class Allocator {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         event(() -> {
             estate.handOver(from, to, address);
-            estate.journal().then(() -> answer.complete(null));
+            estate.journal().thenAnyway(() -> answer.complete(null));
         });
         return answer;
     }
@@ -195,6 +270,7 @@ public final class Allocator {
     public void containerDied(String ident) {
         event(() -> {
             operations.cancelFor(ident);
+            estate.suspend(ident);
             if (!estate.claims().of(ident).isEmpty()) {
                 containers.ended(ident, clockNanos.getAsLong());
             }
@@ -244,7 +320,7 @@ public final class Allocator {
                 messenger.broadcastChanges(ring);
             }
             long gained = estate.space().freeCount() - before;
-            estate.journal().then(() -> answer.complete(gained));
+            whenSaved(answer, gained);
         });
         return answer;
     }
@@ -268,8 +344,7 @@ public final class Allocator {
         event(() -> {
             operations.cancelAll();
             departure.handOver();
-            hasLeft = true;
-            estate.journal().then(() -> answer.complete(null));
+            whenSaved(answer, null);
         });
         return answer;
     }
@@ -298,11 +373,10 @@ public final class Allocator {
     }
 
     public IpamStatus status() {
+        List<IpamStatus.Waiting> claims = new ArrayList<>(operations.waitingClaims());
+        claims.addAll(unowned.waiting(operations.claimed()));
         return new StatusBuilder(estate)
-                .build(
-                        election.isWaiting(),
-                        operations.waitingClaims(),
-                        operations.waitingAllocations());
+                .build(election.isWaiting(), claims, operations.waitingAllocations());
     }
 
     /**
@@ -314,8 +388,9 @@ public final class Allocator {
             election.tick();
             containers.takeExpired(clockNanos.getAsLong()).forEach(estate::releaseAll);
             estate.conflicts().forgetGone(peer -> !estate.mesh().isReachable(peer));
-            estate.conflictsChanged();
-            operations.retry();
+            channel().reconsider();
+            withSafeguards(Safeguards::tick);
+            retry();
         });
     }
 
@@ -326,6 +401,7 @@ public final class Allocator {
     void event(Runnable work) {
         work.run();
         estate.reportFree();
+        withSafeguards(Safeguards::publish);
         estate.journal().commit();
     }
 
@@ -335,25 +411,59 @@ public final class Allocator {
             LOG.log(Level.INFO, "IPAM: the ring is there");
         }
         election.over();
+        retry();
+    }
+
+    /** Tries again whatever waits. The addresses that are in use already come first. */
+    void retry() {
+        election.resume();
+        unowned.claimAll(operations.claimed());
         operations.retry();
     }
 
-    /** Called when somebody has told all of the ring, or nobody has for long. */
-    void upToDate() {
-        if (estate.isOutdated()) {
-            estate.upToDate();
-            operations.retry();
-        }
+    /** Called when a peer has sent its whole ring, or a digest that equals ours. */
+    void ringHeard(PeerName teller) {
+        withSafeguards(present -> present.ringHeard(teller));
+    }
+
+    /** Called when a peer's ring has replaced our empty one. */
+    void firstRingReceived() {
+        withSafeguards(Safeguards::firstRingReceived);
+    }
+
+    /** Called when a range has been granted, before the recipient is sent the ring. */
+    void granted(PeerName recipient) {
+        withSafeguards(present -> present.granted(recipient));
     }
 
     /** Called when the owner of addresses does not give them away. */
     void denied(PeerName owner, AddressRange range) {
+        boolean settles = unowned.denied(owner, range);
         operations.denied(owner, range);
+        if (settles) {
+            retry();
+        }
+    }
+
+    /** An allocator that is not joined to a mesh by {@link Ipam} has none. */
+    private void withSafeguards(Consumer<Safeguards> work) {
+        if (safeguards != null) {
+            work.accept(safeguards);
+        }
+    }
+
+    /** For a change that stays in memory if the save fails, and is saved with the next one. */
+    private <T> void whenSaved(CompletableFuture<T> answer, T value) {
+        estate.journal()
+                .then(
+                        () -> answer.complete(value),
+                        cause -> answer.completeExceptionally(IpamException.unsaved(cause)));
     }
 
     private void answer(CompletableFuture<Void> answer, boolean isDone, String otherwise) {
+        // A release that is not saved only keeps the address claimed after a restart.
         estate.journal()
-                .then(() -> {
+                .thenAnyway(() -> {
                     if (isDone) {
                         answer.complete(null);
                     } else {

@@ -1,5 +1,6 @@
 package weave.gossip.ipam;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -21,6 +22,9 @@ final class ClaimOperation implements PendingOperation {
     private final CompletableFuture<Void> answer = new CompletableFuture<>();
     private String waitingFor = "its turn";
     private int attempts;
+
+    /** Whether the claim was answered before it was granted, so that the address is in use. */
+    private boolean isConfigured;
 
     /**
      * @param isDead whether an ident is that of a container known to have ended
@@ -54,6 +58,26 @@ final class ClaimOperation implements PendingOperation {
         return cidr;
     }
 
+    /** The ident under which the address is filed. */
+    String holder() {
+        return Claims.fileUnder(ident, cidr);
+    }
+
+    boolean isConfigured() {
+        return isConfigured;
+    }
+
+    /** What a claim of an address that is not ours waits for. */
+    static String waitReason(Estate estate, Election election, long address) {
+        PeerName owner = estate.ring().owner(address);
+        if (owner.equals(PeerName.NONE)) {
+            return "the first ring: " + election.progress();
+        }
+        return estate.mesh().isReachable(owner)
+                ? "the address from " + estate.display(owner)
+                : estate.display(owner) + ", which has the address, to become reachable";
+    }
+
     @Override
     public String ident() {
         return ident;
@@ -70,18 +94,38 @@ final class ClaimOperation implements PendingOperation {
             takeFromOutside();
             return true;
         }
-        election.begin();
-        PeerName owner = estate.ring().owner(cidr.number());
-        if (owner.equals(PeerName.NONE)) {
-            waitingFor = "the first ring: " + election.progress();
-            succeedIfPatient();
+        Optional<String> frozen = estate.gate().whyClosed();
+        if (frozen.isPresent() && !isHeldAlready()) {
+            waitingFor = frozen.get();
             return false;
         }
-        if (!owner.equals(estate.self())) {
-            return askOwner(owner);
+        election.begin();
+        PeerName owner = estate.ring().owner(cidr.number());
+        if (owner.equals(estate.self())) {
+            takeOfOurs();
+            return true;
         }
-        takeOfOurs();
-        return true;
+        waitingFor = waitReason(estate, election, cidr.number());
+        if (!owner.equals(PeerName.NONE) && estate.mesh().isReachable(owner)) {
+            messenger.requestSpace(owner, AddressRange.of(cidr.number()));
+            return false;
+        }
+        if (patient) {
+            return !answerEarly();
+        }
+        if (!owner.equals(PeerName.NONE) && ++attempts > ATTEMPTS_MAX) {
+            denied(owner);
+            return true;
+        }
+        return false;
+    }
+
+    @Override
+    public boolean refuse(String cause) {
+        if (!isConfigured) {
+            answer.completeExceptionally(IpamException.unsaved(cause));
+        }
+        return !isConfigured;
     }
 
     @Override
@@ -111,61 +155,95 @@ final class ClaimOperation implements PendingOperation {
             estate.release(holder.get(), cidr.number());
             holder = Optional.empty();
         }
-        if (holder.isEmpty()) {
-            estate.own(ident, cidr, isContainer);
+        estate.adopt(under, cidr, isContainer);
+        succeed();
+    }
+
+    /** Whether the ident has the address and uses it. */
+    private boolean isHeldAlready() {
+        return isFiled() && !estate.uses().isDormant(holder(), cidr.number());
+    }
+
+    private boolean isFiled() {
+        return !estate.claims().of(holder(), AddressRange.of(cidr.number())).isEmpty();
+    }
+
+    private void takeOfOurs() {
+        if (isConfigured) {
+            estate.adopt(holder(), cidr, isContainer);
+            return;
+        }
+        boolean isAnybodys = ident.equals(Claims.NO_CONTAINER) && otherHolder().isPresent();
+        Optional<String> refusal = isHeldAlready() || isAnybodys ? Optional.empty() : refusal();
+        if (refusal.isPresent()) {
+            fail(refusal.get());
+            return;
+        }
+        if (!isAnybodys) {
+            estate.adopt(holder(), cidr, isContainer);
         }
         succeed();
     }
 
-    private boolean askOwner(PeerName owner) {
-        waitingFor = "the address from " + estate.display(owner);
-        if (estate.mesh().isReachable(owner)) {
-            if (!estate.isFrozen()) {
-                messenger.requestSpace(owner, AddressRange.of(cidr.number()));
-            }
-            return false;
+    /** Why the ident may not begin to use the address. */
+    private Optional<String> refusal() {
+        Optional<String> holder = otherHolder();
+        if (holder.isEmpty()) {
+            return estate.restrictions().objection(cidr);
         }
-        waitingFor = estate.display(owner) + ", which has the address, to become reachable";
-        if (patient) {
-            succeedIfPatient();
-            return false;
-        }
-        if (++attempts > ATTEMPTS_MAX) {
-            denied(owner);
+        return Optional.of(
+                holder.get().equals(cidr.addressText())
+                        ? "address " + cidr + " already in use"
+                        : "address " + cidr + " is already owned by " + holder.get());
+    }
+
+    /** Another holder on this host: one that uses the address, or else one with a claim to it. */
+    private Optional<String> otherHolder() {
+        return estate.uses().active().getOrDefault(cidr.number(), List.of()).stream()
+                .map(LocalUses.Use::holder)
+                .filter(other -> !other.equals(holder()))
+                .findFirst()
+                .or(() -> isFiled() ? Optional.empty() : estate.claims().ownerOf(cidr.number()));
+    }
+
+    /**
+     * Lets the address be used while its owner cannot be asked, unless it is known to be in use.
+     *
+     * @return whether the claim stays pending
+     */
+    private boolean answerEarly() {
+        if (isConfigured) {
             return true;
         }
-        return false;
-    }
-
-    private void takeOfOurs() {
-        Optional<String> holder = estate.claims().ownerOf(cidr.number());
-        if (holder.isEmpty()) {
-            if (estate.space().isAnyInUse(AddressRange.of(cidr.number()))) {
-                fail("address " + cidr + " is not available");
-                return;
-            }
-            estate.own(ident, cidr, isContainer);
-            succeed();
-        } else if (holder.get().equals(ident) || ident.equals(Claims.NO_CONTAINER)) {
-            succeed();
-        } else if (holder.get().equals(cidr.addressText())) {
-            fail("address " + cidr + " already in use");
-        } else {
-            fail("address " + cidr + " is already owned by " + holder.get());
+        Optional<String> refusal = isHeldAlready() ? Optional.empty() : refusal();
+        if (refusal.isPresent()) {
+            fail(refusal.get());
+            return false;
         }
-    }
-
-    private void succeedIfPatient() {
-        if (patient) {
-            succeed();
+        isConfigured = true;
+        if (!isHeldAlready()) {
+            estate.addUnfiled(holder(), cidr);
         }
+        estate.journal().thenAnyway(() -> answer.complete(null));
+        return true;
     }
 
     private void succeed() {
-        estate.journal().then(() -> answer.complete(null));
+        estate.journal()
+                .then(
+                        () -> answer.complete(null),
+                        cause -> {
+                            if (!isFiled()
+                                    || estate.journal().durable().holds(holder(), cidr.number())) {
+                                answer.complete(null);
+                            } else {
+                                estate.release(holder(), cidr.number());
+                                refuse(cause);
+                            }
+                        });
     }
 
     private void fail(String reason) {
-        estate.journal().then(() -> answer.completeExceptionally(new IpamException(reason)));
+        estate.journal().thenAnyway(() -> answer.completeExceptionally(new IpamException(reason)));
     }
 }

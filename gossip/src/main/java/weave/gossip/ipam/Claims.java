@@ -16,6 +16,7 @@ public final class Claims {
     public static final String NO_CONTAINER = "_";
 
     private final Map<String, Holding> holdings = new LinkedHashMap<>();
+    private long version;
 
     /**
      * The addresses of one ident.
@@ -34,7 +35,13 @@ public final class Claims {
         return ident.equals(NO_CONTAINER) ? cidr.addressText() : ident;
     }
 
+    /** A number that grows with every change. */
+    long version() {
+        return version;
+    }
+
     void add(String ident, Cidr cidr, boolean isContainer) {
+        version++;
         String under = fileUnder(ident, cidr);
         List<Cidr> cidrs = new ArrayList<>(of(under));
         cidrs.add(cidr);
@@ -48,6 +55,7 @@ public final class Claims {
         Optional<Cidr> removed =
                 cidrs.stream().filter(cidr -> cidr.number() == address).findFirst();
         if (removed.isPresent()) {
+            version++;
             cidrs.remove(removed.get());
             if (cidrs.isEmpty()) {
                 holdings.remove(ident);
@@ -68,6 +76,7 @@ public final class Claims {
 
     /** Takes all addresses of an ident away. */
     List<Cidr> removeAll(String ident) {
+        version++;
         Holding removed = holdings.remove(ident);
         return removed == null ? List.of() : removed.cidrs();
     }
@@ -97,6 +106,7 @@ public final class Claims {
     }
 
     void replaceAll(Map<String, Holding> others) {
+        version++;
         holdings.clear();
         holdings.putAll(others);
     }

@@ -22,13 +22,19 @@ final class Conflicts {
 
     private final Map<PeerName, Conflict> byTeller = new LinkedHashMap<>();
     private final Map<PeerName, Ring> rings = new LinkedHashMap<>();
+    private long version;
+
+    /** A number that grows with every change. */
+    long version() {
+        return version;
+    }
 
     /**
      * Forgets the conflict with a peer whose ring agrees with ours now; returns whether there was
      * one.
      */
     boolean settled(PeerName teller) {
-        rings.remove(teller);
+        version += rings.remove(teller) == null ? 0 : 1;
         return byTeller.remove(teller) != null;
     }
 
@@ -40,6 +46,7 @@ final class Conflicts {
             return false;
         }
         long since = before == null ? conflict.sinceSeconds() : before.sinceSeconds();
+        version++;
         rings.put(teller, theirs);
         byTeller.put(teller, new Conflict(teller, conflict.reason(), conflict.disputes(), since));
         return before == null || !before.disputes().equals(conflict.disputes());
@@ -49,10 +56,11 @@ final class Conflicts {
     void forgetGone(Predicate<PeerName> isGone) {
         byTeller.entrySet()
                 .removeIf(e -> e.getValue().disputes().isEmpty() && isGone.test(e.getKey()));
-        rings.keySet().retainAll(byTeller.keySet());
+        version += rings.keySet().retainAll(byTeller.keySet()) ? 1 : 0;
     }
 
     void clear() {
+        version++;
         byTeller.clear();
         rings.clear();
     }

@@ -26,6 +26,7 @@ final class Departure {
         if (name.isEmpty() || name.get().equals(estate.self())) {
             return false;
         }
+        estate.others().remove(name.get());
         Ring before = estate.ring();
         estate.ring(before.transfer(name.get(), estate.self()));
         return !estate.ring().equals(before);
@@ -62,6 +63,7 @@ final class Departure {
             estate.leave(peer);
             messenger.broadcastChanges(before);
         });
+        estate.gate().left();
         estate.space().clear();
     }
 

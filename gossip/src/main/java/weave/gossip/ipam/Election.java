@@ -11,6 +11,9 @@ final class Election {
     private final Runnable ringUpdated;
     private boolean waiting;
 
+    /** Whether a ring is wanted, but this peer may not vote yet. */
+    private boolean deferred;
+
     /**
      * @param ringUpdated called when there is a ring
      */
@@ -22,12 +25,21 @@ final class Election {
 
     /** Whether an election was started here and is not over. */
     boolean isWaiting() {
-        return waiting;
+        return waiting || deferred;
     }
 
     /** Starts an election if there is neither a ring nor an election. */
     void begin() {
         if (!estate.ring().isEmpty() || waiting) {
+            return;
+        }
+        deferred = !estate.gate().mayVote() || !estate.mesh().arePeersKnown();
+        if (deferred) {
+            return;
+        }
+        IpamInit init = estate.config().init();
+        if (init.mode() == IpamInit.Mode.SEED) {
+            divide(init.seeds());
             return;
         }
         waiting = true;
@@ -36,6 +48,13 @@ final class Election {
         }
         propose();
         decideIfAgreed();
+    }
+
+    /** Starts what had to be deferred, if it may start by now. */
+    void resume() {
+        if (deferred) {
+            begin();
+        }
     }
 
     /**
@@ -54,7 +73,7 @@ final class Election {
     /** Takes what another peer knows of the election. */
     void heard(Map<PaxosNode, PaxosClaims> theirs) {
         Paxos paxos = estate.paxos();
-        if (!paxos.isElector() || !paxos.update(theirs)) {
+        if (!estate.gate().mayVote() || !paxos.isElector() || !paxos.update(theirs)) {
             return;
         }
         estate.journal().changed();
@@ -74,6 +93,7 @@ final class Election {
     /** Makes a ring that is divided among these peers. */
     void divide(List<PeerName> among) {
         estate.ring(Ring.divided(estate.universe(), estate.self(), among));
+        estate.recovery(Recovery.NONE);
         ringUpdated.run();
         messenger.broadcast();
     }
@@ -81,11 +101,15 @@ final class Election {
     /** Ends the election, because there is a ring. */
     void over() {
         waiting = false;
+        deferred = false;
         estate.forgetElection();
     }
 
     /** Says for people how far the election has come. */
     String progress() {
+        if (deferred) {
+            return "this host has no saved ring, and asks all its peers for one first";
+        }
         return "quorum " + estate.paxos().quorum() + ", known " + estate.paxos().known().size();
     }
 

@@ -1,11 +1,14 @@
 package weave.gossip.ipam;
 
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 
 /**
@@ -17,31 +20,61 @@ final class Estate {
     /** The most nicknames that are kept, more than any mesh has peers. */
     private static final int NICKNAMES_MAX = 8192;
 
-    private final IpamConfig config;
     private final IpamMesh mesh;
     private final Space space = new Space();
     private final Claims claims = new Claims();
+    private final LocalUses uses = new LocalUses(claims);
+    private final UsageTable others = new UsageTable();
     private final Conflicts conflicts = new Conflicts();
+    private final LostReservations lostReservations = new LostReservations();
     private final Map<PeerName, String> nicknames = new LinkedHashMap<>();
     private final Journal journal;
     private final PaxosNode voter;
+    private final AllocationGate gate;
+
+    /** Other threads read the range. */
+    private volatile IpamConfig config;
+
     private Paxos paxos;
     private Ring ring;
-    private boolean frozen;
-    private boolean outdated;
+    private Recovery recovery;
+    private UsageRecord published;
+    private UnaryOperator<String> names = UnaryOperator.identity();
+    private boolean isElector;
+    private long rankChanges;
+    private Restrictions restrictions;
+    private long restrictionsVersion;
 
     Estate(IpamConfig config, IpamMesh mesh, IpamStore store, SavedIpam saved) {
         this.config = config;
         this.mesh = mesh;
+        this.gate = new AllocationGate(mesh);
         this.ring = saved.ring();
         this.voter = saved.voter();
-        this.paxos = newPaxos();
+        this.recovery = saved.recovery();
+        this.isElector = config.init().mode() != IpamInit.Mode.OBSERVER;
+        this.paxos = new Paxos(voter, isElector);
         this.journal = new Journal(store, saved, this::toSave);
         nicknames.put(config.name(), config.nickname());
         paxos.restore(saved.election());
         claims.replaceAll(saved.holdings());
         spaceFollowsRing();
-        outdated = mesh.inherits() && !ring.ownedBy(self()).isEmpty();
+    }
+
+    /** Takes the host's interfaces into account; called before anything else. */
+    void begin(HostInventory inventory) {
+        uses.begin(inventory);
+        spaceFollowsRing();
+        boolean hasUnknownAddresses =
+                inventory.addresses().values().stream()
+                        .flatMap(List::stream)
+                        .anyMatch(cidr -> universe().contains(cidr.number()));
+        if (ring.isEmpty() && (inventory.isStateLost() || hasUnknownAddresses)) {
+            recovery(new Recovery(true, List.of()));
+        }
+        if (inventory.isStateLost()) {
+            lostReservations.suspect(config.universe());
+        }
     }
 
     PeerName self() {
@@ -73,6 +106,56 @@ final class Estate {
         return claims;
     }
 
+    /** The addresses in use here. Unfiled ones are added and removed only through this class. */
+    LocalUses uses() {
+        return uses;
+    }
+
+    UsageTable others() {
+        return others;
+    }
+
+    LostReservations lostReservations() {
+        return lostReservations;
+    }
+
+    /** Our record as it was last published; {@code null} before that. */
+    UsageRecord published() {
+        return published;
+    }
+
+    void published(UsageRecord record) {
+        rankChanges += published == null || published.rank() != record.rank() ? 1 : 0;
+        published = record;
+    }
+
+    /** Which addresses may be allocated now. */
+    Restrictions restrictions() {
+        long version =
+                rankChanges
+                        + gate.version()
+                        + journal.version()
+                        + uses.version()
+                        + others.version()
+                        + conflicts.version();
+        if (restrictions == null || version != restrictionsVersion) {
+            restrictions = new Restrictions(this, published);
+            restrictionsVersion = version;
+        }
+        return restrictions;
+    }
+
+    Recovery recovery() {
+        return recovery;
+    }
+
+    void recovery(Recovery changed) {
+        if (!changed.equals(recovery)) {
+            recovery = changed;
+            journal.changed();
+        }
+    }
+
     Paxos paxos() {
         return paxos;
     }
@@ -90,33 +173,41 @@ final class Estate {
         return nicknames;
     }
 
-    /** Whether nothing is handed out or given away, because of a repair or as we are outdated. */
-    boolean isFrozen() {
-        return frozen || outdated;
-    }
-
-    /** Whether others may have taken over what is ours by our disk, and nobody has told us yet. */
-    boolean isOutdated() {
-        return outdated;
-    }
-
-    /** Notes that somebody has told who owns what, or that nobody will. */
-    void upToDate() {
-        outdated = false;
-    }
-
-    void frozen(boolean value) {
-        frozen = value;
+    AllocationGate gate() {
+        return gate;
     }
 
     /** A peer as pages and logs show it, {@code name(nickname)}. */
     String display(PeerName peer) {
-        return peer + "(" + nicknames.getOrDefault(peer, "") + ")";
+        return nicknames.containsKey(peer)
+                ? peer + "(" + nicknames.get(peer) + ")"
+                : others.of(peer).map(UsageRecord::display).orElse(peer + "()");
+    }
+
+    /** Sets the function that turns an ident into the name by which people know its container. */
+    void names(UnaryOperator<String> value) {
+        names = value;
+    }
+
+    /** A holder of an address as messages show it. */
+    String describe(String holder) {
+        return holder.equals(HostInventory.HOST) ? "the bridge" : names.apply(holder);
+    }
+
+    /** The other peers that own a part of the ring or have published a record. */
+    Set<PeerName> knownPeers() {
+        Set<PeerName> known = ring.owners();
+        others.all().forEach(record -> known.add(record.origin()));
+        known.remove(self());
+        return known;
     }
 
     /** Takes another ring; our space follows it. */
     void ring(Ring changed) {
         if (!changed.equals(ring)) {
+            Set<PeerName> removed = ring.owners();
+            removed.removeAll(changed.owners());
+            removed.stream().filter(peer -> !mesh.isReachable(peer)).forEach(others::remove);
             ring = changed;
             journal.changed();
             spaceFollowsRing();
@@ -132,27 +223,38 @@ final class Estate {
         }
     }
 
-    /** Holds back exactly the ranges that are disputed now. */
-    void conflictsChanged() {
-        space.withhold(conflicts.disputedRanges());
+    /** Starts anew with another range. The claims stay. */
+    void changeRange(IpamConfig changed) {
+        boolean hadPeers = !knownPeers().isEmpty();
+        config = changed;
+        ring = Ring.empty(universe(), self());
+        recovery = new Recovery(hadPeers, List.of());
+        gate.mayVote(!hadPeers);
+        conflicts.clear();
+        forgetElection();
+        spaceFollowsRing();
+        journal.changed();
     }
 
-    /** Addresses of the universe that somebody here has, whoever owns them in the ring. */
+    /** Addresses of the universe that are claimed or in use here, whoever owns them in the ring. */
     List<AddressRange> addressesInUse() {
         AddressSet used = new AddressSet();
-        for (Claims.Holding holding : claims.all().values()) {
-            for (Cidr cidr : holding.cidrs()) {
-                if (universe().contains(cidr.number())) {
-                    used.add(AddressRange.of(cidr.number()));
-                }
-            }
-        }
+        taken().filter(universe()::contains).forEach(address -> used.add(AddressRange.of(address)));
         return used.ranges();
+    }
+
+    /** Whether any address of a range is in use here or not ours. Dormant claims do not count. */
+    boolean isAnyInUse(AddressRange range) {
+        return space.isAnyInUse(range)
+                && (!AddressSet.of(ring.ownedBy(self())).containsAll(range)
+                        || !uses.active().subMap(range.start(), range.end()).isEmpty());
     }
 
     /** Gives the lowest free address to an ident; empty if there is none. */
     OptionalLong allocate(String ident, Cidr subnet, boolean isContainer) {
-        OptionalLong address = isFrozen() ? OptionalLong.empty() : space.allocate(subnet.hosts());
+        space.withhold(restrictions().withheldFrom(self()));
+        OptionalLong address =
+                gate.isClosed() ? OptionalLong.empty() : space.allocate(subnet.hosts());
         if (address.isPresent()) {
             claims.add(ident, new Cidr(address.getAsLong(), subnet.prefixLength()), isContainer);
             journal.changed();
@@ -167,39 +269,76 @@ final class Estate {
         journal.changed();
     }
 
+    /** Files an address that is on an interface under an ident, whoever else has it. */
+    void adopt(String ident, Cidr cidr, boolean isContainer) {
+        boolean isNew = claims.of(ident, AddressRange.of(cidr.number())).isEmpty();
+        if (isNew) {
+            own(ident, cidr, isContainer);
+        }
+        if (isNew || uses.wake(ident, cidr.number())) {
+            uses.filed(ident, cidr.number());
+        } else {
+            uses.removeUnfiled(ident, cidr.number());
+        }
+    }
+
+    /** Notes that an address is configured although no claim for it is granted. */
+    void addUnfiled(String holder, Cidr cidr) {
+        uses.addUnfiled(holder, cidr);
+        space.claim(cidr.number());
+    }
+
     /** Takes all addresses of an ident back. */
     List<Cidr> releaseAll(String ident) {
         List<Cidr> released = claims.removeAll(ident);
+        released.forEach(cidr -> uses.wake(ident, cidr.number()));
         if (!released.isEmpty()) {
-            released.forEach(cidr -> space.release(cidr.number()));
-            spaceFollowsRing();
             journal.changed();
+        }
+        if (uses.removeUnfiled(ident) || !released.isEmpty()) {
+            spaceFollowsRing();
         }
         return released;
     }
 
-    /** Takes one address of an ident back; returns whether the ident had it. */
+    /** Takes one address of an ident back; returns whether the ident had a claim to it. */
     boolean release(String ident, long address) {
         boolean had = claims.remove(ident, address).isPresent();
         if (had) {
-            space.release(address);
-            spaceFollowsRing();
+            uses.wake(ident, address);
             journal.changed();
         }
+        if (uses.removeUnfiled(ident, address) || had) {
+            spaceFollowsRing();
+        }
         return had;
+    }
+
+    /** Notes that a container has ended: its claims stay, but its addresses are not in use. */
+    void suspend(String ident) {
+        uses.suspend(ident);
+        if (uses.removeUnfiled(ident)) {
+            spaceFollowsRing();
+        }
     }
 
     /** Files an address that is in use under another ident; at no moment is it free. */
     void handOver(String from, String to, long address) {
         if (claims.handOver(from, to, address)) {
+            if (uses.wake(from, address)) {
+                uses.filed(to, address);
+            }
             journal.changed();
         }
     }
 
     /** Gives a block from a range to another peer; empty if there is none to give. */
     AddressRange donate(AddressRange from, PeerName to) {
+        space.withhold(restrictions().withheldFrom(to));
         AddressRange given =
-                isFrozen() ? new AddressRange(0, 0) : space.donate(from.intersection(universe()));
+                gate.isClosed() || journal.trouble().isPresent()
+                        ? new AddressRange(0, 0)
+                        : space.donate(from.intersection(universe()));
         if (!given.isEmpty()) {
             ring(ring.grant(given, to));
         }
@@ -217,9 +356,15 @@ final class Estate {
     void forgetElection() {
         int quorum = paxos.quorum();
         if (!paxos.known().isEmpty() || quorum != 0) {
-            paxos = newPaxos();
+            paxos = new Paxos(voter, isElector);
             journal.changed();
         }
+    }
+
+    /** Makes an observer vote. */
+    void becomeElector() {
+        isElector = true;
+        paxos = new Paxos(voter, true);
     }
 
     void learnNicknames(Map<PeerName, String> theirs) {
@@ -232,8 +377,7 @@ final class Estate {
 
     /** Forgets nicknames of peers that are neither in the ring nor in the mesh. */
     void pruneNicknames() {
-        Set<PeerName> owners = new HashSet<>();
-        ring.entries().forEach(entry -> owners.add(entry.peer()));
+        Set<PeerName> owners = ring.owners();
         nicknames
                 .keySet()
                 .removeIf(peer ->
@@ -242,17 +386,27 @@ final class Estate {
 
     /** Takes for free what belongs to us in the ring and nobody here has. */
     private void spaceFollowsRing() {
-        space.set(ring.ownedBy(self()));
-        claims.all()
-                .values()
-                .forEach(holding -> holding.cidrs().forEach(c -> space.claim(c.number())));
+        space.clear();
+        space.add(gate.hasLeft() ? List.of() : ring.ownedBy(self()));
+        taken().forEach(space::claim);
     }
 
-    private Paxos newPaxos() {
-        return new Paxos(voter, config.init().mode() != IpamInit.Mode.OBSERVER);
+    /** The addresses that are claimed or in use here. */
+    private LongStream taken() {
+        return Stream.concat(
+                        claims.all().values().stream().map(Claims.Holding::cidrs),
+                        uses.unfiled().values().stream())
+                .flatMap(List::stream)
+                .mapToLong(Cidr::number);
     }
 
     private SavedIpam toSave() {
-        return new SavedIpam(ring, claims.all(), voter, paxos.known());
+        return new SavedIpam(
+                ring,
+                claims.all(),
+                voter,
+                paxos.known(),
+                recovery,
+                Optional.of(config.defaultSubnet()));
     }
 }

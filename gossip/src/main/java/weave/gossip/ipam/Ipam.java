@@ -4,8 +4,10 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import weave.gossip.channel.GossipChannel;
 import weave.gossip.channel.GossipSender;
@@ -21,22 +23,20 @@ public final class Ipam {
     private static final Logger LOG = System.getLogger(Allocator.LOGGER);
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** After which a peer that nobody talks to believes its disk. */
-    private static final long LONELY_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     private final ControlLoop loop;
     private final Allocator allocator;
+    private final Safeguards safeguards;
     private Cancellable nextTick = () -> {};
-    private Cancellable trust = () -> {};
 
-    private Ipam(ControlLoop loop, Allocator allocator) {
+    private Ipam(ControlLoop loop, Allocator allocator, Safeguards safeguards) {
+        this.safeguards = safeguards;
         this.loop = loop;
         this.allocator = allocator;
     }
 
     /**
-     * Starts with what was saved under the same name and for the same range. Called on the control
-     * loop.
+     * Starts with what was saved under the same name, and takes every saved address to be in use.
+     * Called on the control loop.
      *
      * @param channels registers a channel under a name
      * @param random draws the number under which we vote, and whom to ask for space
@@ -49,14 +49,47 @@ public final class Ipam {
             BiFunction<String, GossipChannel, GossipSender> channels,
             RandomGenerator random,
             Clock clock) {
-        Estate estate = new Estate(config, mesh, store, saved(config, store, random));
+        return start(config, loop, mesh, store, channels, random, clock, _ -> {});
+    }
+
+    /**
+     * The same on a host whose interfaces have been read. As the allocator does not exist before
+     * that, no start order lets it allocate an address that is on one of them.
+     */
+    public static Ipam start(
+            IpamConfig config,
+            HostInventory inventory,
+            ControlLoop loop,
+            IpamMesh mesh,
+            IpamStore store,
+            BiFunction<String, GossipChannel, GossipSender> channels,
+            RandomGenerator random,
+            Clock clock) {
+        return start(config, loop, mesh, store, channels, random, clock, e -> e.begin(inventory));
+    }
+
+    private static Ipam start(
+            IpamConfig config,
+            ControlLoop loop,
+            IpamMesh mesh,
+            IpamStore store,
+            BiFunction<String, GossipChannel, GossipSender> channels,
+            RandomGenerator random,
+            Clock clock,
+            Consumer<Estate> prepare) {
+        SavedIpam saved = saved(config, store, random);
+        Estate estate = new Estate(RangeChange.initial(config, saved), mesh, store, saved);
+        prepare.accept(estate);
         Allocator allocator =
                 new Allocator(
                         estate,
                         random,
                         loop::nanoTime,
                         () -> TimeUnit.MILLISECONDS.toSeconds(clock.millis()));
-        Ipam ipam = new Ipam(loop, allocator);
+        Safeguards safeguards = allocator.safeguards(config, loop, clock.millis());
+        // First, so that a new neighbour gets our record before our ring.
+        safeguards.register(channels);
+        Ipam ipam = new Ipam(loop, allocator, safeguards);
         Repair repair = new Repair(allocator, estate, loop, random);
         repair.sender(channels.apply(Repair.NAME, repair));
         allocator.repair(repair);
@@ -65,9 +98,7 @@ public final class Ipam {
         deltas.sender(channels.apply(IpamDeltas.NAME, deltas));
         allocator.start(channels.apply(IpamChannel.NAME, channel));
         ipam.schedule();
-        if (estate.isOutdated()) {
-            ipam.trust = loop.schedule(LONELY_NANOS, () -> allocator.event(allocator::upToDate));
-        }
+        safeguards.start();
         return ipam;
     }
 
@@ -78,7 +109,7 @@ public final class Ipam {
     /** Ends: nothing is tried again any more. Called on the control loop. */
     public void stop() {
         nextTick.cancel();
-        trust.cancel();
+        safeguards.stop();
     }
 
     private void schedule() {
@@ -110,15 +141,18 @@ public final class Ipam {
             LOG.log(Level.INFO, "Deleting persisted data for peername " + saved.ring().self());
             return fresh;
         }
-        if (!saved.ring().universe().equals(universe)) {
-            LOG.log(
-                    Level.INFO,
-                    "Deleting persisted data for IPAM range "
-                            + saved.ring().universe()
-                            + "; our range is "
-                            + universe);
+        if (!saved.ring().isConsistent() || saved.ring().universe().cidrs().size() != 1) {
             return fresh;
         }
-        return saved.ring().isConsistent() ? saved : fresh;
+        boolean isForOtherRange = !saved.ring().universe().equals(universe);
+        return isForOtherRange && saved.ring().isEmpty()
+                ? new SavedIpam(
+                        fresh.ring(),
+                        saved.holdings(),
+                        fresh.voter(),
+                        Map.of(),
+                        saved.recovery(),
+                        Optional.empty())
+                : saved;
     }
 }

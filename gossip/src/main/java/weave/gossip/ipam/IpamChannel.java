@@ -88,6 +88,7 @@ final class IpamChannel implements GossipChannel {
         estate.learnNicknames(gossip.nicknames());
         if (gossip.ring() != null) {
             merge(gossip.ring());
+            allocator.ringHeard(gossip.ring().self());
         } else if (!estate.ring().isEmpty()) {
             if (!source.equals(PeerName.NONE)) {
                 messenger.sendRing(source);
@@ -99,9 +100,18 @@ final class IpamChannel implements GossipChannel {
         }
     }
 
+    /** Merges the disputed rings again, because the addresses in use may have been released. */
+    void reconsider() {
+        for (Conflict conflict : estate.conflicts().all()) {
+            if (!conflict.disputes().isEmpty()) {
+                estate.conflicts().ringOf(conflict.teller()).ifPresent(this::merge);
+            }
+        }
+    }
+
     private void merge(Ring theirs) {
         RingMerge.Result result =
-                RingMerge.merge(estate.ring(), theirs, estate.space()::isAnyInUse);
+                RingMerge.mergeYielding(estate.ring(), theirs, estate::isAnyInUse);
         PeerName teller = theirs.self();
         boolean isAgreed =
                 result.refusal() == RingMerge.Refusal.NONE && result.disputes().isEmpty();
@@ -111,7 +121,6 @@ final class IpamChannel implements GossipChannel {
             note(teller, theirs, result);
         }
         taken(result);
-        allocator.upToDate();
     }
 
     /** Notes that a peer's whole ring does not contradict ours. */
@@ -123,8 +132,11 @@ final class IpamChannel implements GossipChannel {
 
     /** Takes over the result of a merge. */
     void taken(RingMerge.Result result) {
+        boolean isFirst = estate.ring().isEmpty() && !result.ring().isEmpty();
         estate.ring(result.ring());
-        estate.conflictsChanged();
+        if (isFirst) {
+            allocator.firstRingReceived();
+        }
         if (result.updated()) {
             estate.pruneNicknames();
             allocator.ringUpdated();
@@ -176,8 +188,9 @@ final class IpamChannel implements GossipChannel {
         }
         Ring before = estate.ring();
         if (!estate.donate(wanted, asker).isEmpty()) {
+            allocator.granted(asker);
             messenger.broadcastChanges(before);
-        } else if (!estate.isFrozen()) {
+        } else if (!estate.gate().isClosed()) {
             messenger.denySpace(asker, wanted);
         }
         messenger.sendRing(asker);

@@ -110,8 +110,7 @@ final class IpamDeltas implements GossipChannel {
                         && RingDigest.hash(ring) == digest.hash();
         if (isSame) {
             channel.agreed(digest.teller());
-            estate.conflictsChanged();
-            allocator.upToDate();
+            allocator.ringHeard(digest.teller());
         } else {
             ask(digest.teller(), digest.origin());
         }
@@ -125,7 +124,7 @@ final class IpamDeltas implements GossipChannel {
             ask(news.teller(), news.origin());
             return;
         }
-        RingMerge.Result result = RingMerge.merge(ours, theirs.get(), estate.space()::isAnyInUse);
+        RingMerge.Result result = RingMerge.mergeYielding(ours, theirs.get(), estate::isAnyInUse);
         if (result.refusal() == RingMerge.Refusal.NONE && result.disputes().isEmpty()) {
             estate.learnNicknames(news.nicknames());
             channel.taken(result);

@@ -7,4 +7,10 @@ public final class IpamException extends Exception {
     public IpamException(String reason) {
         super(reason);
     }
+
+    /** A refusal because the state cannot be written. */
+    static IpamException unsaved(String cause) {
+        return new IpamException(
+                "addresses cannot be saved: " + cause + "; make the disk writable and try again");
+    }
 }

@@ -1,6 +1,8 @@
 package weave.gossip.ipam;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import weave.core.peer.PeerName;
 
 /** All that address management needs to know of the mesh. Called on the control loop only. */
@@ -28,5 +30,20 @@ public interface IpamMesh {
      */
     default boolean inherits() {
         return false;
+    }
+
+    /** Whether the configured peers, or the cluster's nodes, are known by now. */
+    default boolean arePeersKnown() {
+        return true;
+    }
+
+    /** The configured peers that the mesh does not reach, as they were given. */
+    default List<String> missingPeers() {
+        return List.of();
+    }
+
+    /** What this peer waits for before it may use the ranges of its name; empty if it may. */
+    default Optional<String> hold() {
+        return Optional.empty();
     }
 }

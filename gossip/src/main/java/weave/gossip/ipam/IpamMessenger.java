@@ -64,12 +64,13 @@ final class IpamMessenger {
 
     void denySpace(PeerName asker, AddressRange wanted) {
         estate.journal()
-                .then(() ->
+                .thenAnyway(() ->
                         sender.unicast(asker, of(SPACE_REQUEST_DENIED, IpamCodec.encode(wanted))));
     }
 
+    /** Sends the ring as it is on the disk, which is safe also after a failed save. */
     void sendRing(PeerName to) {
-        estate.journal().then(() -> sender.unicast(to, of(RING_UPDATE, state())));
+        estate.journal().thenAnyway(() -> sender.unicast(to, of(RING_UPDATE, state())));
     }
 
     /** Tells everybody all our state. */

@@ -63,7 +63,7 @@ public record IpamStatus(
      *
      * @param peer the peer that told it, {@code name(nickname)}
      * @param reason one line for people
-     * @param ranges the disputed addresses; empty if the rings have nothing to do with each other
+     * @param ranges the addresses that are held back here because of it
      */
     public record ConflictText(String peer, String reason, List<String> ranges) {
         public ConflictText {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
 final class Journal {
     private final IpamStore store;
     private final Supplier<SavedIpam> current;
-    private final List<Runnable> asked = new ArrayList<>();
+    private final List<Effect> asked = new ArrayList<>();
     private final Deque<Effect> waiting = new ArrayDeque<>();
     private SavedIpam durable;
     private String trouble;
@@ -29,7 +30,12 @@ final class Journal {
     private boolean saving;
     private boolean running;
 
-    private record Effect(long version, Runnable work) {}
+    private Consumer<String> onFailure = _ -> {};
+
+    /**
+     * @param otherwise takes the place of the work if a save fails; {@code null} if the work waits
+     */
+    private record Effect(long version, Runnable work, Consumer<String> otherwise) {}
 
     /**
      * @param durable the state on the disk
@@ -48,7 +54,22 @@ final class Journal {
 
     /** Does something once the state of the next {@link #commit} is saved. */
     void then(Runnable effect) {
-        asked.add(effect);
+        asked.add(new Effect(0, effect, null));
+    }
+
+    /** The same, but if that save fails, {@code otherwise} is called with the reason instead. */
+    void then(Runnable effect, Consumer<String> otherwise) {
+        asked.add(new Effect(0, effect, otherwise));
+    }
+
+    /** Does something when the next save ends, also if it fails. */
+    void thenAnyway(Runnable effect) {
+        then(effect, _ -> effect.run());
+    }
+
+    /** Sets the listener for failed saves. */
+    void onFailure(Consumer<String> listener) {
+        onFailure = listener;
     }
 
     /**
@@ -56,8 +77,8 @@ final class Journal {
      * wait.
      */
     void commit() {
-        for (Runnable effect : asked) {
-            waiting.add(new Effect(version, effect));
+        for (Effect effect : asked) {
+            waiting.add(new Effect(version, effect.work(), effect.otherwise()));
         }
         asked.clear();
         if (version > durableVersion && !saving) {
@@ -103,6 +124,11 @@ final class Journal {
                 save();
             }
             run();
+        } else {
+            List<Effect> failed = waiting.stream().filter(e -> e.otherwise() != null).toList();
+            waiting.removeIf(effect -> effect.otherwise() != null);
+            failed.forEach(effect -> effect.otherwise().accept(reason));
+            onFailure.accept(reason);
         }
     }
 

@@ -2,8 +2,11 @@ package weave.gossip.ipam;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import weave.core.peer.PeerName;
 
 /** Keeps the operations that are not over, and tries them again. */
@@ -71,6 +74,27 @@ final class Operations {
         }
     }
 
+    /** Fails the operations that are not answered, because the state cannot be saved. */
+    void refuseAll(String cause) {
+        all().stream().filter(operation -> operation.refuse(cause)).forEach(this::forget);
+        List<CompletableFuture<Void>> refused = List.copyOf(primings);
+        primings.clear();
+        refused.forEach(answer -> answer.completeExceptionally(IpamException.unsaved(cause)));
+    }
+
+    /** The addresses that pending claims ask for. */
+    Set<Long> claimed() {
+        return claims.stream().map(claim -> claim.cidr().number()).collect(Collectors.toSet());
+    }
+
+    /** Gives up the claims of an ident that were answered before they were granted. */
+    void withdraw(String ident, LongPredicate addresses) {
+        claims.removeIf(claim ->
+                claim.isConfigured()
+                        && claim.holder().equals(ident)
+                        && addresses.test(claim.cidr().number()));
+    }
+
     void cancelFor(String ident) {
         all().stream().filter(o -> o.ident().equals(ident)).forEach(this::cancel);
     }
@@ -116,14 +140,14 @@ final class Operations {
 
     private void saving(AllocateOperation operation) {
         unsaved.add(operation);
-        estate.journal().then(() -> unsaved.remove(operation));
+        estate.journal().thenAnyway(() -> unsaved.remove(operation));
     }
 
     private void primeIfRing() {
         if (!estate.ring().isEmpty() && !primings.isEmpty()) {
             List<CompletableFuture<Void>> primed = List.copyOf(primings);
             primings.clear();
-            estate.journal().then(() -> primed.forEach(answer -> answer.complete(null)));
+            estate.journal().thenAnyway(() -> primed.forEach(answer -> answer.complete(null)));
         }
     }
 }

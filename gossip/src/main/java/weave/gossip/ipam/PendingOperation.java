@@ -14,6 +14,9 @@ interface PendingOperation {
     /** One line that says what the operation waits for. */
     String waitingFor();
 
+    /** Fails the operation because the state cannot be saved; returns whether it is over. */
+    boolean refuse(String cause);
+
     /** Gives the operation up. */
     void cancel();
 }

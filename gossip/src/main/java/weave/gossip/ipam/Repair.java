@@ -238,7 +238,6 @@ final class Repair implements GossipChannel {
         LOG.log(Level.INFO, "IPAM: ring repaired by " + estate.display(source));
         estate.conflicts().clear();
         estate.ring(ours);
-        estate.conflictsChanged();
         unfreeze();
         allocator.ringUpdated();
     }
@@ -258,7 +257,7 @@ final class Repair implements GossipChannel {
     }
 
     private void freeze() {
-        estate.frozen(true);
+        estate.gate().repairing(true);
         thaw.cancel();
         thaw =
                 loop.schedule(
@@ -271,7 +270,7 @@ final class Repair implements GossipChannel {
 
     private void unfreeze() {
         thaw.cancel();
-        estate.frozen(false);
+        estate.gate().repairing(false);
     }
 
     private static Optional<RepairMessage> read(byte[] data) {

@@ -2,8 +2,10 @@ package weave.gossip.ipam;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import weave.core.peer.PeerName;
@@ -129,6 +131,22 @@ public record Ring(
             }
         }
         return owned;
+    }
+
+    /** The peers that own an entry, in a set that the caller may change. */
+    Set<PeerName> owners() {
+        Set<PeerName> owners = new LinkedHashSet<>();
+        entries.forEach(entry -> owners.add(entry.peer()));
+        return owners;
+    }
+
+    /** How many of a peer's addresses were in use when it last reported. */
+    long usedBy(PeerName peer) {
+        long used = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            used += entries.get(i).peer().equals(peer) ? sizeAt(i) - entries.get(i).free() : 0;
+        }
+        return used;
     }
 
     /** Whether every entry is in its place and none has more free than addresses. */

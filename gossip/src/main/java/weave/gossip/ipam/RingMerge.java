@@ -20,6 +20,7 @@ final class RingMerge {
     private final Ring ours;
     private final Ring theirs;
     private final Predicate<AddressRange> inUse;
+    private final boolean yieldsTail;
     private final List<RingEntry> merged = new ArrayList<>();
     private final List<Dispute> disputes = new ArrayList<>();
 
@@ -48,7 +49,8 @@ final class RingMerge {
         }
     }
 
-    private RingMerge(Ring ours, Ring theirs, Predicate<AddressRange> inUse) {
+    private RingMerge(Ring ours, Ring theirs, Predicate<AddressRange> inUse, boolean yieldsTail) {
+        this.yieldsTail = yieldsTail;
         this.ours = ours;
         this.theirs = theirs;
         this.inUse = inUse;
@@ -61,25 +63,45 @@ final class RingMerge {
      * @param inUse whether any of these addresses, which are ours so far, is in use
      */
     static Result merge(Ring ours, Ring theirs, Predicate<AddressRange> inUse) {
+        return merge(ours, theirs, inUse, false);
+    }
+
+    /**
+     * The same, but an entry behind our last one is a dispute only if it would take an address in
+     * use. Weave Net always disputes it, which strands a peer whose state file was rolled back.
+     */
+    static Result mergeYielding(Ring ours, Ring theirs, Predicate<AddressRange> inUse) {
+        return merge(ours, theirs, inUse, true);
+    }
+
+    private static Result merge(
+            Ring ours, Ring theirs, Predicate<AddressRange> inUse, boolean yieldsTail) {
         Refusal refusal = refusal(ours, theirs);
         if (refusal != Refusal.NONE) {
             return new Result(ours, false, List.of(), refusal);
         }
-        return new RingMerge(ours, theirs, inUse).walk();
+        return new RingMerge(ours, theirs, inUse, yieldsTail).walk();
+    }
+
+    /** Whether two rings were divided separately, so that each gives away the other's ranges. */
+    static boolean isUnrelated(Ring ours, Ring theirs) {
+        return !theirs.universe().equals(ours.universe()) || haveOtherSeeds(ours, theirs);
+    }
+
+    private static boolean haveOtherSeeds(Ring ours, Ring theirs) {
+        return !ours.seeds().isEmpty()
+                && !theirs.seeds().isEmpty()
+                && !ours.seeds().equals(theirs.seeds());
     }
 
     private static Refusal refusal(Ring ours, Ring theirs) {
-        boolean differentSeeds =
-                !ours.seeds().isEmpty()
-                        && !theirs.seeds().isEmpty()
-                        && !ours.seeds().equals(theirs.seeds());
         if (!theirs.universe().equals(ours.universe())) {
             return Refusal.OTHER_RANGE;
         }
         if (!isSane(theirs)) {
             return Refusal.INCONSISTENT;
         }
-        return differentSeeds ? Refusal.OTHER_SEEDS : Refusal.NONE;
+        return haveOtherSeeds(ours, theirs) ? Refusal.OTHER_SEEDS : Refusal.NONE;
     }
 
     private static boolean isSane(Ring ring) {
@@ -153,10 +175,13 @@ final class RingMerge {
     /** Takes an entry for a token that only they have, behind all of ours. */
     private void append(RingEntry t) {
         if (wouldTakeFromUs(t)) {
-            dispute(t, t.token(), ours.entries().getFirst().token());
-        } else {
-            take(t);
+            long end = ours.entries().getFirst().token();
+            if (!yieldsTail || isAnyInUse(t.token(), end)) {
+                dispute(t, t.token(), end);
+                return;
+            }
         }
+        take(t);
     }
 
     private boolean wouldTakeFromUs(RingEntry t) {

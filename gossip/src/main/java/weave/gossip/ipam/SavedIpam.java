@@ -3,6 +3,7 @@ package weave.gossip.ipam;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import weave.core.peer.PeerName;
 import weave.gossip.gob.GobException;
 import weave.gossip.gob.GobField;
@@ -16,16 +17,21 @@ import weave.gossip.gob.GobType;
  * @param holdings the addresses of each ident here
  * @param voter the name and number under which we vote
  * @param election what is known of the vote; empty once there is a ring
+ * @param defaultSubnet the one in use with the ring's range; empty in an earlier release's state
  */
 record SavedIpam(
         Ring ring,
         Map<String, Claims.Holding> holdings,
         PaxosNode voter,
-        Map<PaxosNode, PaxosClaims> election) {
+        Map<PaxosNode, PaxosClaims> election,
+        Recovery recovery,
+        Optional<Cidr> defaultSubnet) {
     private static final String RING = "ipam-ring";
     private static final String HOLDINGS = "ipam-addresses";
     private static final String VOTER = "ipam-voter";
     private static final String ELECTION = "ipam-election";
+    private static final String RECOVERY = "ipam-recovery";
+    private static final String DEFAULT_SUBNET = "ipam-default-subnet";
 
     private static final GobField<Long> ADDRESS =
             new GobField<>("Addr", GobType.uint(Integer.SIZE));
@@ -58,12 +64,28 @@ record SavedIpam(
         election = new LinkedHashMap<>(election);
     }
 
+    SavedIpam(
+            Ring ring,
+            Map<String, Claims.Holding> holdings,
+            PaxosNode voter,
+            Map<PaxosNode, PaxosClaims> election) {
+        this(ring, holdings, voter, election, Recovery.NONE, Optional.empty());
+    }
+
+    /** Whether an ident's claim to an address is part of this state. */
+    boolean holds(String ident, long address) {
+        Claims.Holding holding = holdings.get(ident);
+        return holding != null && holding.cidrs().stream().anyMatch(c -> c.number() == address);
+    }
+
     Map<String, byte[]> encode() {
         Map<String, byte[]> values = new LinkedHashMap<>();
         values.put(RING, IpamCodec.encode(IpamCodec.RING, ring));
         values.put(HOLDINGS, IpamCodec.encode(HOLDINGS_TYPE, holdings));
         values.put(VOTER, IpamCodec.encode(GobType.UINT, voter.uid()));
         values.put(ELECTION, IpamCodec.encode(IpamCodec.ELECTION, election));
+        values.put(RECOVERY, IpamCodec.encode(Recovery.TYPE, recovery));
+        defaultSubnet.ifPresent(cidr -> values.put(DEFAULT_SUBNET, IpamCodec.encode(CIDR, cidr)));
         return values;
     }
 
@@ -81,7 +103,9 @@ record SavedIpam(
                 ring,
                 decode(values, HOLDINGS, HOLDINGS_TYPE, fresh.holdings),
                 new PaxosNode(name, decode(values, VOTER, GobType.UINT, fresh.voter.uid())),
-                decode(values, ELECTION, IpamCodec.ELECTION, fresh.election));
+                decode(values, ELECTION, IpamCodec.ELECTION, fresh.election),
+                decode(values, RECOVERY, Recovery.TYPE, fresh.recovery),
+                Optional.ofNullable(decode(values, DEFAULT_SUBNET, CIDR, null)));
     }
 
     private static <T> T decode(Map<String, byte[]> values, String key, GobType<T> type, T missing)

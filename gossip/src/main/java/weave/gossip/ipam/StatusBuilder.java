@@ -53,6 +53,10 @@ final class StatusBuilder {
     private IpamStatus.ConflictText text(Conflict conflict) {
         Set<String> ranges = new TreeSet<>();
         conflict.disputes().forEach(dispute -> ranges.add(dispute.range().toString()));
+        AddressSet held = estate.restrictions().contested().get(conflict.teller());
+        if (ranges.isEmpty() && held != null) {
+            held.ranges().forEach(range -> ranges.add(range.toString()));
+        }
         return new IpamStatus.ConflictText(
                 estate.display(conflict.teller()), conflict.reason(), List.copyOf(ranges));
     }

@@ -107,19 +107,18 @@ class AllocatorTest {
     }
 
     @Test
-    void shouldSayWhatIsWrongWhenItCannotSave() {
+    void shouldRefuseAtOnceAndKeepNothingWhenItCannotSave() {
         store.finish(null);
         CompletableFuture<Cidr> answer = allocator.allocate("c1", UNIVERSE, true);
         store.waiting.accept("No space left on device");
-        assertFalse(answer.isDone());
-        assertEquals("No space left on device", allocator.status().trouble());
         assertEquals(
-                "the disk: No space left on device",
-                allocator.status().allocations().getFirst().reason());
-        allocator.tick();
-        store.finish(null);
-        assertTrue(answer.isDone());
+                "addresses cannot be saved: No space left on device; make the disk writable and"
+                        + " try again",
+                LoneAllocator.outcome(answer));
+        assertEquals("No space left on device", allocator.status().trouble());
         assertEquals(List.of(), allocator.status().allocations());
+        assertEquals(Map.of(), allocator.all());
+        assertEquals("10.32.0.1/24", allocated("c2").join().toString());
     }
 
     @Test

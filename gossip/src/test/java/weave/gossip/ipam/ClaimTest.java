@@ -67,7 +67,7 @@ class ClaimTest {
 
     @Test
     void shouldAskNobodyDuringARepair() {
-        ipam.estate.frozen(true);
+        ipam.estate.gate().repairing(true);
         assertEquals("waiting", outcome(ipam.claim("c1", OTHERS)));
         assertEquals(List.of(), ipam.sender.said);
     }

@@ -2,6 +2,7 @@ package weave.gossip.ipam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import weave.core.peer.PeerName;
@@ -39,7 +39,11 @@ class IpamTest {
         assertEquals(Map.of("c1", List.of(Cidr.parse("10.32.0.1/24"))), again.all());
         assertEquals("10.32.0.2/24", again.allocate("c2", UNIVERSE, true).join().toString());
         assertEquals(
-                List.of("IPallocation", "IPallocation-deltas", "weaved-IPallocation"),
+                List.of(
+                        "IPallocation",
+                        "IPallocation-deltas",
+                        "weaved-IPallocation",
+                        "weaved-addresses"),
                 List.copyOf(channels));
     }
 
@@ -79,10 +83,8 @@ class IpamTest {
     }
 
     @Test
-    void shouldStartAnewUnderAnotherNameOrWithAnotherRange() {
+    void shouldStartAnewWhenTheNameIsAnother() {
         assertEquals(Map.of(), started(new PeerName(2), UNIVERSE).allocator().all());
-        allocate();
-        assertEquals(Map.of(), started(SELF, Cidr.parse("10.33.0.0/24")).allocator().all());
     }
 
     @Test
@@ -102,21 +104,21 @@ class IpamTest {
     }
 
     @Test
-    void shouldTryAgainEveryFiveSecondsUntilStopped() {
+    void shouldSaveAgainEveryFiveSecondsUntilStoppedWhenTheDiskHasFailed() {
         Ipam ipam = started(SELF, UNIVERSE);
         store.trouble = "No space left on device";
-        CompletableFuture<Cidr> answer = ipam.allocator().allocate("c2", UNIVERSE, true);
+        ipam.allocator().releaseAll("c1").join();
         store.trouble = null;
         loop.runSeconds(4.9);
-        assertFalse(answer.isDone());
+        assertEquals("No space left on device", ipam.allocator().status().trouble());
         loop.runSeconds(0.2);
-        assertTrue(answer.isDone());
+        assertNull(ipam.allocator().status().trouble());
         store.trouble = "No space left on device";
-        answer = ipam.allocator().allocate("c3", UNIVERSE, true);
+        assertTrue(ipam.allocator().allocate("c3", UNIVERSE, true).isCompletedExceptionally());
         ipam.stop();
         store.trouble = null;
         loop.runSeconds(60);
-        assertFalse(answer.isDone());
+        assertEquals("No space left on device", ipam.allocator().status().trouble());
     }
 
     @Test

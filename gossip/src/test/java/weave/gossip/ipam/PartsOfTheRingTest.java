@@ -48,13 +48,13 @@ class PartsOfTheRingTest {
 
     @Test
     void shouldNeitherGiveNorDenyDuringARepair() throws Exception {
-        ipam.estate.frozen(true);
+        ipam.estate.gate().repairing(true);
         ask(UNIVERSE.range());
         assertEquals(List.of(RING), kinds());
         CompletableFuture<Cidr> answer = ipam.allocator.allocate("c1", UNIVERSE, true);
         assertEquals("the end of a repair", reason());
         assertEquals(List.of(RING), kinds(), "nobody is asked");
-        ipam.estate.frozen(false);
+        ipam.estate.gate().repairing(false);
         ipam.allocator.tick();
         assertEquals("10.32.0.1/24", answer.join().toString());
     }

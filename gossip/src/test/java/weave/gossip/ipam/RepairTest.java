@@ -44,7 +44,7 @@ class RepairTest {
         RepairMessage question = said(0);
         assertEquals(RepairMessage.ASK, question.kind());
         assertTrue(question.freeze());
-        assertTrue(ipam.estate.isFrozen());
+        assertTrue(ipam.estate.gate().isClosed());
         loop.runSeconds(1);
         assertEquals("waiting", outcome(answer));
         repair.onUnicast(OTHER, told(question.id(), ringWithThird(), List.of()));
@@ -59,7 +59,7 @@ class RepairTest {
         assertEquals(THIRD, order.ring().owner(HALF));
         assertEquals(SELF, order.ring().owner(UNIVERSE.start()));
         assertEquals(order.ring().entries().getLast(), ipam.estate.ring().entries().getLast());
-        assertFalse(ipam.estate.isFrozen());
+        assertFalse(ipam.estate.gate().isClosed());
     }
 
     @Test
@@ -67,7 +67,7 @@ class RepairTest {
         Ring before = ipam.estate.ring();
         CompletableFuture<RepairReport> answer = ipam.allocator.repair(true);
         assertFalse(said(0).freeze());
-        assertFalse(ipam.estate.isFrozen());
+        assertFalse(ipam.estate.gate().isClosed());
         repair.onUnicast(OTHER, told(said(0).id() + 1, ringWithThird(), List.of()));
         assertEquals("waiting", outcome(answer), "that was the answer to another question");
         repair.onUnicast(OTHER, told(said(0).id(), ringWithThird(), List.of()));
@@ -128,11 +128,11 @@ class RepairTest {
         assertEquals(7, answer.id());
         assertEquals(ipam.estate.ring(), answer.ring());
         assertEquals(List.of(AddressRange.of(UNIVERSE.start() + 1)), answer.used());
-        assertTrue(ipam.estate.isFrozen());
+        assertTrue(ipam.estate.gate().isClosed());
         loop.runSeconds(14.9);
-        assertTrue(ipam.estate.isFrozen());
+        assertTrue(ipam.estate.gate().isClosed());
         loop.runSeconds(0.2);
-        assertFalse(ipam.estate.isFrozen(), "there comes no order");
+        assertFalse(ipam.estate.gate().isClosed(), "there comes no order");
     }
 
     @Test
@@ -142,17 +142,17 @@ class RepairTest {
         repair.onBroadcast(OTHER, order(7, ringOfOther()));
         assertEquals(OTHER, ipam.estate.ring().owner(UNIVERSE.start()));
         assertEquals(SELF, ipam.estate.ring().self());
-        assertFalse(ipam.estate.isFrozen());
+        assertFalse(ipam.estate.gate().isClosed());
     }
 
     @Test
     void shouldRefuseARingThatTakesAddressesInUseUnasked() throws GobException {
         ipam.allocator.allocate("c1", UNIVERSE, true);
         Ring before = ipam.estate.ring();
-        ipam.estate.frozen(true);
+        ipam.estate.gate().repairing(true);
         repair.onBroadcast(OTHER, order(8, ringOfOther()));
         assertEquals(before, ipam.estate.ring());
-        assertFalse(ipam.estate.isFrozen());
+        assertFalse(ipam.estate.gate().isClosed());
         repair.onBroadcast(OTHER, order(8, ringWithThird()));
         assertEquals(THIRD, ipam.estate.ring().owner(HALF), "that one leaves them here");
     }

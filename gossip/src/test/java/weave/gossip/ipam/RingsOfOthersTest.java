@@ -67,18 +67,22 @@ class RingsOfOthersTest {
         assertConflict(
                 "has a ring first divided among [00:00:00:00:00:02, 00:00:00:00:00:03], ours was"
                         + " among [00:00:00:00:00:01, 00:00:00:00:00:02]",
-                Ring.divided(UNIVERSE.range(), OTHER, List.of(OTHER, THIRD)));
+                Ring.divided(UNIVERSE.range(), OTHER, List.of(OTHER, THIRD)),
+                "10.32.0.0/25");
         assertConflict(
                 "sent a ring that contradicts itself",
                 ring(OTHER, new RingEntry(START, OTHER, 1, 300)));
     }
 
-    private void assertConflict(String reason, Ring theirs) throws GossipException {
+    private void assertConflict(String reason, Ring theirs, String... heldBack)
+            throws GossipException {
         Ring before = ipam.estate.ring();
         channel.onGossip(gossip(theirs, Map.of()));
         assertEquals(before, ipam.estate.ring());
         assertEquals(
-                List.of(new IpamStatus.ConflictText("00:00:00:00:00:02()", reason, List.of())),
+                List.of(
+                        new IpamStatus.ConflictText(
+                                "00:00:00:00:00:02()", reason, List.of(heldBack))),
                 ipam.allocator.status().conflicts());
     }
 

@@ -1,15 +1,21 @@
 package weave.gossip.mesh;
 
 import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import weave.core.peer.PeerName;
+import weave.gossip.channel.GossipChannel;
+import weave.gossip.channel.GossipSender;
 import weave.gossip.ipam.Allocator;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.HostInventory;
 import weave.gossip.ipam.Ipam;
 import weave.gossip.ipam.IpamConfig;
 import weave.gossip.ipam.IpamInit;
@@ -27,13 +33,22 @@ final class IpamHost {
     private static final long DISK_NANOS_MAX = 15_000_000;
 
     final int number;
+    final Map<String, byte[]> disk = new LinkedHashMap<>();
+
+    /** The configured range, for the next start. */
+    Cidr universe;
+
+    /** The number in its peer name, for the next start; a clone has another host's. */
+    int nameNumber;
+
+    /** Why saving fails; {@code null} if it works. */
+    String diskFailure;
+
     private final VirtualLoop loop;
     private final InMemoryNetwork network;
     private final RandomGenerator random;
-    private final Cidr universe;
     private final IpamInit init;
     private final boolean takesDeltas;
-    private final Map<String, byte[]> disk = new LinkedHashMap<>();
     private TestPeer peer;
     private Ipam ipam;
     private int incarnation;
@@ -47,6 +62,7 @@ final class IpamHost {
             IpamInit init,
             boolean takesDeltas) {
         this.number = number;
+        this.nameNumber = number;
         this.loop = loop;
         this.network = network;
         this.random = random;
@@ -60,7 +76,7 @@ final class IpamHost {
     }
 
     PeerName name() {
-        return TestPeer.nameOf(number);
+        return TestPeer.nameOf(nameNumber);
     }
 
     TestPeer peer() {
@@ -71,32 +87,39 @@ final class IpamHost {
         return ipam.allocator();
     }
 
+    /** Starts it as a program does that knows nothing of interfaces. */
     void start(List<IpamHost> others) {
+        start(others, null);
+    }
+
+    void start(List<IpamHost> others, HostInventory inventory) {
         QuietIpamLog.begin();
         peer =
                 TestPeer.start(
                         loop,
                         network,
                         number,
+                        nameNumber,
                         random.nextLong(),
                         b -> b.topologyDeltas(takesDeltas));
         IpamConfig config = new IpamConfig(name(), "host" + number, universe, universe, init);
+        Reach reach = new Reach(peer.router);
+        Disk store = new Disk(incarnation);
+        BiFunction<String, GossipChannel, GossipSender> channels = peer.router::registerChannel;
+        // A clock that stands still: nothing may depend on it.
+        Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
         ipam =
-                Ipam.start(
-                        config,
-                        loop,
-                        new Reach(peer.router),
-                        new Disk(incarnation),
-                        peer.router::registerChannel,
-                        random,
-                        Clock.systemUTC());
+                inventory == null
+                        ? Ipam.start(config, loop, reach, store, channels, random, clock)
+                        : Ipam.start(
+                                config, inventory, loop, reach, store, channels, random, clock);
         List<String> addresses = new ArrayList<>();
         others.forEach(other -> {
             if (other != this) {
                 addresses.add(TestPeer.hostOf(other.number).getHostAddress());
             }
         });
-        peer.router.connect(addresses, true);
+        peer.router.begin(addresses);
     }
 
     /** Nothing is said good-bye, nothing saved. */
@@ -121,7 +144,17 @@ final class IpamHost {
 
         @Override
         public int voters() {
-            throw new AssertionError("the number is given");
+            return router.expectedPeerCount() + 1;
+        }
+
+        @Override
+        public boolean arePeersKnown() {
+            return router.hasBegun();
+        }
+
+        @Override
+        public List<String> missingPeers() {
+            return router.missingPeers();
         }
     }
 
@@ -140,10 +173,13 @@ final class IpamHost {
         @Override
         public void save(Map<String, byte[]> values, Consumer<String> done) {
             long written = random.nextLong(DISK_NANOS_MAX);
-            loop.schedule(written, () -> ifAlive(() -> disk.putAll(values)));
+            String failure = diskFailure;
+            if (failure == null) {
+                loop.schedule(written, () -> ifAlive(() -> disk.putAll(values)));
+            }
             loop.schedule(
                     written + random.nextLong(DISK_NANOS_MAX),
-                    () -> ifAlive(() -> done.accept(null)));
+                    () -> ifAlive(() -> done.accept(failure)));
         }
 
         private void ifAlive(Runnable work) {

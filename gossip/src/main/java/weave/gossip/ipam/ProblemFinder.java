@@ -1,0 +1,194 @@
+package weave.gossip.ipam;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import weave.core.peer.PeerName;
+
+/** Derives the {@link IpamProblem}s from the allocator's state. */
+final class ProblemFinder {
+    private static final Logger LOG = System.getLogger(Allocator.LOGGER);
+
+    /** The most problems of one kind; two joined networks may have thousands of duplicates. */
+    private static final int LISTED_MAX = UsageMessage.HOLDERS_MAX;
+
+    private static final String REPAIR = "weave ipam check, then weave ipam repair";
+
+    private final Estate estate;
+    private final UnownedUses unowned;
+    private final PeerCheck check;
+    private final RangeChange rangeChange;
+
+    /** Peers that contested a range at the last tick. During a grant they do so for a moment. */
+    private Set<PeerName> contesting = Set.of();
+
+    private Set<IpamProblem> logged = Set.of();
+
+    ProblemFinder(Estate estate, UnownedUses unowned, PeerCheck check, RangeChange rangeChange) {
+        this.estate = estate;
+        this.unowned = unowned;
+        this.check = check;
+        this.rangeChange = rangeChange;
+    }
+
+    List<IpamProblem> all() {
+        List<IpamProblem> problems = ofAddresses();
+        problems.addAll(conflicts());
+        rangeChange.refusal().ifPresent(problems::add);
+        estate.lostReservations().problem().ifPresent(problems::add);
+        return problems;
+    }
+
+    /** Logs new problems, except those that are logged where they arise. */
+    void tick() {
+        contesting = Set.copyOf(estate.restrictions().contested().keySet());
+        List<IpamProblem> problems = ofAddresses();
+        for (IpamProblem problem : problems) {
+            if (!logged.contains(problem)) {
+                LOG.log(Level.WARNING, "IPAM: " + problem.message() + "; " + problem.remedy());
+            }
+        }
+        logged = Set.copyOf(problems);
+    }
+
+    private List<IpamProblem> ofAddresses() {
+        Map<Long, List<String>> duplicates = duplicates();
+        List<IpamProblem> problems = new ArrayList<>();
+        duplicates.entrySet().stream()
+                .limit(LISTED_MAX)
+                .forEach(one -> problems.add(duplicate(one.getKey(), one.getValue())));
+        unowned.unowned().stream()
+                .filter(address -> !duplicates.containsKey(address))
+                .flatMap(address -> unowned.denier(address).map(by -> denial(address, by)).stream())
+                .limit(LISTED_MAX)
+                .forEach(problems::add);
+        hold().ifPresent(problems::add);
+        return problems;
+    }
+
+    /** All holders of each address of the universe that has several, one of them here. */
+    private Map<Long, List<String>> duplicates() {
+        Restrictions now = estate.restrictions();
+        Map<Long, List<String>> found = new TreeMap<>();
+        AddressRange universe = estate.universe();
+        estate.uses()
+                .active()
+                .subMap(universe.start(), universe.end())
+                .forEach((address, uses) -> {
+                    if (uses.size() > 1 && localHolders(uses).size() > 1) {
+                        found.put(address, localHolders(uses));
+                    }
+                });
+        for (UsageRecord other : now.overlapping()) {
+            for (AddressRange range : other.addresses()) {
+                AddressRange within = range.intersection(universe);
+                estate.uses()
+                        .active()
+                        .subMap(within.start(), within.end())
+                        .forEach((address, uses) ->
+                                found.computeIfAbsent(address, _ -> localHolders(uses))
+                                        .add(remoteHolder(other, address)));
+            }
+        }
+        return found;
+    }
+
+    /** A reservation and an interface with its address count as one holder. */
+    private List<String> localHolders(List<LocalUses.Use> uses) {
+        List<LocalUses.Use> interfaces = uses.stream().filter(use -> !use.isReservation()).toList();
+        return (interfaces.isEmpty() ? uses.subList(0, 1) : interfaces)
+                .stream()
+                        .map(use -> estate.describe(use.holder()))
+                        .distinct()
+                        .map(holder -> holder + " on " + estate.display(estate.self()))
+                        .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private static String remoteHolder(UsageRecord other, long address) {
+        return other.holders().getOrDefault(address, "a container") + " on " + other.display();
+    }
+
+    private static IpamProblem duplicate(long address, List<String> holders) {
+        String text = Ipv4.format(address);
+        return new IpamProblem(
+                "DuplicateAddress",
+                true,
+                text,
+                text + " is in use more than once: " + Phrases.list(holders),
+                "detach or restart all holders but one");
+    }
+
+    private IpamProblem denial(long address, PeerName owner) {
+        String text = Ipv4.format(address);
+        String holder = estate.uses().active().get(address).getFirst().holder();
+        return new IpamProblem(
+                "ClaimDenied",
+                false,
+                text,
+                "%s uses %s, which its owner %s does not give up"
+                        .formatted(estate.describe(holder), text, estate.display(owner)),
+                "find the other holder with weave ps there, and detach one of the two");
+    }
+
+    private Optional<IpamProblem> hold() {
+        boolean hasNoRing = estate.ring().isEmpty() && !estate.gate().mayVote();
+        List<AddressRange> unverified = estate.recovery().unverified();
+        if (!hasNoRing && unverified.isEmpty() || !check.hasWaited()) {
+            return Optional.empty();
+        }
+        List<String> silent = check.silentPeers();
+        if (silent.isEmpty()) {
+            return Optional.empty();
+        }
+        String held =
+                hasNoRing ? "no address is" : "nothing from " + Phrases.list(unverified) + " is";
+        return Optional.of(
+                new IpamProblem(
+                        "AllocationHeld",
+                        hasNoRing,
+                        estate.config().universe().toString(),
+                        "this host has no saved ring, so %s allocated without an answer from %s"
+                                .formatted(held, Phrases.list(silent)),
+                        "start weaved there; for a host that is gone, weave forget and weave"
+                                + " rmpeer"));
+    }
+
+    private List<IpamProblem> conflicts() {
+        Map<PeerName, AddressSet> contested = estate.restrictions().contested();
+        Map<PeerName, String> reasons = new LinkedHashMap<>();
+        estate.conflicts()
+                .all()
+                .forEach(conflict -> reasons.put(conflict.teller(), conflict.reason()));
+        contested.keySet().stream()
+                .filter(contesting::contains)
+                .forEach(peer -> reasons.putIfAbsent(peer, "allocates from a range of ours"));
+        return reasons.entrySet().stream()
+                .limit(LISTED_MAX)
+                .map(one -> conflict(one.getKey(), one.getValue(), contested.get(one.getKey())))
+                .toList();
+    }
+
+    private IpamProblem conflict(PeerName peer, String reason, AddressSet held) {
+        boolean hasOtherRange =
+                estate.conflicts()
+                        .ringOf(peer)
+                        .filter(ring -> !ring.universe().equals(estate.universe()))
+                        .isPresent();
+        return new IpamProblem(
+                "RingConflict",
+                true,
+                peer.toString(),
+                estate.display(peer)
+                        + " "
+                        + reason
+                        + (held == null ? "" : "; held back here: " + Phrases.list(held.ranges())),
+                hasOtherRange ? "set the same --ipalloc-range on every host" : REPAIR);
+    }
+}
