@@ -55,23 +55,21 @@ public final class IpamRoutes {
      *
      * @param loop the thread on which the allocator is used
      */
-    public static void addTo(
-            Routes routes,
-            Allocator allocator,
-            Cidr defaultSubnet,
-            Liveness liveness,
-            Executor loop) {
+    public static void addTo(Routes routes, Allocator allocator, Liveness liveness, Executor loop) {
         IpamRoutes ipam = new IpamRoutes(allocator, liveness, loop);
         routes.add("GET", "/ip", ipam::all)
-                .add("GET", "/ip/{id}", r -> ipam.lookup(r, defaultSubnet))
-                .add("POST", "/ip/{id}", r -> ipam.allocate(r, defaultSubnet))
+                .add("GET", "/ip/{id}", r -> ipam.lookup(r, allocator.defaultSubnet()))
+                .add("POST", "/ip/{id}", r -> ipam.allocate(r, allocator.defaultSubnet()))
                 .add("DELETE", "/ip/{id}", ipam::releaseAll)
                 .add("DELETE", "/ip/{id}/{ip}", ipam::release)
                 .add("GET", "/ip/{id}/{ip}/{prefixlen}", r -> ipam.lookup(r, subnet(r)))
                 .add("POST", "/ip/{id}/{ip}/{prefixlen}", r -> ipam.allocate(r, subnet(r)))
                 .add("PUT", "/ip/{id}/{ip}/{prefixlen}", ipam::claim)
                 .add("GET", "/ring", ipam::ring)
-                .add("GET", "/ipinfo/defaultsubnet", _ -> text(defaultSubnet.toString()))
+                .add(
+                        "GET",
+                        "/ipinfo/defaultsubnet",
+                        _ -> text(allocator.defaultSubnet().toString()))
                 .add("GET", "/ipinfo/tracker", _ -> text("\n"))
                 .add("DELETE", "/peer", ipam::leave)
                 .add("DELETE", "/peer/{id}", ipam::removePeer)

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.HostInventory;
 import weave.tools.attach.AddressRequest.Given;
 import weave.tools.attach.AddressRequest.InDefaultSubnet;
 import weave.tools.attach.AddressRequest.InSubnet;
@@ -19,7 +20,7 @@ import weave.tools.attach.AttachException.Kind;
  */
 public interface AddressPool {
     /** The host's own addresses go by this name. */
-    String EXPOSE = "weave:expose";
+    String EXPOSE = HostInventory.HOST;
 
     /**
      * Docker does not say for whom it wants an address: each goes under this, and itself behind it.
@@ -39,6 +40,22 @@ public interface AddressPool {
      * @throws AttachException if somebody else has it
      */
     void claim(String ident, Cidr address);
+
+    /**
+     * Claims a saved address before it is configured again. If it was ours and the ring has given
+     * it to another peer since, that peer must agree.
+     *
+     * @throws AttachException if another holder has it, or that peer is unreachable
+     */
+    default void restore(String ident, Cidr address) {
+        claim(ident, address);
+    }
+
+    /**
+     * Files an address that is on an interface already. That does not wait for the disk or for
+     * peers, and never fails: a clash becomes a finding.
+     */
+    void adopt(String ident, Cidr address);
 
     /**
      * What one has in a subnet.
@@ -71,6 +88,21 @@ public interface AddressPool {
     /** The same for somebody who does not wait longer than that, and then is told for what. */
     default AddressPool within(Duration patience) {
         return this;
+    }
+
+    /** The range in use, which may not be the configured one; empty if nothing is allocated. */
+    default Optional<Cidr> range() {
+        return Optional.empty();
+    }
+
+    /** The default subnet that goes with {@link #range}. */
+    default Optional<Cidr> defaultSubnet() {
+        return Optional.empty();
+    }
+
+    /** The range that was replaced at this start. Waits for the decision, 10 s at most. */
+    default Optional<Cidr> formerRange() {
+        return Optional.empty();
     }
 
     /** The networks whose addresses only this host hands out. */
@@ -134,6 +166,9 @@ public interface AddressPool {
 
             @Override
             public void claim(String ident, Cidr address) {}
+
+            @Override
+            public void adopt(String ident, Cidr address) {}
 
             @Override
             public List<Cidr> within(String ident, Optional<Cidr> subnet) {

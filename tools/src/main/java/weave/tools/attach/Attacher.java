@@ -248,18 +248,21 @@ public final class Attacher {
         attendance.begin(present);
         for (Attached attached : present) {
             String keeper = attendance.keeper(attached.port());
-            attached.addresses().forEach(cidr -> reclaim(keeper, cidr));
+            attached.addresses().forEach(cidr -> pool.adopt(keeper, cidr));
             attendance
                     .behind(attached.port())
                     .forEach((ident, addresses) -> meet(ident, attached.port(), addresses));
         }
         for (Attached attached : containers.listOfDocker()) {
-            List<Cidr> unknown =
-                    attached.addresses().stream()
-                            .filter(cidr ->
-                                    pool.all(AddressPool.DOCKER + cidr.addressText()).isEmpty())
-                            .toList();
-            unknown.forEach(cidr -> reclaim(attached.ident(), cidr));
+            List<Cidr> unknown = new ArrayList<>();
+            for (Cidr cidr : attached.addresses()) {
+                String ident = AddressPool.DOCKER + cidr.addressText();
+                if (pool.all(ident).isEmpty()) {
+                    unknown.add(cidr);
+                    ident = attached.ident();
+                }
+                pool.adopt(ident, cidr);
+            }
             if (!unknown.isEmpty()) {
                 meet(attached.ident(), attached.port(), unknown);
             }
@@ -276,17 +279,6 @@ public final class Attacher {
                         List.copyOf(addresses),
                         true,
                         Optional.empty()));
-    }
-
-    /** One that somebody else has by now does not keep the others from theirs. */
-    private void reclaim(String ident, Cidr cidr) {
-        try {
-            pool.claim(ident, cidr);
-        } catch (AttachException taken) {
-            LOG.log(
-                    Level.WARNING,
-                    Identity.shown(ident) + " goes on using " + cidr + ": " + taken.getMessage());
-        }
     }
 
     /** Looks who has ended, and puts those back on the bridge whose bridge was deleted. */

@@ -3,22 +3,19 @@ package weave.tools.attach;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.net.Inet4Address;
-import java.nio.charset.StandardCharsets;
+import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.store.StateStore;
-import weave.kernel.link.Addresses;
-import weave.kernel.link.ArpAnnouncement;
-import weave.kernel.link.Link;
-import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.tools.attach.AttachException.Kind;
 import weave.tools.firewall.Firewall;
@@ -32,15 +29,29 @@ import weave.tools.rules.FirewallException;
 public final class Exposures {
     private static final Logger LOG = System.getLogger("weaved.host");
 
-    /** A line for each. */
-    private static final String KEY = "exposed";
-
     private final String bridge;
+    private final BridgeAddresses addresses;
     private final StateStore store;
     private final AddressPool pool;
     private final Firewall firewall;
     private final NameRegistry names;
     private final Map<Cidr, Exposed> exposed = new LinkedHashMap<>();
+
+    /** Saved addresses that are not on the bridge, as after a reboot, until they are claimed. */
+    private final Map<Cidr, Exposed> withheld = new LinkedHashMap<>();
+
+    /** Why the claims of withheld addresses were refused; any thread may read it. */
+    private final Map<Cidr, String> refusals = new ConcurrentHashMap<>();
+
+    /**
+     * Lets one thread at a time restore or make the gateway; it is held while waiting for peers.
+     */
+    private final ReentrantLock gatewayLock = new ReentrantLock();
+
+    /** The address that no operator asked for, and that may be replaced. */
+    private Optional<Cidr> gateway;
+
+    private volatile boolean isGatewayRestored;
 
     /**
      * What else was on the bridge at the start: given to it by hand, or by a run whose state is
@@ -64,7 +75,17 @@ public final class Exposures {
         this.pool = pool;
         this.firewall = firewall;
         this.names = names;
-        read();
+        this.addresses = new BridgeAddresses(bridge);
+        ExposureRecord saved = ExposureRecord.read(store);
+        List<Cidr> present = saved.all().isEmpty() ? List.of() : addresses.list();
+        for (Exposed one : saved.all()) {
+            boolean needsClaim =
+                    !present.contains(one.cidr())
+                            && one.cidr().isIpv4()
+                            && pool.range().isPresent();
+            (needsClaim ? withheld : exposed).put(one.cidr(), one);
+        }
+        gateway = saved.gateway();
     }
 
     /** The host's addresses; any thread may ask. */
@@ -99,9 +120,12 @@ public final class Exposures {
                         "iptables is not installed: install it, or expose with"
                                 + " --without-masquerade");
             }
+            if (!requests.isEmpty()) {
+                gateway = gateway.filter(cidr -> !granted.contains(cidr));
+            }
             Map<Cidr, Exposed> before = new LinkedHashMap<>(exposed);
             for (Cidr cidr : granted) {
-                Exposed known = exposed.get(cidr);
+                Exposed known = exposed.getOrDefault(cidr, withheld.get(cidr));
                 List<String> given = known == null ? List.of() : known.names();
                 Exposed wanted = new Exposed(cidr, masquerade, given);
                 exposed.put(cidr, name.map(wanted::with).orElse(wanted));
@@ -114,8 +138,145 @@ public final class Exposures {
             }
             granted.forEach(this::tellNames);
             granted.forEach(found::remove);
+            granted.forEach(this::endWithholding);
         }
         return granted;
+    }
+
+    /**
+     * The host's address as the gateway of a container, if possible in one of its networks. The
+     * host gets an address of the default subnet if it has none.
+     *
+     * @throws AttachException if it cannot have one
+     */
+    public InetAddress gateway(List<Cidr> container) {
+        Optional<Cidr> present = isGatewayRestored ? gatewayFor(container) : Optional.empty();
+        if (present.isPresent()) {
+            return present.get().address();
+        }
+        gatewayLock.lock();
+        try {
+            restoreGateway();
+            return gatewayFor(container).orElseGet(this::makeGateway).address();
+        } finally {
+            gatewayLock.unlock();
+        }
+    }
+
+    /** An address of a replaced range is none: the host has no route to the new one by it. */
+    private Optional<Cidr> gatewayFor(List<Cidr> container) {
+        List<Cidr> all = shown.stream().map(Exposed::cidr).filter(Cidr::isIpv4).toList();
+        return all.stream()
+                .filter(cidr -> container.stream().anyMatch(Cidr.ofOne(cidr.address())::isWithin))
+                .findFirst()
+                .or(() -> all.stream().filter(cidr -> !isOfFormerRange(cidr)).findFirst());
+    }
+
+    private boolean isOfFormerRange(Cidr cidr) {
+        return pool.formerRange().filter(Cidr.ofOne(cidr.address())::isWithin).isPresent();
+    }
+
+    private Cidr makeGateway() {
+        Set<Cidr> known;
+        synchronized (this) {
+            known = new HashSet<>(exposed.keySet());
+            known.addAll(withheld.keySet());
+        }
+        Cidr made = expose(List.of(), true, Optional.empty()).getFirst();
+        if (!known.contains(made)) {
+            synchronized (this) {
+                gateway = Optional.of(made);
+                settle("cannot expose");
+            }
+        }
+        return made;
+    }
+
+    /** Claims the saved gateway again, or drops it if it is another host's or of another range. */
+    private void restoreGateway() {
+        if (isGatewayRestored) {
+            return;
+        }
+        Optional<Cidr> saved;
+        synchronized (this) {
+            saved = gateway;
+        }
+        if (saved.isPresent() && (pool.formerRange().isPresent() || !claimAndExpose(saved.get()))) {
+            LOG.log(Level.INFO, "Giving up " + saved.get() + " on bridge \"" + bridge + "\"");
+            hide(List.of(new AddressRequest.Given(saved.get())));
+        }
+        isGatewayRestored = true;
+    }
+
+    /** Claims the withheld addresses and exposes those that are granted. Waits for the peers. */
+    void reexpose() {
+        gatewayLock.lock();
+        try {
+            restoreGateway();
+        } finally {
+            gatewayLock.unlock();
+        }
+        List<Cidr> waiting;
+        synchronized (this) {
+            waiting = List.copyOf(withheld.keySet());
+        }
+        waiting.forEach(this::claimAndExpose);
+    }
+
+    synchronized boolean hasWithheld() {
+        return !withheld.isEmpty();
+    }
+
+    /** The saved addresses that stay off the bridge, each with the reason; any thread may ask. */
+    public Map<Cidr, String> refusals() {
+        return Map.copyOf(refusals);
+    }
+
+    /** Returns false if the address is withheld and its claim is refused. */
+    private boolean claimAndExpose(Cidr cidr) {
+        synchronized (this) {
+            if (!withheld.containsKey(cidr)) {
+                return true;
+            }
+        }
+        try {
+            pool.restore(AddressPool.EXPOSE, cidr);
+        } catch (AttachException refused) {
+            if (refused.kind() != Kind.CONFLICT) {
+                throw refused;
+            }
+            synchronized (this) {
+                if (withheld.containsKey(cidr)
+                        && refusals.put(cidr, refused.getMessage()) == null) {
+                    LOG.log(Level.WARNING, "not exposing " + cidr + ": " + refused.getMessage());
+                }
+            }
+            return false;
+        }
+        synchronized (this) {
+            Exposed saved = withheld.get(cidr);
+            if (saved != null) {
+                endWithholding(cidr);
+                exposed.put(cidr, saved);
+                announce(cidr);
+                tellFirewall();
+                look();
+            } else if (!exposed.containsKey(cidr)) {
+                // It was hidden meanwhile.
+                pool.free(AddressPool.EXPOSE, cidr.address());
+            }
+        }
+        return true;
+    }
+
+    private void endWithholding(Cidr cidr) {
+        withheld.remove(cidr);
+        refusals.remove(cidr);
+    }
+
+    private void announce(Cidr cidr) {
+        LOG.log(Level.INFO, "Re-exposing " + cidr + " on bridge \"" + bridge + "\"");
+        tellNames(cidr);
     }
 
     private void tellNames(Cidr cidr) {
@@ -141,9 +302,11 @@ public final class Exposures {
         synchronized (this) {
             if (requests.isEmpty()) {
                 unwanted.addAll(exposed.keySet());
+                unwanted.addAll(withheld.keySet());
             }
             Set<Cidr> present = new LinkedHashSet<>(exposed.keySet());
             present.addAll(found);
+            present.addAll(withheld.keySet());
             for (AddressRequest request : requests) {
                 if (request instanceof AddressRequest.Present one) {
                     unwanted.addAll(one.among(present));
@@ -151,13 +314,15 @@ public final class Exposures {
             }
             unwanted.retainAll(present);
             try {
-                unwanted.forEach(this::removeAddress);
+                unwanted.forEach(addresses::remove);
             } catch (LinuxException refused) {
                 throw new AttachException(
                         Kind.FAILED, "cannot hide: " + refused.getMessage(), refused);
             }
             unwanted.forEach(exposed::remove);
+            unwanted.forEach(this::endWithholding);
             found.removeAll(unwanted);
+            gateway = gateway.filter(cidr -> !unwanted.contains(cidr));
             settle("cannot hide");
         }
         names.remove(AddressPool.EXPOSE, unwanted.stream().map(Cidr::address).toList());
@@ -168,7 +333,7 @@ public final class Exposures {
     /** Puts back what somebody took away; trouble goes to the log. */
     public synchronized void look() {
         try {
-            exposed.keySet().forEach(this::addAddress);
+            exposed.keySet().forEach(addresses::add);
             lastTrouble = "";
         } catch (LinuxException refused) {
             // Said once, not every few seconds.
@@ -184,54 +349,38 @@ public final class Exposures {
     private void freeWhatIsGone() {
         if (!found.isEmpty()) {
             List<Cidr> gone = new ArrayList<>(found);
-            gone.removeAll(ContainerInterface.of(bridge));
+            gone.removeAll(addresses.list());
             gone.forEach(cidr -> pool.free(AddressPool.EXPOSE, cidr.address()));
             gone.forEach(found::remove);
         }
     }
 
-    /** Begins with what the last run left. */
+    /** Begins with the saved addresses that need no claim. */
     public synchronized void restore() {
-        exposed.keySet()
-                .forEach(cidr ->
-                        LOG.log(
-                                Level.INFO,
-                                "Re-exposing " + cidr + " on bridge \"" + bridge + "\""));
-        exposed.keySet().forEach(this::tellNames);
+        exposed.keySet().forEach(this::announce);
         tellFirewall();
         look();
     }
 
     /** Takes note, after a start, of the addresses that the host has. */
-    public void reclaim() {
-        Set<Cidr> present = new LinkedHashSet<>();
-        synchronized (this) {
-            found.addAll(ContainerInterface.of(bridge));
-            found.removeAll(exposed.keySet());
-            present.addAll(exposed.keySet());
-            present.addAll(found);
-        }
-        for (Cidr cidr : present) {
-            try {
-                pool.claim(AddressPool.EXPOSE, cidr);
-            } catch (AttachException taken) {
-                LOG.log(
-                        Level.WARNING,
-                        "the host goes on using " + cidr + " here: " + taken.getMessage());
-            }
-        }
+    public synchronized void reclaim() {
+        found.addAll(addresses.list());
+        found.removeAll(exposed.keySet());
+        found.removeAll(withheld.keySet());
+        exposed.keySet().forEach(cidr -> pool.adopt(AddressPool.EXPOSE, cidr));
+        found.forEach(cidr -> pool.adopt(AddressPool.EXPOSE, cidr));
     }
 
     private void settle(String operation) {
         try {
-            exposed.keySet().forEach(this::addAddress);
+            exposed.keySet().forEach(addresses::add);
             tellFirewall();
             if (Firewall.isAvailable()) {
                 firewall.restore();
             }
-            StringJoiner lines = new StringJoiner("\n");
-            exposed.values().forEach(one -> lines.add(one.text()));
-            store.put(KEY, lines.toString().getBytes(StandardCharsets.UTF_8));
+            Map<Cidr, Exposed> all = new LinkedHashMap<>(withheld);
+            all.putAll(exposed);
+            new ExposureRecord(List.copyOf(all.values()), gateway).write(store);
         } catch (LinuxException | FirewallException | IOException e) {
             throw new AttachException(Kind.FAILED, operation + ": " + e.getMessage(), e);
         }
@@ -244,7 +393,7 @@ public final class Exposures {
                 exposed.remove(cidr);
             } else if (!before.containsKey(cidr)) {
                 try {
-                    removeAddress(cidr);
+                    addresses.remove(cidr);
                 } catch (LinuxException refused) {
                     LOG.log(Level.WARNING, refused.getMessage());
                 }
@@ -267,40 +416,5 @@ public final class Exposures {
         plain.removeAll(masqueraded);
         firewall.expose(masqueraded, plain);
         shown = List.copyOf(exposed.values());
-    }
-
-    private void addAddress(Cidr cidr) {
-        try (Links links = new Links();
-                Addresses addresses = new Addresses()) {
-            Optional<Link> link = links.byName(bridge);
-            if (link.isEmpty() || ContainerInterface.of(addresses, link.get()).contains(cidr)) {
-                return;
-            }
-            InterfaceAddresses.add(addresses, link.get(), cidr);
-            if (cidr.address() instanceof Inet4Address address) {
-                ArpAnnouncement.send(link.get(), address);
-            }
-        }
-    }
-
-    private void removeAddress(Cidr cidr) {
-        try (Links links = new Links();
-                Addresses addresses = new Addresses()) {
-            links.byName(bridge)
-                    .ifPresent(link -> InterfaceAddresses.remove(addresses, link, List.of(cidr)));
-        }
-    }
-
-    private void read() {
-        String text =
-                store.get(KEY).map(bytes -> new String(bytes, StandardCharsets.UTF_8)).orElse("");
-        for (String line : text.lines().toList()) {
-            try {
-                Exposed one = Exposed.parse(line);
-                exposed.put(one.cidr(), one);
-            } catch (IllegalArgumentException e) {
-                LOG.log(Level.WARNING, "an exposed address in the state is damaged and left aside");
-            }
-        }
     }
 }

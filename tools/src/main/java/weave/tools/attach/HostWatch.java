@@ -26,6 +26,7 @@ public final class HostWatch implements AutoCloseable {
     private final Exposures exposures;
     private final Attacher attacher;
     private final Optional<DockerWatch> docker;
+    private final CountDownLatch restored = new CountDownLatch(1);
     private final CountDownLatch noted = new CountDownLatch(1);
     private final List<Thread> threads;
 
@@ -36,7 +37,8 @@ public final class HostWatch implements AutoCloseable {
         this.threads =
                 List.of(
                         Thread.ofVirtual().name("weaved-host-watch").unstarted(this::watch),
-                        Thread.ofVirtual().name("weaved-containers").unstarted(this::attend));
+                        Thread.ofVirtual().name("weaved-containers").unstarted(this::attend),
+                        Thread.ofVirtual().name("weaved-exposures").unstarted(this::reexpose));
     }
 
     /**
@@ -54,8 +56,8 @@ public final class HostWatch implements AutoCloseable {
     }
 
     /**
-     * Waits until the addresses of those who are there are taken note of, so that nobody else is
-     * given them, where the state does not tell: this daemon may have taken Weave Net's place.
+     * Waits until the running containers are known under their idents. Their addresses are safe
+     * before that: the allocator starts with the host's inventory.
      */
     public void awaitNoted(Duration atMost) {
         try {
@@ -70,6 +72,7 @@ public final class HostWatch implements AutoCloseable {
     private void watch() {
         try {
             guarded(exposures::restore);
+            restored.countDown();
             while (true) {
                 sleepUntilNext();
                 guarded(exposures::look);
@@ -80,7 +83,22 @@ public final class HostWatch implements AutoCloseable {
         }
     }
 
-    /** Takes note of who is there; this may wait for the mesh. Then hears of who is no more. */
+    /** Puts saved addresses back on the bridge, once it is sure that no other host has them. */
+    private void reexpose() {
+        try {
+            restored.await();
+            noted.await();
+            guarded(exposures::reexpose);
+            while (exposures.hasWithheld()) {
+                sleepUntilNext();
+                guarded(exposures::reexpose);
+            }
+        } catch (InterruptedException end) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Takes note of who is there. Then hears of who is no more. */
     private void attend() {
         guarded(attacher::restore);
         guarded(exposures::reclaim);
@@ -113,7 +131,7 @@ public final class HostWatch implements AutoCloseable {
         }
     }
 
-    /** Ends both threads, and waits for what they are about. */
+    /** Ends the threads, and waits for what they are about. */
     @Override
     public void close() {
         threads.forEach(Thread::interrupt);

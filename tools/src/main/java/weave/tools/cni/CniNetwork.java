@@ -33,6 +33,7 @@ import weave.tools.attach.ContainerListener;
 import weave.tools.attach.ContainerRoute;
 import weave.tools.attach.Exposures;
 import weave.tools.attach.HostEnds;
+import weave.tools.host.InterfaceSettings;
 
 /**
  * Plugs containers in and out as runtimes ask. Any number of threads may; calls about one interface
@@ -49,7 +50,7 @@ final class CniNetwork {
     private final AddressPool pool;
     private final AddressPool patient;
     private final PodNames pods;
-    private final HostGateway gateway;
+    private final Exposures exposures;
     private final ContainerListener listener;
     private final Turns turns = new Turns();
 
@@ -68,8 +69,9 @@ final class CniNetwork {
         this.pool = pool;
         this.pods = pods;
         this.patient = pool.within(ADDRESS_WITHIN);
-        this.gateway = new HostGateway(exposures);
+        this.exposures = exposures;
         this.listener = listener;
+        InterfaceSettings.withForwarding();
     }
 
     /**
@@ -245,7 +247,7 @@ final class CniNetwork {
     /** Without any where routes are configured that need none. */
     private InetAddress gateway(NetworkWish wish, List<Cidr> addresses) {
         boolean isNeeded = wish.routes().isEmpty() && addresses.stream().anyMatch(Cidr::isIpv4);
-        return isNeeded ? gateway.towards(addresses) : null;
+        return isNeeded ? exposures.gateway(addresses) : null;
     }
 
     private static ContainerRoute by(ContainerRoute route, InetAddress way) {
@@ -259,7 +261,7 @@ final class CniNetwork {
     }
 
     private NetworkWish wish(CniCall call) {
-        return NetworkWish.of(call, to.bridge(), to.defaultSubnet());
+        return NetworkWish.of(call, to.bridge(), pool.defaultSubnet());
     }
 
     private static CniResult.Interface end(VethEnd end, int mtu, String sandbox) {

@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
-import weave.gossip.ipam.Cidr;
 import weave.tools.attach.AddressPool;
 import weave.tools.attach.ContainerListener;
 import weave.tools.attach.Exposures;
@@ -36,9 +34,8 @@ public final class CniServer implements AutoCloseable {
      * @param bridge its name
      * @param ports how they become its ports
      * @param mtu of these, in bytes
-     * @param defaultSubnet empty if no addresses are handed out
      */
-    public record Switch(String bridge, HostEnds ports, int mtu, Optional<Cidr> defaultSubnet) {}
+    public record Switch(String bridge, HostEnds ports, int mtu) {}
 
     /**
      * Begins, after a look at what happened while nobody answered.

@@ -39,6 +39,9 @@ final class Survivors {
     /** Since when addresses that others plug in have not been seen. */
     private final Map<Attachment, Long> unusedSince = new HashMap<>();
 
+    /** The first look confirms the saved addresses of the containers that still run. */
+    private boolean hasLooked;
+
     private long lookedNanos;
     private Set<Integer> looseBefore = Set.of();
 
@@ -65,6 +68,7 @@ final class Survivors {
         if (!all.get(true).isEmpty()) {
             lookAtPorts(all.get(true));
         }
+        hasLooked = true;
         lookAtAddresses(all.get(false));
     }
 
@@ -84,6 +88,9 @@ final class Survivors {
                 continue;
             }
             pods.learn(attachment, port);
+            if (!hasLooked) {
+                pool.all(attachment.ident()).forEach(cidr -> pool.adopt(attachment.ident(), cidr));
+            }
             if (port.masterIndex() == 0) {
                 loose.add(port.index());
             }

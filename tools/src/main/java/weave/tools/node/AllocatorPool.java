@@ -1,5 +1,6 @@
 package weave.tools.node;
 
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -29,34 +30,36 @@ import weave.tools.attach.AttachException.Kind;
 final class AllocatorPool implements AddressPool {
     private static final Cidr EVERYTHING = new Cidr(0, 0);
     private static final Duration MOMENT = Duration.ofSeconds(1);
+    private static final Duration CHECK_POLL = Duration.ofMillis(20);
     private static final Duration FOR_EVER = Duration.ofDays(365);
 
     private final ControlLoop loop;
     private final Allocator allocator;
-    private final Cidr defaultSubnet;
+    private final Supplier<Optional<String>> hold;
     private final UnaryOperator<String> names;
     private final Duration patience;
 
     /**
+     * @param hold what this peer waits for before it may use its name; asked on the loop
      * @param names puts what people call containers into refusals
      */
     AllocatorPool(
             ControlLoop loop,
             Allocator allocator,
-            Cidr defaultSubnet,
+            Supplier<Optional<String>> hold,
             UnaryOperator<String> names) {
-        this(loop, allocator, defaultSubnet, names, FOR_EVER);
+        this(loop, allocator, hold, names, FOR_EVER);
     }
 
     private AllocatorPool(
             ControlLoop loop,
             Allocator allocator,
-            Cidr defaultSubnet,
+            Supplier<Optional<String>> hold,
             UnaryOperator<String> names,
             Duration patience) {
         this.loop = loop;
         this.allocator = allocator;
-        this.defaultSubnet = defaultSubnet;
+        this.hold = hold;
         this.names = names;
         this.patience = patience;
     }
@@ -80,6 +83,19 @@ final class AllocatorPool implements AddressPool {
     }
 
     @Override
+    public void restore(String ident, Cidr address) {
+        boolean wasNeverGranted = !all(ident).contains(address);
+        await(ident, () -> allocator.claim(ident, address, isContainer(ident), wasNeverGranted));
+    }
+
+    @Override
+    public void adopt(String ident, Cidr address) {
+        if (address.isIpv4()) {
+            loop.execute(() -> allocator.adopt(ident, address, isContainer(ident)));
+        }
+    }
+
+    @Override
     public List<Cidr> within(String ident, Optional<Cidr> subnet) {
         Cidr within = subnet(subnet);
         return ask(() -> allocator.lookup(ident, within.range()));
@@ -99,10 +115,10 @@ final class AllocatorPool implements AddressPool {
 
     @Override
     public void free(String ident, InetAddress address) {
-        for (Cidr own : all(ident)) {
-            if (own.address().equals(address)) {
-                await(ident, () -> allocator.release(ident, own.number()));
-            }
+        if (address instanceof Inet4Address) {
+            // Also without a claim: one may be pending, with the address in use meanwhile.
+            long number = Cidr.ofOne(address).number();
+            await(ident, () -> allocator.release(ident, number).exceptionally(_ -> null));
         }
     }
 
@@ -132,8 +148,31 @@ final class AllocatorPool implements AddressPool {
     }
 
     @Override
+    public Optional<Cidr> range() {
+        return Optional.of(allocator.range());
+    }
+
+    @Override
+    public Optional<Cidr> defaultSubnet() {
+        return Optional.of(allocator.defaultSubnet());
+    }
+
+    @Override
+    public Optional<Cidr> formerRange() {
+        while (ask(allocator::isChecking)) {
+            try {
+                Thread.sleep(CHECK_POLL);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new AttachException(Kind.FAILED, "given up", e);
+            }
+        }
+        return ask(allocator::formerRange);
+    }
+
+    @Override
     public AddressPool within(Duration atMost) {
-        return new AllocatorPool(loop, allocator, defaultSubnet, names, atMost);
+        return new AllocatorPool(loop, allocator, hold, names, atMost);
     }
 
     private String waitingFor(String ident) {
@@ -145,14 +184,21 @@ final class AllocatorPool implements AddressPool {
                 .orElse("an answer of the address pool");
     }
 
-    /** To wait for a moment, while another peer is asked, is no trouble. */
+    /**
+     * Reports only what affects the whole host. A short wait for another peer does not, nor does a
+     * container that waits for an address of a subnet of its own.
+     */
     @Override
     public Optional<String> trouble() {
+        Optional<String> held = ask(hold);
+        if (held.isPresent()) {
+            return held.map(reason -> "weaved waits for " + reason);
+        }
         IpamStatus before = ask(allocator::status);
         if (before.trouble() != null) {
             return Optional.of("addresses cannot be saved: " + before.trouble());
         }
-        if (before.allocations().isEmpty()) {
+        if (hostWide(before).isEmpty()) {
             return Optional.empty();
         }
         try {
@@ -160,10 +206,17 @@ final class AllocatorPool implements AddressPool {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return ask(allocator::status).allocations().stream()
+        return hostWide(ask(allocator::status)).stream()
                 .filter(before.allocations()::contains)
                 .findFirst()
                 .map(waiting -> "an address is waited for: " + waiting.reason());
+    }
+
+    private static List<IpamStatus.Waiting> hostWide(IpamStatus status) {
+        String subnet = status.defaultSubnet().toString();
+        return status.allocations().stream()
+                .filter(waiting -> status.entries().isEmpty() || waiting.cidr().equals(subnet))
+                .toList();
     }
 
     private static boolean isContainer(String ident) {
@@ -175,7 +228,7 @@ final class AllocatorPool implements AddressPool {
             throw new AttachException(
                     Kind.MISUSE, subnet.get() + ": addresses of IPv6 are not handed out");
         }
-        return subnet.orElse(defaultSubnet);
+        return subnet.orElseGet(allocator::defaultSubnet);
     }
 
     private <T> T ask(Supplier<T> question) {

@@ -2,6 +2,7 @@ package weave.tools.node;
 
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import weave.gossip.ipam.Cidr;
 import weave.tools.api.AttachRoutes;
@@ -17,6 +18,7 @@ import weave.tools.attach.HostWatch;
 import weave.tools.attach.NameRegistry;
 import weave.tools.attach.Roster;
 import weave.tools.docker.DockerClient;
+import weave.tools.findings.Finding;
 import weave.tools.firewall.Firewall;
 import weave.tools.flags.IpamSettings;
 import weave.tools.flags.NodeConfig;
@@ -30,7 +32,7 @@ import weave.tools.report.Report;
 
 /** What the daemon does on its host beside moving frames: containers, exposed addresses, rules. */
 final class HostServices implements Service {
-    /** Who hands out addresses begins after that. */
+    /** The longest that the start waits for running containers to be identified. */
     private static final Duration NOTING_MAX = Duration.ofSeconds(10);
 
     private final String bridge;
@@ -154,6 +156,20 @@ final class HostServices implements Service {
     @Override
     public Optional<String> trouble() {
         return bridgeWatch.flatMap(BridgeWatch::trouble);
+    }
+
+    @Override
+    public List<Finding> findings() {
+        return exposures.refusals().entrySet().stream()
+                .map(one ->
+                        Finding.fail(
+                                "ExposeWithheld",
+                                one.getKey().addressText(),
+                                one.getKey() + " is not put back on the bridge: " + one.getValue(),
+                                "release it there, or weave hide "
+                                        + one.getKey()
+                                        + " and expose another"))
+                .toList();
     }
 
     /** Leaves everything as it is. */

@@ -12,6 +12,7 @@ import weave.core.fastdp.VxlanLayout;
 import weave.core.peer.PeerName;
 import weave.core.port.TapPort;
 import weave.core.tuning.Tuning;
+import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.tools.attach.SwitchPorts;
 import weave.tools.flags.NodeConfig;
@@ -29,6 +30,7 @@ import weave.tools.host.WeaveBridge;
  * @param tuning as the operator has it, with no more queues than the uplink can serve
  * @param datapath empty in a rehearsal, which leaves the host alone
  * @param watch looks after the bridge and what is on it; empty in a rehearsal
+ * @param hasAdoptedBridge whether the bridge existed before this start
  */
 record HostSide(
         String tapName,
@@ -36,7 +38,8 @@ record HostSide(
         Tuning tuning,
         NodeUplink uplink,
         Optional<NodeDatapath> datapath,
-        Optional<BridgeWatch> watch) {
+        Optional<BridgeWatch> watch,
+        boolean hasAdoptedBridge) {
     private static final Logger LOG = System.getLogger("weaved");
 
     /**
@@ -58,6 +61,7 @@ record HostSide(
             tuning = tuning.withQueues(served);
             tap.reopen(tuning);
         }
+        boolean isAdopted = Links.isThere(config.bridge());
         ContainerSwitch bridge = NodeBridge.claim(config, self);
         closer.addUndoing(bridge::unclaim);
         NodeDatapath datapath = openDatapath(config, self, tapName, uplink, closer, bridge);
@@ -65,7 +69,13 @@ record HostSide(
         BridgeWatch watch =
                 closer.add(BridgeWatch.start(bridge, datapath.bridgePort(), links, onLost));
         return new HostSide(
-                tapName, tap.queues, tuning, uplink, Optional.of(datapath), Optional.of(watch));
+                tapName,
+                tap.queues,
+                tuning,
+                uplink,
+                Optional.of(datapath),
+                Optional.of(watch),
+                isAdopted);
     }
 
     /** A port alone, without touching the host. */
@@ -76,7 +86,8 @@ record HostSide(
                 tuning,
                 new NodeUplink(Optional.empty(), ""),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     private static NodeDatapath openDatapath(
@@ -106,7 +117,8 @@ record HostSide(
                 tuning,
                 uplink,
                 datapath.map(one -> one.withPorts(other.apply(one.ports()))),
-                watch);
+                watch,
+                hasAdoptedBridge);
     }
 
     /** What of the kernel carries frames; empty if user space carries them all. */

@@ -10,15 +10,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.FileIpamStore;
+import weave.gossip.ipam.HostInventory;
 import weave.gossip.ipam.Ipam;
 import weave.gossip.ipam.IpamConfig;
 import weave.gossip.ipam.IpamMesh;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.mesh.MeshRouter;
-import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.topology.Peer;
 import weave.tools.api.IpamRoutes;
 import weave.tools.attach.AddressPool;
+import weave.tools.attach.BridgeInventory;
+import weave.tools.attach.Identity;
+import weave.tools.findings.Finding;
+import weave.tools.flags.IpamSettings;
 import weave.tools.http.Routes;
 import weave.tools.kube.AllocatorHeritage;
 import weave.tools.kube.Heritage;
@@ -30,16 +34,28 @@ import weave.tools.report.Report;
 /** The addresses of a node. */
 final class NodeAddresses implements Service {
     private final NodeParts parts;
-    private final IpamConfig config;
+    private final NodeIdentity identity;
     private final Ipam ipam;
+    private final InventoryWatch watch;
     private final UnaryOperator<String> names;
 
     private NodeAddresses(
-            NodeParts parts, IpamConfig config, Ipam ipam, UnaryOperator<String> names) {
+            NodeParts parts,
+            IpamSettings settings,
+            NodeIdentity identity,
+            UnaryOperator<String> names) {
         this.parts = parts;
-        this.config = config;
-        this.ipam = ipam;
+        this.identity = identity;
         this.names = names;
+        IpamConfig config = settings.config(parts.name(), parts.config().nickname());
+        BridgeInventory found =
+                parts.host().datapath().isPresent()
+                        ? BridgeInventory.read(parts.config().bridge())
+                        : BridgeInventory.EMPTY;
+        HostInventory inventory = new HostInventory(found.addresses(), isStateLost(parts));
+        this.ipam =
+                CompletableFuture.supplyAsync(() -> start(config, inventory), parts.loop()).join();
+        this.watch = new InventoryWatch(found, ipam.allocator(), parts.loop());
     }
 
     /**
@@ -52,34 +68,35 @@ final class NodeAddresses implements Service {
             NodeParts parts, NodeIdentity identity, UnaryOperator<String> names) {
         return parts.config()
                 .ipam()
-                .map(settings ->
-                        join(
-                                parts,
-                                settings.config(parts.name(), parts.config().nickname()),
-                                names));
+                .map(settings -> new NodeAddresses(parts, settings, identity, names));
     }
 
-    private static NodeAddresses join(
-            NodeParts parts, IpamConfig config, UnaryOperator<String> names) {
-        NettyControlLoop loop = parts.loop();
-        MeshRouter mesh = parts.mesh();
-        Ipam ipam =
-                CompletableFuture.supplyAsync(
-                                () ->
-                                        Ipam.start(
-                                                config,
-                                                loop,
-                                                new Reach(
-                                                        mesh,
-                                                        () -> isClusterKnown(parts),
-                                                        ClusterPeers.areThere(parts.store())),
-                                                new FileIpamStore(parts.store(), loop),
-                                                mesh::registerChannel,
-                                                new SecureRandom(),
-                                                Clock.systemUTC()),
-                                loop)
-                        .join();
-        return new NodeAddresses(parts, config, ipam, names);
+    private Ipam start(IpamConfig config, HostInventory inventory) {
+        Ipam started =
+                Ipam.start(
+                        config,
+                        inventory,
+                        parts.loop(),
+                        new Reach(
+                                parts.mesh(),
+                                () -> isClusterKnown(parts),
+                                ClusterPeers.areThere(parts.store()),
+                                identity),
+                        new FileIpamStore(parts.store(), parts.loop()),
+                        parts.mesh()::registerChannel,
+                        new SecureRandom(),
+                        Clock.systemUTC());
+        started.allocator().nameHolders(ident -> names.apply(Identity.shown(ident)));
+        return started;
+    }
+
+    /**
+     * Whether a router has run here whose state this one does not have. Every run writes its peers
+     * down, after this is asked.
+     */
+    private static boolean isStateLost(NodeParts parts) {
+        return parts.store().damage().isPresent()
+                || parts.host().hasAdoptedBridge() && !StartPeers.hasRun(parts.store());
     }
 
     @Override
@@ -87,9 +104,14 @@ final class NodeAddresses implements Service {
         return "ipam";
     }
 
+    @Override
+    public void begin() {
+        watch.start();
+    }
+
     /** Hands out addresses to threads that may wait. */
     AddressPool pool() {
-        return new AllocatorPool(parts.loop(), ipam.allocator(), config.defaultSubnet(), names);
+        return new AllocatorPool(parts.loop(), ipam.allocator(), identity::allocationHold, names);
     }
 
     /** Takes over addresses from peers that are gone. */
@@ -109,8 +131,7 @@ final class NodeAddresses implements Service {
 
     @Override
     public void addRoutes(Routes routes) {
-        IpamRoutes.addTo(
-                routes, ipam.allocator(), config.defaultSubnet(), parts.liveness(), parts.loop());
+        IpamRoutes.addTo(routes, ipam.allocator(), parts.liveness(), parts.loop());
     }
 
     @Override
@@ -124,7 +145,21 @@ final class NodeAddresses implements Service {
     }
 
     @Override
+    public List<Finding> findings() {
+        return ipam.allocator().problems().stream()
+                .map(problem ->
+                        new Finding(
+                                problem.reason(),
+                                problem.isFailure() ? Finding.Severity.FAIL : Finding.Severity.WARN,
+                                problem.subject(),
+                                problem.message(),
+                                problem.remedy()))
+                .toList();
+    }
+
+    @Override
     public void close() {
+        watch.close();
         parts.loop().execute(ipam::stop);
     }
 
@@ -137,7 +172,8 @@ final class NodeAddresses implements Service {
     }
 
     /** The mesh as those who agree on addresses see it. */
-    private record Reach(MeshRouter mesh, BooleanSupplier isComplete, boolean inherits)
+    private record Reach(
+            MeshRouter mesh, BooleanSupplier isComplete, boolean inherits, NodeIdentity identity)
             implements IpamMesh {
         @Override
         public boolean isReachable(PeerName peer) {
@@ -156,7 +192,22 @@ final class NodeAddresses implements Service {
 
         @Override
         public int voters() {
-            return isComplete.getAsBoolean() ? mesh.expectedPeerCount() + 1 : 0;
+            return arePeersKnown() ? mesh.expectedPeerCount() + 1 : 0;
+        }
+
+        @Override
+        public boolean arePeersKnown() {
+            return mesh.hasBegun() && isComplete.getAsBoolean();
+        }
+
+        @Override
+        public List<String> missingPeers() {
+            return mesh.missingPeers();
+        }
+
+        @Override
+        public Optional<String> hold() {
+            return identity.allocationHold();
         }
     }
 }

@@ -11,7 +11,6 @@ import weave.tools.attach.ContainerListener;
 import weave.tools.attach.HostEnds;
 import weave.tools.cni.CniServer;
 import weave.tools.cni.PodNames;
-import weave.tools.flags.IpamSettings;
 import weave.tools.http.Request;
 import weave.tools.http.Response;
 import weave.tools.http.Routes;
@@ -118,11 +117,7 @@ final class NodeCni implements Service {
         server =
                 Optional.of(
                         CniServer.listen(
-                                new CniServer.Switch(
-                                        bridge,
-                                        ports,
-                                        parts.config().mtu(),
-                                        parts.config().ipam().map(IpamSettings::defaultSubnet)),
+                                new CniServer.Switch(bridge, ports, parts.config().mtu()),
                                 pool,
                                 pods,
                                 host.exposures(),

@@ -16,7 +16,6 @@ import weave.tools.attach.AddressPool;
 import weave.tools.attach.ContainerListener;
 import weave.tools.attach.HostEnds;
 import weave.tools.attach.NameRegistry;
-import weave.tools.flags.IpamSettings;
 import weave.tools.flags.PluginSettings;
 import weave.tools.host.HostException;
 import weave.tools.http.HttpServer;
@@ -143,15 +142,12 @@ final class NodePlugin implements Service {
     }
 
     private Optional<Cidr> subnet() {
-        return parts.config().ipam().map(IpamSettings::defaultSubnet);
+        return pool.defaultSubnet();
     }
 
     /** Without a pool of its own, the host leaves addresses to Docker. */
     private IpamDriver addresses() {
-        return parts.config()
-                .ipam()
-                .map(ipam -> new IpamDriver(pool, ipam.range(), ipam.defaultSubnet()))
-                .orElse(null);
+        return pool.range().isPresent() ? new IpamDriver(pool) : null;
     }
 
     /** The driver whose networks each host makes; a swarm makes its own. */

@@ -28,6 +28,11 @@ final class StartPeers {
         this.store = store;
     }
 
+    /** Whether an earlier run has written to this state. */
+    static boolean hasRun(StateStore store) {
+        return store.get(DIRECT).isPresent();
+    }
+
     /**
      * Chooses, and writes the choice down.
      *

@@ -39,21 +39,21 @@ public final class IpamDriver {
     private static final long SOON_ON_INTERFACE_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final AddressPool pool;
-    private final Cidr all;
-    private final Cidr defaultSubnet;
     private int sameQuestions;
 
     /** When those were given away that somebody had chosen. */
     private final Map<InetAddress, Long> givenNanos = new ConcurrentHashMap<>();
 
     /**
-     * @param all that the pool has
-     * @param defaultSubnet for networks without one of their own
+     * @param pool one that has a range
      */
-    public IpamDriver(AddressPool pool, Cidr all, Cidr defaultSubnet) {
+    public IpamDriver(AddressPool pool) {
         this.pool = pool.within(PATIENCE);
-        this.all = all;
-        this.defaultSubnet = defaultSubnet;
+    }
+
+    /** For networks without a subnet of their own. */
+    private Cidr defaultSubnet() {
+        return pool.defaultSubnet().orElseThrow();
     }
 
     static String ident(String address) {
@@ -89,7 +89,7 @@ public final class IpamDriver {
         }
         String wished = asked.path("Pool").asText("");
         noteQuestion(wished.isEmpty());
-        Cidr subnet = wished.isEmpty() ? defaultSubnet : subnet(wished);
+        Cidr subnet = wished.isEmpty() ? defaultSubnet() : subnet(wished);
         String part = asked.path("SubPool").asText("");
         Cidr range = part.isEmpty() ? subnet : subnet(part);
         if (!range.isWithin(subnet)) {
@@ -110,9 +110,9 @@ public final class IpamDriver {
         if (sameQuestions > SAME_QUESTIONS_MAX) {
             sameQuestions = 0;
             throw new PluginException(
-                    defaultSubnet
+                    defaultSubnet()
                             + " overlaps a route of this host: name it by --subnet="
-                            + defaultSubnet
+                            + defaultSubnet()
                             + ", or another subnet");
         }
     }
@@ -127,7 +127,7 @@ public final class IpamDriver {
 
     private JsonNode requestAddress(JsonNode asked) {
         noteQuestion(false);
-        PoolId id = PoolId.parse(asked.path("PoolID").asText(""), defaultSubnet);
+        PoolId id = PoolId.parse(asked.path("PoolID").asText(""), defaultSubnet());
         String wished = asked.path("Address").asText("");
         boolean isGateway =
                 asked.path("Options").path(ADDRESS_TYPE).asText("").endsWith("network.gateway");
@@ -138,6 +138,7 @@ public final class IpamDriver {
     }
 
     private InetAddress allocated(PoolId id) {
+        Cidr all = pool.range().orElseThrow();
         if (!id.range().isWithin(all)) {
             throw new PluginException(
                     "addresses of "
@@ -192,7 +193,7 @@ public final class IpamDriver {
     }
 
     private JsonNode releaseAddress(JsonNode asked) {
-        PoolId id = PoolId.parse(asked.path("PoolID").asText(""), defaultSubnet);
+        PoolId id = PoolId.parse(asked.path("PoolID").asText(""), defaultSubnet());
         String address = asked.path("Address").asText("");
         if (!address.equals(id.subnet().addressText())) {
             List<Cidr> own = pool.all(ident(address));

@@ -25,6 +25,11 @@ public final class PoolInMemory implements AddressPool {
     }
 
     @Override
+    public void adopt(String ident, Cidr address) {
+        claim(ident, address);
+    }
+
+    @Override
     public List<Cidr> within(String ident, Optional<Cidr> subnet) {
         return all(ident);
     }
