@@ -212,17 +212,13 @@ final class ConnectionMaker {
         boolean wasAdded = links.remove(link);
         Target target = targets.get(link.remoteAddress());
         if (link.outbound() && target != null) {
-            if (cause == CloseCause.ORDINARY) {
-                target.endedAfterConnection(error, loop.nanoTime(), random);
-            } else {
-                target.endedForEver(error);
-            }
+            target.closed(error, cause, loop.nanoTime(), random);
         }
         if (link.outbound() && cause == CloseCause.SELF) {
             directPeers.metOurselves(link.remoteAddress());
         } else if (link.outbound() && !wasAdded) {
             directPeers.at(link.remoteAddress()).forEach(DirectPeer::failed);
-        } else if (!link.outbound() && PasswordDoubt.isRaisedBy(error)) {
+        } else if (!link.outbound() && cause == CloseCause.PASSWORD) {
             refusedCallers.refused(
                     AddressText.hostOf(link.remoteAddress()), error, loop.nanoTime());
         }
@@ -240,18 +236,18 @@ final class ConnectionMaker {
         }
         targets.forEach((address, target) -> {
             if (target.state() != Target.State.CONNECTED
-                    && PasswordDoubt.isRaisedBy(target.lastError())) {
+                    && target.lastCause() == CloseCause.PASSWORD) {
                 String given =
                         directPeers.at(address).stream()
                                 .map(DirectPeer::given)
                                 .findFirst()
                                 .orElse(address);
-                String text = PasswordDoubt.QUESTION + target.lastError();
+                String text = MeshStatus.PASSWORD_QUESTION + target.lastError();
                 troubles.add(new MeshStatus.Trouble(given, address, true, text));
             }
         });
         for (RefusedCallers.Refusal refusal : refusedCallers.recent(loop.nanoTime())) {
-            String text = PasswordDoubt.QUESTION + refusal.reason();
+            String text = MeshStatus.PASSWORD_QUESTION + refusal.reason();
             troubles.add(new MeshStatus.Trouble(refusal.host(), refusal.host(), false, text));
         }
         return troubles;

@@ -80,7 +80,9 @@ final class Introducer {
                 tellKey(done);
                 return Optional.of(done);
             }
-            case IntroductionResult.Failed failed -> throw new MeshException(failed.reason());
+            case IntroductionResult.Failed failed ->
+                    throw new MeshException(
+                            failed.reason(), CloseCause.ofWireFailure(failed.passwordMismatch()));
             case IntroductionResult.Pending pending -> goOn();
         }
         return Optional.empty();
@@ -90,19 +92,20 @@ final class Introducer {
      * Why the introduction failed when the wire ended with {@code reason}: says how far it had
      * come.
      */
-    String ended(String reason) {
+    MeshException ended(String reason) {
         boolean comparesPasswords = introduction.comparesPasswords();
-        if (!reason.equals(Wire.END)) {
-            return introduction.pastHeader()
-                    ? comparesPasswords ? PasswordDoubt.hungUp(reason) : reason
-                    : "failed to receive remote protocol header: " + reason;
+        String why = reason;
+        if (reason.equals(Wire.END)) {
+            introduction.endOfStream();
+            if (introduction.result() instanceof IntroductionResult.Failed failed) {
+                why = failed.reason();
+            }
+        } else if (!introduction.pastHeader()) {
+            why = "failed to receive remote protocol header: " + reason;
         }
-        introduction.endOfStream();
-        String why =
-                introduction.result() instanceof IntroductionResult.Failed failed
-                        ? failed.reason()
-                        : reason;
-        return comparesPasswords ? PasswordDoubt.hungUp(why) : why;
+        return comparesPasswords
+                ? new MeshException(why + " when passwords were compared", CloseCause.PASSWORD)
+                : new MeshException(why);
     }
 
     /** The number by which both ends know the connection. */

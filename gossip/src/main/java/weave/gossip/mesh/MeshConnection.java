@@ -180,7 +180,9 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
 
     @Override
     public void closed(String reason) {
-        close(decoder == null ? introducer.ended(reason) : reason, CloseCause.ORDINARY);
+        guarded(() -> {
+            throw decoder == null ? introducer.ended(reason) : new MeshException(reason);
+        });
     }
 
     @Override
@@ -327,7 +329,9 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
             step.run();
         } catch (MeshException e) {
             close(e.getMessage(), e.closeCause());
-        } catch (WireException | GossipException e) {
+        } catch (WireException e) {
+            close(e.getMessage(), CloseCause.ofWireFailure(e.isPasswordMismatch()));
+        } catch (GossipException e) {
             close(e.getMessage());
         } catch (RuntimeException | AssertionError | StackOverflowError bug) {
             LOG.log(Level.ERROR, "->[" + remoteAddress + "]: unexpected " + bug.getClass(), bug);
@@ -341,7 +345,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         }
         closed = true;
         String when = overlays == null ? " during handshake: " : ": ";
-        String question = PasswordDoubt.isRaisedBy(reason) ? PasswordDoubt.QUESTION : "";
+        String question = cause == CloseCause.PASSWORD ? MeshStatus.PASSWORD_QUESTION : "";
         log("connection shutting down due to error" + when + question + reason);
         wire.close();
         deadline.cancel();

@@ -19,6 +19,7 @@ final class Target {
     private long tryAtNanos;
     private long intervalNanos;
     private String lastError;
+    private CloseCause lastCause = CloseCause.ORDINARY;
 
     /** Makes a target that is to be tried at once. */
     Target(MeshTimes times, long nowNanos) {
@@ -46,6 +47,11 @@ final class Target {
         return lastError;
     }
 
+    /** The kind of {@link #lastError()}. */
+    CloseCause lastCause() {
+        return lastCause;
+    }
+
     /** Whether there is no point in trying again. */
     boolean never() {
         return never;
@@ -64,36 +70,38 @@ final class Target {
 
     /** Notes that a try failed. The next one comes later, and later each time. */
     void ended(String error, long nowNanos, RandomGenerator random) {
-        state = State.WAITING;
-        lastError = error;
-        tryAtNanos = nowNanos + intervalNanos / 2 + random.nextLong(intervalNanos);
-        intervalNanos = Math.min(intervalNanos + intervalNanos / 2, times.retryMax());
+        await(error, CloseCause.ORDINARY);
+        backOff(nowNanos, random);
     }
 
     /** Notes that nobody knows where the target is. */
     void lost(String error, long nowNanos) {
-        state = State.WAITING;
-        lastError = error;
+        await(error, CloseCause.ORDINARY);
         tryAtNanos = nowNanos + times.lookUpAgain();
     }
 
     /**
      * Notes that a TCP connection has ended. If it had lasted, the target is dialled again at once.
      */
-    void endedAfterConnection(String error, long nowNanos, RandomGenerator random) {
-        if (nowNanos - tryAtNanos > times.retryReset()) {
-            state = State.WAITING;
-            lastError = error;
+    void closed(String error, CloseCause cause, long nowNanos, RandomGenerator random) {
+        if (cause == CloseCause.SELF || cause == CloseCause.NAME_COLLISION) {
+            never = true;
+        } else if (nowNanos - tryAtNanos > times.retryReset()) {
             tryNow(nowNanos);
         } else {
-            ended(error, nowNanos, random);
+            backOff(nowNanos, random);
         }
+        await(error, cause);
     }
 
-    /** Notes that a connection ended for a reason that will not go away. */
-    void endedForEver(String error) {
+    private void await(String error, CloseCause cause) {
         state = State.WAITING;
         lastError = error;
-        never = true;
+        lastCause = cause;
+    }
+
+    private void backOff(long nowNanos, RandomGenerator random) {
+        tryAtNanos = nowNanos + intervalNanos / 2 + random.nextLong(intervalNanos);
+        intervalNanos = Math.min(intervalNanos + intervalNanos / 2, times.retryMax());
     }
 }

@@ -85,7 +85,7 @@ public final class Introduction {
                         };
             }
         } catch (WireException e) {
-            fail(e.getMessage());
+            fail(new IntroductionResult.Failed(e.getMessage(), e.isPasswordMismatch()));
         }
         byte[] bytes = answer.toByteArray();
         answer.reset();
@@ -237,11 +237,11 @@ public final class Introduction {
 
     private void requireSameOpinion(boolean remoteEncrypts) throws WireException {
         if (remoteEncrypts && keys == null) {
-            throw new WireException(
+            throw WireException.passwordMismatch(
                     "no password specified, but peer requested an encrypted connection");
         }
         if (!remoteEncrypts && keys != null) {
-            throw new WireException(
+            throw WireException.passwordMismatch(
                     "password specified, but peer requested an unencrypted connection");
         }
     }
@@ -258,7 +258,11 @@ public final class Introduction {
     }
 
     private void fail(String reason) {
-        result = new IntroductionResult.Failed(reason);
+        fail(new IntroductionResult.Failed(reason));
+    }
+
+    private void fail(IntroductionResult.Failed failure) {
+        result = failure;
         state = State.ENDED;
     }
 }

@@ -9,8 +9,13 @@ public sealed interface IntroductionResult {
      * The introduction has failed, and the connection must be closed.
      *
      * @param reason for log and status; the neighbour never learns it
+     * @param passwordMismatch whether different passwords would explain the failure
      */
-    record Failed(String reason) implements IntroductionResult {}
+    record Failed(String reason, boolean passwordMismatch) implements IntroductionResult {
+        public Failed(String reason) {
+            this(reason, false);
+        }
+    }
 
     /**
      * The introduction is complete, and messages may be exchanged.

@@ -52,7 +52,7 @@ final class MessageCipher {
             return message;
         }
         if (!box.open(number++, message, 0, message.length)) {
-            throw new WireException("Unable to decrypt TCP msg");
+            throw WireException.passwordMismatch("Unable to decrypt TCP msg");
         }
         return Arrays.copyOfRange(message, SecretBox.TAG_LENGTH, message.length);
     }

@@ -312,7 +312,7 @@ class ConnectionMakerTest {
     @Test
     void shouldTellOfCallersWithAnotherPassword() {
         MeshLink caller = new Link("10.0.0.2:50000", false, PeerName.NONE);
-        maker.terminated(caller, "Unable to decrypt TCP msg", CloseCause.ORDINARY);
+        maker.terminated(caller, "Unable to decrypt TCP msg", CloseCause.PASSWORD);
         maker.terminated(
                 new Link("10.0.0.3:50000", false, PeerName.NONE), "EOF", CloseCause.ORDINARY);
         assertEquals(
