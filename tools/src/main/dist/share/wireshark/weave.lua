@@ -38,6 +38,7 @@ local m = {
         [5] = "unicast",
         [6] = "broadcast",
         [7] = "overlay control",
+        [8] = "identity",
     }),
     channel = ProtoField.string("weave.channel", "Channel"),
     source = ProtoField.string("weave.source", "Source"),
@@ -925,8 +926,9 @@ end
 
 local KIND_NAMES = {
     [0] = "heartbeat", "heartbeat received", "fragmentation test received", "MTU probe received",
-    "gossip", "unicast", "broadcast", "overlay control",
+    "gossip", "unicast", "broadcast", "overlay control", "identity",
 }
+local IDENTITY, IDENTITY_KINDS = 8, 6
 
 local function add_message(tree, range)
     local kind = range(0, 1):uint()
@@ -975,6 +977,9 @@ local function is_message(start, length)
     local kind = start:byte(1)
     if kind < GOSSIP then
         return length == (kind == 3 and 3 or 1)
+    end
+    if kind == IDENTITY then
+        return length >= 2 and start:byte(2) >= 1 and start:byte(2) <= IDENTITY_KINDS
     end
     -- Gossip begins with its channel, a string of gob's.
     return kind == CONTROL and length >= 3 or kind < CONTROL and start:find("^.\12%z", 2) ~= nil

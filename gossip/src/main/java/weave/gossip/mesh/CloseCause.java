@@ -9,8 +9,10 @@ enum CloseCause {
      * a message does not decrypt, or the other end closes after receiving ours.
      */
     PASSWORD,
-    /** The other peer has our name: it will still have it next time. */
+    /** The other peer has our name. It is redialled often, to keep the weaker host out. */
     NAME_COLLISION,
+    /** One end has the name of a third running peer. It is redialled often, for the same reason. */
+    CLONE,
     /** The address leads back to ourselves. */
     SELF;
 

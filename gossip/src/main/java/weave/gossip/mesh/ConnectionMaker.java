@@ -157,7 +157,7 @@ final class ConnectionMaker {
         int count = 0;
         for (DirectPeer peer : directPeers.others()) {
             Target target = targets.get(directPeers.target(peer));
-            count += target != null && target.never() ? 0 : 1;
+            count += target == null || target.isExpected() ? 1 : 0;
         }
         return count;
     }
@@ -165,6 +165,13 @@ final class ConnectionMaker {
     /** The direct peers, as they were given, that no connection in the mesh leads to. */
     List<String> missingPeers() {
         return directPeers.missing(links, peers);
+    }
+
+    /** Whether there is a direct peer to which no attempt has failed yet. */
+    boolean hasUnfailedPeer() {
+        return directPeers.others().stream()
+                .map(peer -> targets.get(directPeers.target(peer)))
+                .anyMatch(target -> target == null || target.lastError() == null);
     }
 
     Map<String, Target> targets() {

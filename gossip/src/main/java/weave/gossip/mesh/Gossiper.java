@@ -4,6 +4,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -172,9 +173,14 @@ final class Gossiper {
 
     /** Sends gossip to some neighbours, chosen at random, to each in the form that it takes. */
     void gossipToSome(String channel, GossipData data, PeerName except) {
-        for (PeerName name : random.choose(routes.ofNeighbours(), except)) {
+        for (PeerName name : someNeighbours(except)) {
             neighbours.apply(name).ifPresent(peer -> tell(peer, channel, data));
         }
+    }
+
+    /** Draws the neighbours for one round of gossip. */
+    List<PeerName> someNeighbours(PeerName except) {
+        return random.choose(routes.ofNeighbours(), except);
     }
 
     /**

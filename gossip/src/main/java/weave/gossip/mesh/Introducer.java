@@ -10,6 +10,7 @@ import weave.core.peer.PeerName;
 import weave.gossip.crypto.KeyPair;
 import weave.gossip.topology.Peer;
 import weave.gossip.wire.Features;
+import weave.gossip.wire.Incarnation;
 import weave.gossip.wire.Introduction;
 import weave.gossip.wire.IntroductionResult;
 import weave.gossip.wire.IntroductionTerms;
@@ -30,6 +31,7 @@ final class Introducer {
     private final long connectionId;
     private final boolean remoteTrusted;
     private final Set<String> deltaChannels;
+    private final Incarnation announced;
     private final Introduction introduction;
     private final boolean outbound;
     private byte[] publicKey;
@@ -48,6 +50,7 @@ final class Introducer {
         this.remoteTrusted =
                 parts.config().trustedSubnets().contains(wire.remoteAddress().getAddress());
         this.deltaChannels = parts.gossiper().deltaChannels();
+        this.announced = parts.claim().incarnation();
         this.introduction =
                 new Introduction(
                         new IntroductionTerms(
@@ -108,6 +111,11 @@ final class Introducer {
                 : new MeshException(why);
     }
 
+    /** Our incarnation as the other end receives it. */
+    Incarnation announced() {
+        return announced;
+    }
+
     /** The number by which both ends know the connection. */
     long connectionUid(Features remote) {
         return remote.connectionUid(connectionId);
@@ -161,6 +169,7 @@ final class Introducer {
     /** The features that only weaved peers understand. */
     private Map<String, String> further() {
         Map<String, String> features = new HashMap<>();
+        features.put(Incarnation.FEATURE, announced.toFeature());
         if (parts.config().topologyDeltas()) {
             features.put(TopologyDeltas.FEATURE, TopologyDeltas.announced(deltaChannels));
         }

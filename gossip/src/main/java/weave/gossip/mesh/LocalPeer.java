@@ -38,13 +38,12 @@ final class LocalPeer {
     }
 
     /**
-     * Holds the record of a peer that has introduced itself.
+     * Holds the record of a peer that has passed {@link Admission}.
      *
      * @param mayIntroduce whether a peer that is unknown so far is accepted
      * @throws MeshException if we do not want to be connected to it
      */
     Peer acquire(Features remote, boolean mayIntroduce) throws MeshException {
-        refuseOurselves(remote);
         if (!mayIntroduce) {
             String unknown = "Found unknown remote name: " + remote.name();
             return peers.acquireKnown(remote.name()).orElseThrow(() -> new MeshException(unknown));
@@ -117,22 +116,6 @@ final class LocalPeer {
             topology.changed(Set.of());
         }
         topology.collectSoon();
-    }
-
-    private void refuseOurselves(Features remote) throws MeshException {
-        Peer self = peers.self();
-        if (remote.name().equals(PeerName.NONE)) {
-            throw new MeshException("peer has the name of nobody, " + remote.name());
-        }
-        if (!remote.name().equals(self.name())) {
-            return;
-        }
-        if (remote.uid() == self.uid()) {
-            throw new MeshException("cannot connect to ourself", CloseCause.SELF);
-        }
-        String both = self + "\" and remote \"" + remote.name() + "(" + remote.nickName() + ")";
-        throw new MeshException(
-                "local \"" + both + "\" peer names collision", CloseCause.NAME_COLLISION);
     }
 
     private Optional<String> settleDuplicate(MeshConnection connection) {

@@ -4,6 +4,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -20,16 +21,14 @@ import weave.gossip.topology.Peer;
 import weave.gossip.wire.Envelope;
 import weave.gossip.wire.Features;
 import weave.gossip.wire.IntroductionResult;
-import weave.gossip.wire.MessageDecoder;
-import weave.gossip.wire.MessageEncoder;
 import weave.gossip.wire.ProtocolMessage;
 import weave.gossip.wire.WireException;
 
 /**
- * One TCP connection from its first byte to its end: it is introduced, its overlays are prepared,
- * it is added to our connections, and then messages and heartbeats go over it. Whatever goes wrong
- * ends this connection and nothing else; the reason is logged and kept for status, and the other
- * end never learns it.
+ * One TCP connection from its first byte to its end: it is introduced and admitted, its overlays
+ * are prepared, it is added to our connections, and then messages and heartbeats go over it.
+ * Whatever goes wrong ends this connection and nothing else; the reason is logged and kept for
+ * status, and the other end never learns it.
  */
 final class MeshConnection implements WireListener, MeshLink, GossipPeer, OverlaySwitchListener {
     private static final Logger LOG = System.getLogger(MeshRouter.LOGGER);
@@ -47,19 +46,19 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
 
     private boolean closed;
     private Cancellable heartbeat = () -> {};
+    private IntroductionResult.Done introduction;
+    private Admission admission;
     private Peer remotePeer;
     private long uid;
     private boolean trusted;
     private Set<String> deltaChannels = Set.of();
     private boolean weaved;
-    private MessageEncoder encoder;
-    private MessageDecoder decoder;
     private OverlaySwitch overlays;
 
     /**
      * @param remoteAddress the address dialled, or the one the peer comes from
      * @param mayIntroduce whether a peer that is unknown so far is accepted
-     * @param onProgress called when the peer has been introduced, and when the connection ends
+     * @param onProgress called when the peer has been admitted, and when the connection ends
      */
     MeshConnection(
             MeshParts parts,
@@ -107,9 +106,28 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         return deltaChannels.contains(channel);
     }
 
-    /** The peer at the other end; {@code null} before the introduction. */
+    /** The peer at the other end; {@code null} before admission. */
     Peer remotePeer() {
         return remotePeer;
+    }
+
+    /** The IP address of the other end. */
+    String remoteHost() {
+        return AddressText.hostOf(remoteAddress);
+    }
+
+    /** The UID that the other end has announced, which its record may not have yet. */
+    long remoteUid() {
+        return introduction.remote().uid();
+    }
+
+    /** Whether the other end checks for clones, and responds to challenges. */
+    boolean verifies() {
+        return admission.verifies();
+    }
+
+    boolean isAcknowledged(long withinNanos) {
+        return wire.isAcknowledged(withinNanos);
     }
 
     boolean isClosed() {
@@ -159,15 +177,15 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     @Override
     public void received(byte[] chunk) {
         guarded(() -> {
-            if (decoder != null) {
-                decoder.feed(ByteBuffer.wrap(chunk));
+            if (introduction != null) {
+                introduction.decoder().feed(ByteBuffer.wrap(chunk));
             } else {
                 Optional<IntroductionResult.Done> done = introducer.receive(chunk);
                 if (done.isPresent()) {
                     introduced(done.get());
                 }
             }
-            if (decoder != null) {
+            if (introduction != null) {
                 readMessages();
             }
         });
@@ -181,7 +199,9 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     @Override
     public void closed(String reason) {
         guarded(() -> {
-            throw decoder == null ? introducer.ended(reason) : new MeshException(reason);
+            throw admission == null
+                    ? introducer.ended(reason)
+                    : admission.refusal().orElseGet(() -> new MeshException(reason));
         });
     }
 
@@ -191,7 +211,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
             return;
         }
         try {
-            wire.write(encoder.encode(message));
+            wire.write(introduction.encoder().encode(message));
         } catch (WireException tooLarge) {
             log("cannot send: " + tooLarge.getMessage());
         }
@@ -229,27 +249,43 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         guarded(() -> send(new ProtocolMessage(tag, payload)));
     }
 
-    /** Takes in a peer that has said who it is, unless something speaks against it. */
-    private void introduced(IntroductionResult.Done done) throws MeshException {
-        Features remote = done.remote();
+    private void introduced(IntroductionResult.Done done) throws MeshException, WireException {
+        introduction = done;
+        deadline.set(parts.times().readTimeout());
+        admission = new Admission(parts, this, done.remote(), held -> guarded(() -> join(held)));
+        admission.start(introducer.announced());
+    }
+
+    /**
+     * Adds an admitted connection to the mesh, unless it is a duplicate or exceeds the limit.
+     *
+     * @param held the messages that arrived before admission
+     */
+    private void join(List<ProtocolMessage> held)
+            throws MeshException, WireException, GossipException {
+        Features remote = introduction.remote();
         uid = introducer.connectionUid(remote);
         trusted = introducer.trusted(remote);
         deltaChannels = introducer.deltaChannels(remote);
         weaved = remote.areOfWeaved();
         remotePeer = parts.localPeer().acquire(remote, mayIntroduce);
         boolean restarted = remotePeer.uid() != remote.uid();
-        encoder = done.encoder();
-        log("connection ready; using protocol version " + done.version());
-        prepareOverlays(remote, done.sessionKey());
+        log("connection ready; using protocol version " + introduction.version());
+        prepareOverlays(remote, introduction.sessionKey());
         Optional<String> refusal = parts.localPeer().add(this, restarted);
         if (refusal.isPresent()) {
             throw new MeshException(refusal.get());
         }
+        parts.claim().joined(this);
         onProgress.accept(this);
-        decoder = done.decoder();
         overlays.confirm();
         heartbeat = parts.loop().schedule(parts.times().heartbeatInterval(), this::beat);
         deadline.set(parts.times().readTimeout());
+        for (ProtocolMessage message : held) {
+            if (!closed) {
+                handle(message);
+            }
+        }
     }
 
     private void prepareOverlays(Features remote, byte[] sessionKey) throws MeshException {
@@ -282,13 +318,15 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         }
     }
 
-    private void readMessages() throws WireException, GossipException {
+    private void readMessages() throws MeshException, WireException, GossipException {
         while (!closed) {
-            ProtocolMessage message = decoder.next();
+            ProtocolMessage message = introduction.decoder().next();
             if (message == null) {
                 return;
             }
-            handle(message);
+            if (!admission.intercepts(message)) {
+                handle(message);
+            }
             if (!closed) {
                 deadline.set(parts.times().readTimeout());
             }
@@ -339,7 +377,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         }
     }
 
-    private void close(String reason, CloseCause cause) {
+    void close(String reason, CloseCause cause) {
         if (closed) {
             return;
         }
@@ -351,6 +389,12 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         deadline.cancel();
         heartbeat.cancel();
         drain.cancel();
+        if (admission != null) {
+            admission.closed();
+        }
+        if (introduction != null) {
+            wipe(introduction.sessionKey());
+        }
         try {
             if (overlays != null) {
                 overlays.stop();

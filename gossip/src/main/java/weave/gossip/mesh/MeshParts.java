@@ -21,5 +21,7 @@ record MeshParts(
         LocalPeer localPeer,
         Gossiper gossiper,
         ConnectionMaker connectionMaker,
+        NameClaim claim,
+        IdentityChannel identity,
         SecureRandom secrets,
         RandomGenerator random) {}

@@ -46,6 +46,7 @@ public final class MeshRouter implements Mesh {
     private final ConnectionMaker connectionMaker;
     private final Gossiper gossiper;
     private final Topology topology;
+    private final NameClaim claim;
     private final Acceptor acceptor;
     private final MeshParts parts;
     private final Set<MeshConnection> live = new HashSet<>();
@@ -53,6 +54,7 @@ public final class MeshRouter implements Mesh {
     private Cancellable periodicGossip = () -> {};
     private int port;
     private boolean begun;
+    private long begunNanos;
     private boolean stopped;
 
     /**
@@ -101,6 +103,10 @@ public final class MeshRouter implements Mesh {
         this.topology = new Topology(times, loop, peers, routes, connectionMaker, gossiper);
         LocalPeer localPeer =
                 new LocalPeer(peers, neighbours, routes, topology, gossiper, connectionMaker);
+        this.claim = new NameClaim(times, loop, peers.self(), neighbours);
+        IdentityChannel identity =
+                new IdentityChannel(times, loop, peers, neighbours, routes, gossiper, claim);
+        identity.start();
         this.acceptor = new Acceptor(times, loop, this::accepted);
         this.parts =
                 new MeshParts(
@@ -112,6 +118,8 @@ public final class MeshRouter implements Mesh {
                         localPeer,
                         gossiper,
                         connectionMaker,
+                        claim,
+                        identity,
                         new SecureRandom(),
                         random);
     }
@@ -145,6 +153,7 @@ public final class MeshRouter implements Mesh {
         periodicGossip.cancel();
         List.copyOf(live).forEach(connection -> connection.close("router stopped"));
         connectionMaker.stop();
+        claim.stop();
         topology.stop();
         routes.stop();
     }
@@ -159,6 +168,7 @@ public final class MeshRouter implements Mesh {
         addDirect(resolver.located(), false);
         addDirect(resolver.named(), false);
         begun = true;
+        begunNanos = loop.nanoTime();
     }
 
     @Override
@@ -262,6 +272,22 @@ public final class MeshRouter implements Mesh {
     /** The direct peers, as they were given, that no connection in the mesh leads to. */
     public List<String> missingPeers() {
         return connectionMaker.missingPeers();
+    }
+
+    /** Whether another running host has our name, or that of another peer. */
+    public IdentityStatus identity() {
+        return claim.status();
+    }
+
+    /**
+     * Whether no peer has admitted this host yet, but one is about to decide: it is verifying our
+     * name, or the first attempts after {@link #begin} are in progress, for a second at most.
+     */
+    public boolean awaitsFirstAdmission() {
+        IdentityStatus status = claim.status();
+        boolean starting = begun && loop.nanoTime() - begunNanos < times.firstContact();
+        return !status.joined()
+                && (status.verifying() || (starting && connectionMaker.hasUnfailedPeer()));
     }
 
     /** Whether a peer is connected to us. */

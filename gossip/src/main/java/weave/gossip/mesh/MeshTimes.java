@@ -84,6 +84,46 @@ record MeshTimes(int timeScale) {
         return scaled(MILLISECONDS.toNanos(50));
     }
 
+    /** How long an earlier incarnation may be silent before it counts as gone. */
+    long challengeTimeout() {
+        return scaled(SECONDS.toNanos(5));
+    }
+
+    /** A TCP acknowledgement of this age shows that the socket at the other end exists. */
+    long acknowledgement() {
+        return scaled(SECONDS.toNanos(1));
+    }
+
+    /** How long readiness waits for the first contact, which would expose a clone. */
+    long firstContact() {
+        return SECONDS.toNanos(1);
+    }
+
+    /** The least time between two challenges by gossip. */
+    long contestInterval() {
+        return scaled(SECONDS.toNanos(1));
+    }
+
+    /** The limit of the retry interval after a duplicate name. */
+    long cloneRetryMax() {
+        return scaled(SECONDS.toNanos(8));
+    }
+
+    /** How long a clone stays out after its last refusal: longer than any wait for a retry. */
+    long cloneQuiet() {
+        return scaled(SECONDS.toNanos(20));
+    }
+
+    /** How long a clone that no peer refuses or admits remains one. */
+    long cloneLapse() {
+        return scaled(MINUTES.toNanos(5));
+    }
+
+    /** How long another host is reported as a clone after it was last seen. */
+    long cloneMemory() {
+        return scaled(MINUTES.toNanos(1));
+    }
+
     private long scaled(long nanos) {
         return Math.max(1, nanos / timeScale);
     }

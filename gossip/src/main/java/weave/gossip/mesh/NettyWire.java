@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.epoll.EpollSocketChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.concurrent.TimeUnit;
 
 /** A TCP connection in netty's hands. Writes of one turn of the loop leave together. */
 final class NettyWire extends ChannelInboundHandlerAdapter implements Wire {
@@ -65,6 +66,13 @@ final class NettyWire extends ChannelInboundHandlerAdapter implements Wire {
         return channel instanceof EpollSocketChannel socket && channel.isActive()
                 ? socket.tcpInfo().rtt()
                 : 0;
+    }
+
+    @Override
+    public boolean isAcknowledged(long nanos) {
+        return channel instanceof EpollSocketChannel socket
+                && channel.isActive()
+                && TimeUnit.MILLISECONDS.toNanos(socket.tcpInfo().lastAckRecv()) < nanos;
     }
 
     @Override

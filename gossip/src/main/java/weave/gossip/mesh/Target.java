@@ -57,6 +57,11 @@ final class Target {
         return never;
     }
 
+    /** Whether the target may become our neighbour: it is neither us nor a host with our name. */
+    boolean isExpected() {
+        return !never && (state == State.CONNECTED || lastCause != CloseCause.NAME_COLLISION);
+    }
+
     /** When to try next, by the loop's clock; meaningless if {@link #never()}. */
     long tryAtNanos() {
         return tryAtNanos;
@@ -84,8 +89,11 @@ final class Target {
      * Notes that a TCP connection has ended. If it had lasted, the target is dialled again at once.
      */
     void closed(String error, CloseCause cause, long nowNanos, RandomGenerator random) {
-        if (cause == CloseCause.SELF || cause == CloseCause.NAME_COLLISION) {
+        if (cause == CloseCause.SELF) {
             never = true;
+        } else if (cause == CloseCause.NAME_COLLISION || cause == CloseCause.CLONE) {
+            intervalNanos = Math.min(intervalNanos, times.cloneRetryMax());
+            backOff(nowNanos, random);
         } else if (nowNanos - tryAtNanos > times.retryReset()) {
             tryNow(nowNanos);
         } else {

@@ -27,6 +27,14 @@ public interface Wire {
     long roundTripMicros();
 
     /**
+     * Whether the other host has sent a TCP acknowledgement within the last {@code nanos}; false if
+     * the transport does not know.
+     */
+    default boolean isAcknowledged(long nanos) {
+        return false;
+    }
+
+    /**
      * Whether little is unsent. If not, messages that can wait should wait for {@link
      * WireListener#writable()}.
      */

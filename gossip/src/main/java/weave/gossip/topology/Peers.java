@@ -47,6 +47,8 @@ public final class Peers {
     /** Whether our own record has a new version although our connections have not changed. */
     private boolean ourselvesChanged;
 
+    private Runnable otherIncarnation = () -> {};
+
     /** Makes a database that knows only us, without connections, at version 0. */
     public Peers(Introduction self, RandomGenerator random) {
         this(recordOf(self), random);
@@ -63,6 +65,14 @@ public final class Peers {
 
     public Peer self() {
         return self;
+    }
+
+    /**
+     * Sets the listener for records of our name with another UID, which come from an earlier run or
+     * from a clone. It is called during a merge and must not use the database.
+     */
+    public void onOtherIncarnation(Runnable listener) {
+        otherIncarnation = listener;
     }
 
     public Optional<Peer> find(PeerName name) {
@@ -304,6 +314,9 @@ public final class Peers {
     private void outlive(long uid, long version) {
         boolean isOlderSelf = uid != self.uid();
         boolean isAhead = Long.compareUnsigned(version, self.version()) >= 0;
+        if (isOlderSelf && uid != 0) {
+            otherIncarnation.run();
+        }
         if (isOlderSelf && isAhead && version != VERSION_MAX) {
             self.version(version + 1);
             ourselvesChanged = true;

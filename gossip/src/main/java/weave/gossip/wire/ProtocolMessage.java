@@ -24,6 +24,9 @@ public record ProtocolMessage(int tag, byte[] payload) {
     public static final int GOSSIP_UNICAST = 5;
     public static final int GOSSIP_BROADCAST = 6;
 
+    /** An {@link IdentityMessage}, between peers that announce {@link Incarnation#FEATURE}. */
+    public static final int IDENTITY = 8;
+
     /** Says that a message has no tag. */
     public static final int NO_TAG = -1;
 

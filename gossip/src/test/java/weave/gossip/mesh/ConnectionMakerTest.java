@@ -107,12 +107,12 @@ class ConnectionMakerTest {
     }
 
     @Test
-    void shouldNeverTryAgainWhenTheNameCollides() {
+    void shouldRetryWithoutExpectingThePeerWhenTheNameCollides() {
         addDirect("10.0.0.2");
         maker.terminated(new Link(ADDRESS, true, PeerName.NONE), "no", CloseCause.NAME_COLLISION);
         loop.runSeconds(7200);
-        assertEquals(1, dialled.size());
-        assertTrue(maker.targets().get(ADDRESS).never());
+        assertEquals(2, dialled.size());
+        assertEquals(0, maker.expectedPeerCount());
         assertEquals(1, maker.terminationCount());
     }
 

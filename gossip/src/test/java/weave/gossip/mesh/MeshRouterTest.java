@@ -217,19 +217,6 @@ class MeshRouterTest {
     }
 
     @Test
-    void shouldNeverRetryWhenTheNameIsTaken() {
-        TestPeer one = TestPeer.start(loop, network, 1, 7, random.nextLong(), b -> b);
-        TestPeer two = TestPeer.start(loop, network, 2, 7, random.nextLong(), b -> b);
-        one.connect(two);
-        loop.runSeconds(3600);
-        MeshStatus.Connection target = one.onlyConnection();
-        assertEquals(MeshStatus.State.FAILED, target.state());
-        assertTrue(target.info().contains("peer names collision, retry: never"), target.info());
-        assertEquals(1, one.status().terminationCount());
-        assertEquals(1, two.status().terminationCount());
-    }
-
-    @Test
     void shouldDropATargetThatIsOurselves() {
         TestPeer one = peer(1);
         one.connect(one);

@@ -1,14 +1,48 @@
 package weave.tools.node;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import weave.gossip.mesh.IdentityStatus;
+import weave.gossip.mesh.MeshRouter;
+import weave.tools.findings.Finding;
 
 /** Reports whether another running host has this peer's name. */
 final class NodeIdentity implements Service {
-    NodeIdentity(NodeParts parts) {}
+    private static final String REASON = "DuplicatePeerName";
+
+    private final MeshRouter mesh;
+    private final String remedy;
+
+    NodeIdentity(NodeParts parts) {
+        this.mesh = parts.mesh();
+        this.remedy =
+                parts.config().name() != null
+                        ? "restart weaved with a --name that no other host has"
+                        : ("stop weaved, run 'rm /etc/machine-id; systemd-machine-id-setup', delete"
+                                        + " the bridge and %sstate.db, and start weaved; or"
+                                        + " restart it with a --name that no other host has")
+                                .formatted(parts.config().databasePrefix());
+    }
 
     @Override
     public String name() {
         return "identity";
+    }
+
+    @Override
+    public List<Finding> findings() {
+        IdentityStatus status = mesh.identity();
+        List<Finding> findings = new ArrayList<>();
+        status.yieldedTo().map(this::excluded).ifPresent(findings::add);
+        status.clones().stream().map(NodeIdentity::refused).forEach(findings::add);
+        return findings;
+    }
+
+    /** A host that has joined the mesh stays ready while a further neighbour verifies it. */
+    @Override
+    public boolean isReady() {
+        return mesh.identity().yieldedTo().isEmpty() && !mesh.awaitsFirstAdmission();
     }
 
     /**
@@ -16,9 +50,34 @@ final class NodeIdentity implements Service {
      * loop.
      */
     Optional<String> allocationHold() {
-        return Optional.empty();
+        IdentityStatus status = mesh.identity();
+        if (status.yieldedTo().isPresent()) {
+            String incumbent = status.yieldedTo().get().describe();
+            return Optional.of("a peer name of its own: " + incumbent + " has the same");
+        }
+        return status.verifying()
+                ? Optional.of("a peer to verify that no other running host has its name")
+                : Optional.empty();
     }
 
     @Override
     public void close() {}
+
+    private Finding excluded(IdentityStatus.Host incumbent) {
+        return Finding.fail(
+                REASON,
+                incumbent.name().toString(),
+                incumbent.describe()
+                        + " is already running with this host's peer name, so this host stays"
+                        + " out of the mesh and allocates no addresses",
+                remedy);
+    }
+
+    private static Finding refused(IdentityStatus.Host clone) {
+        return Finding.warn(
+                REASON,
+                clone.name().toString(),
+                clone.describe() + " has the name of the running peer " + clone.name(),
+                "give that host a peer name of its own; 'weave status' there shows how");
+    }
 }

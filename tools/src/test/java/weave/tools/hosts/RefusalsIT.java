@@ -66,13 +66,13 @@ class RefusalsIT {
 
     private void assertRefusedWithAnothersName() {
         other.with("WEAVE_PASSWORD", PASSWORD)
-                .startNameless(
+                .launch(
                         "--name=" + one.peerName(),
                         "--db-prefix=" + other.folder().resolve("namesake"),
                         "--peers=" + one.address());
-        other.awaitConnection("failed", "collision", Host.SOON);
         one.awaitLog("collision", Host.SOON);
         other.awaitLog("collision", Host.SOON);
+        other.awaitConnection("failed", "collision", Host.SOON);
     }
 
     private void assertRefusedWithAWrongPassword() {
