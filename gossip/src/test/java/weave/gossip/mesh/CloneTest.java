@@ -237,11 +237,11 @@ class CloneTest {
         TestPeer there = right.get(random.nextInt(3));
         List<String> _ = random.nextBoolean() ? here.connect(there) : there.connect(here);
         await(2, () -> hasYielded(clone));
-        assertEquals(List.of(host(clone)), twin.router.identity().clones());
         // The clone may have been the only link between the halves.
         right.get(1).connect(left.get(2));
         assertHolds(120, () -> hasYielded(clone) && !hasYielded(twin));
         assertKnownAs(twin, List.of(left.get(1), left.get(2), right.get(1), right.get(2)));
+        assertEquals(List.of(host(clone)), twin.router.identity().clones());
         assertEquals(Optional.of(host(twin)), clone.router.identity().yieldedTo());
     }
 
