@@ -43,6 +43,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     private boolean stopped;
     private volatile boolean established;
     private volatile boolean heard;
+    private volatile boolean losesLongFrames;
 
     /** What encrypts the frames; {@code null} if they go in clear. */
     private EspTunnel tunnel;
@@ -211,8 +212,14 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         messenger.established();
     }
 
+    /** Whether the path last became unhealthy because only its short heartbeats arrived. */
+    boolean losesLongFrames() {
+        return losesLongFrames;
+    }
+
     @Override
     public void unhealthy(String reason) {
+        losesLongFrames = link.missesOnlyFullHeartbeats();
         LOG.log(Level.INFO, logName + reason);
         messenger.unhealthy(reason);
     }

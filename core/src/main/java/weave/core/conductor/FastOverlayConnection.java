@@ -9,6 +9,7 @@ import weave.core.fastdp.FastMtu;
 import weave.core.overlay.OverlayConnection;
 import weave.core.overlay.OverlayStatus;
 import weave.core.overlay.OverlayTraffic;
+import weave.core.overlay.PathFault;
 import weave.core.udp.UdpAddress;
 
 /**
@@ -72,6 +73,16 @@ final class FastOverlayConnection implements OverlayConnection {
                         + ": --mtu="
                         + FastMtu.advised(underlayMtu)
                         + " on every host";
+    }
+
+    @Override
+    public PathFault mtuFault(int underlayMtu) {
+        if (underlayMtu < FastMtu.underlay(mtu, conducted.tunnel() != null)) {
+            return new PathFault(PathFault.Kind.MTU_TOO_SMALL, FastMtu.advised(underlayMtu));
+        }
+        return conducted.losesLongFrames()
+                ? PathFault.of(PathFault.Kind.MTU_TOO_SMALL)
+                : PathFault.NONE;
     }
 
     @Override

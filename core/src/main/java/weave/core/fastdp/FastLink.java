@@ -248,6 +248,11 @@ public final class FastLink {
         return !unhealthy;
     }
 
+    /** Whether short heartbeats arrive, and those as long as the longest frame do not. */
+    public boolean missesOnlyFullHeartbeats() {
+        return silence == null && fullMissed;
+    }
+
     private void beat(long nowNanos) {
         if (!quick || !established) {
             heartbeat.set(nextBeat(nowNanos));

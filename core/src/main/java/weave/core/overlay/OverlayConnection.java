@@ -40,6 +40,16 @@ public interface OverlayConnection {
         return "";
     }
 
+    /**
+     * Whether the path's MTU keeps this overlay from working.
+     *
+     * @param underlayMtu the longest packet that the path carries, in bytes
+     * @return a fault of the kind {@link PathFault.Kind#MTU_TOO_SMALL}, or {@link PathFault#NONE}
+     */
+    default PathFault mtuFault(int underlayMtu) {
+        return PathFault.NONE;
+    }
+
     /** Whether any datagram of the peer has ever arrived here. */
     default boolean hasHeard() {
         return true;

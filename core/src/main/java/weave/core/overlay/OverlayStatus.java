@@ -14,6 +14,8 @@ import java.util.Map;
  * @param traffic what each overlay of the connection has carried, by name; the one that carries at
  *     present is not the only one that ever did
  * @param details further facts for humans, in the order to be shown (remote UDP address, reasons)
+ * @param fault what is wrong with the path; set by the {@link OverlaySwitch}, which sees all
+ *     overlays
  */
 public record OverlayStatus(
         String overlay,
@@ -21,10 +23,22 @@ public record OverlayStatus(
         int mtu,
         boolean encrypted,
         Map<String, OverlayTraffic> traffic,
-        Map<String, String> details) {
+        Map<String, String> details,
+        PathFault fault) {
     public OverlayStatus {
         traffic = Collections.unmodifiableMap(new LinkedHashMap<>(traffic));
         details = Collections.unmodifiableMap(new LinkedHashMap<>(details));
+    }
+
+    /** Without a fault. */
+    public OverlayStatus(
+            String overlay,
+            boolean established,
+            int mtu,
+            boolean encrypted,
+            Map<String, OverlayTraffic> traffic,
+            Map<String, String> details) {
+        this(overlay, established, mtu, encrypted, traffic, details, PathFault.NONE);
     }
 
     /** Of one overlay by itself. */

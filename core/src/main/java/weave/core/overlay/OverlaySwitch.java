@@ -193,7 +193,8 @@ public final class OverlaySwitch {
                 traffic.putAll(member.status().traffic());
             }
         }
-        String blocked = blocked();
+        PathFault fault = fault();
+        String blocked = blocked(fault);
         if (!blocked.isEmpty()) {
             details.put(BLOCKED, blocked);
         }
@@ -206,7 +207,8 @@ public final class OverlaySwitch {
                 status.mtu(),
                 status.encrypted(),
                 traffic,
-                details);
+                details,
+                fault);
     }
 
     /** The overlays that both ends have, in our order. */
@@ -319,22 +321,38 @@ public final class OverlaySwitch {
     }
 
     /**
-     * What is wrong between the hosts if datagrams pass in one direction only, or in none; empty if
-     * they pass or have had no time to. What we send arrives if the peer has confirmed it.
+     * What is wrong with the path: datagrams pass in one direction only or in none, or a preferred
+     * overlay does not get through. What we send arrives if the peer has confirmed it.
      */
-    private String blocked() {
+    private PathFault fault() {
         boolean hears = members.stream().anyMatch(SwitchedOverlay::hasHeard);
         boolean isEarly =
                 !confirmed || nanoTime.getAsLong() - confirmedNanos < FIRST_HEARTBEATS_NANOS;
         if (isEarly || hears && established) {
-            return "";
+            return members.subList(0, best.index()).stream()
+                    .map(preferred -> preferred.fault(isEarly))
+                    .filter(fault -> !fault.equals(PathFault.NONE))
+                    .findFirst()
+                    .orElse(PathFault.NONE);
         }
         if (hears) {
-            return "no datagram from here arrives there: is inbound UDP blocked on that host?";
+            return PathFault.of(PathFault.Kind.BLOCKED_OUTBOUND);
         }
-        return established
-                ? "no datagram from there arrives here: is inbound UDP blocked on this host?"
-                : "no datagram arrives, here or there: is UDP blocked between the hosts?";
+        return PathFault.of(
+                established ? PathFault.Kind.BLOCKED_INBOUND : PathFault.Kind.BLOCKED_BOTH_WAYS);
+    }
+
+    /** The text of {@link #BLOCKED}; empty if datagrams pass. */
+    private static String blocked(PathFault fault) {
+        return switch (fault.kind()) {
+            case BLOCKED_OUTBOUND ->
+                    "no datagram from here arrives there: is inbound UDP blocked on that host?";
+            case BLOCKED_INBOUND ->
+                    "no datagram from there arrives here: is inbound UDP blocked on this host?";
+            case BLOCKED_BOTH_WAYS ->
+                    "no datagram arrives, here or there: is UDP blocked between the hosts?";
+            case NONE, PREFERRED_OVERLAY_SILENT, MTU_TOO_SMALL -> "";
+        };
     }
 
     private String noneLeft() {

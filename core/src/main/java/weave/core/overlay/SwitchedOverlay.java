@@ -84,6 +84,21 @@ final class SwitchedOverlay implements OverlayListener {
     }
 
     /**
+     * The fault of the path that keeps this overlay from carrying frames. A dead overlay has none:
+     * its cause lies with one of the hosts.
+     *
+     * @param isEarly whether the first heartbeats may still be under way
+     */
+    PathFault fault(boolean isEarly) {
+        if (!alive || established && !onHold) {
+            return PathFault.NONE;
+        }
+        PathFault mtu = connection.mtuFault(overlaySwitch.underlayMtu());
+        boolean isSilent = mtu.equals(PathFault.NONE) && (onHold || !isEarly);
+        return isSilent ? PathFault.of(PathFault.Kind.PREFERRED_OVERLAY_SILENT) : mtu;
+    }
+
+    /**
      * The longest packet that the path is known to carry, in bytes; 0 if the overlay knows nothing
      * of the path.
      */

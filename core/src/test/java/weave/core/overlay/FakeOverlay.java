@@ -87,6 +87,13 @@ final class FakeOverlay implements Overlay {
             }
 
             @Override
+            public PathFault mtuFault(int known) {
+                return known < underlayMtuNeeded
+                        ? new PathFault(PathFault.Kind.MTU_TOO_SMALL, known - 84)
+                        : PathFault.NONE;
+            }
+
+            @Override
             public boolean hasHeard() {
                 return hears;
             }
