@@ -54,6 +54,8 @@ declare namespace Wire {
     }
 
     interface Finding {
+        /** The stable reason code. */
+        reason?: string;
         level: "warn" | "fail";
         subject: string;
         text: string;

@@ -2,16 +2,25 @@ package weave.tools.check;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import weave.core.fastdp.VxlanLayout;
 import weave.tools.client.ReportClient;
 import weave.tools.client.WeaveClient;
+import weave.tools.report.FindingReport;
 import weave.tools.report.Report;
 import weave.tools.report.ServiceReport;
+import weave.tools.report.StatusPage;
 
-/** How the daemon of this host and its connections are. */
+/**
+ * The daemon's findings, and a line for each service trouble and connection that no finding
+ * accounts for. Those are the connections that work or are being set up, and everything of a daemon
+ * of an older release.
+ */
 final class DaemonChecks {
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<CheckLine> lines = new ArrayList<>();
     private boolean answers;
     private Optional<String> bridge = Optional.empty();
 
@@ -27,19 +36,64 @@ final class DaemonChecks {
             ReportClient report = new ReportClient(client);
             checks.bridge = report.bridge();
             List<Report.Connection> connections = report.connections();
-            List<ServiceReport> services = report.troubles();
-            Judge judge = new Judge(port, report.targets());
+            List<ServiceReport> troubles = report.troubles();
+            List<FindingReport> findings = report.findings();
             checks.answers = true;
             if (isReady) {
-                checks.findings.add(Finding.ok("daemon", "answers"));
+                checks.lines.add(CheckLine.ok("daemon", "answers"));
+            } else if (findings.isEmpty()) {
+                checks.lines.add(CheckLine.warn("daemon", "is not ready yet", "weave status"));
             }
-            checks.findings.addAll(Judge.troubles(isReady, services));
-            connections.forEach(one -> checks.findings.add(judge.connection(one, services)));
+            findings.forEach(finding -> checks.lines.add(CheckLine.of(finding)));
+            if (findings.isEmpty()) {
+                troubles.forEach(trouble -> checks.lines.add(line(trouble)));
+            }
+            Set<String> reported = new HashSet<>();
+            findings.forEach(finding -> reported.addAll(finding.connections()));
+            connections.stream()
+                    .filter(connection -> !reported.contains(connection.address()))
+                    .forEach(connection -> checks.lines.add(line(connection, port)));
         } catch (IOException e) {
-            checks.findings.add(
-                    Finding.warn("daemon", "does not answer", "start it: weave launch <peer>..."));
+            checks.lines.add(
+                    CheckLine.warn(
+                            "daemon", "does not answer", "start it: weave launch <peer>..."));
         }
         return checks;
+    }
+
+    private static CheckLine line(ServiceReport service) {
+        return service.name().equals(ServiceReport.UPLINK_LOSS)
+                ? CheckLine.fail(service.name(), service.trouble(), "")
+                : CheckLine.warn(service.name(), service.trouble(), "");
+    }
+
+    /** By its state alone; the details name the cause where the daemon knows one. */
+    private static CheckLine line(Report.Connection connection, int port) {
+        String subject = FindingReport.CONNECTION;
+        String address = connection.address();
+        String details = StatusPage.details(connection).strip().replaceFirst("^, ", "");
+        return switch (connection.state()) {
+            case "established" ->
+                    StatusPage.showsTrouble(connection)
+                            ? CheckLine.warn(subject, address + " " + details, "")
+                            : CheckLine.ok(subject, address + " " + details);
+            case "pending" ->
+                    CheckLine.warn(
+                            subject,
+                            address + " is pending: TCP passes, no datagram has yet",
+                            "let UDP %d and %d through between the hosts, both ways"
+                                    .formatted(port, port + VxlanLayout.PORT_OFFSET));
+            case "connecting" ->
+                    CheckLine.warn(subject, address + " is connecting", "is weaved running there?");
+            default ->
+                    CheckLine.warn(
+                            subject,
+                            address
+                                    + " is "
+                                    + connection.state()
+                                    + (details.isEmpty() ? "" : ": " + details),
+                            "");
+        };
     }
 
     boolean answers() {
@@ -51,7 +105,7 @@ final class DaemonChecks {
         return bridge;
     }
 
-    List<Finding> findings() {
-        return findings;
+    List<CheckLine> lines() {
+        return lines;
     }
 }

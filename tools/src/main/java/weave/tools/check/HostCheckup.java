@@ -16,7 +16,7 @@ public final class HostCheckup {
     private HostCheckup() {}
 
     /**
-     * Prints a line for each finding.
+     * Prints a line for each check and each finding of the daemon.
      *
      * @param client of the daemon of this host, which need not run
      * @param bridge of the daemon, should it not tell itself
@@ -29,14 +29,14 @@ public final class HostCheckup {
             throws IOException {
         DaemonChecks daemon = DaemonChecks.of(client, port);
         String used = daemon.bridge().orElse(bridge);
-        List<Finding> all =
+        List<CheckLine> all =
                 new ArrayList<>(new KernelChecks(Path.of("/"), used, ForwardRules::listed).all());
         all.addAll(LinkChecks.down(used, port));
         all.addAll(NetworkChecks.mtus(used));
         all.addAll(NetworkChecks.ports(port, daemon.answers()));
-        all.addAll(daemon.findings());
+        all.addAll(daemon.lines());
         peers.forEach(peer -> all.add(NetworkChecks.peer(peer)));
         all.forEach(finding -> out.println(finding.line()));
-        return all.stream().noneMatch(finding -> finding.level() == Finding.Level.FAIL);
+        return all.stream().noneMatch(finding -> finding.level() == CheckLine.Level.FAIL);
     }
 }

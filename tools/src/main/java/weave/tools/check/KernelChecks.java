@@ -42,11 +42,11 @@ final class KernelChecks {
         this.forwardRules = forwardRules;
     }
 
-    List<Finding> all() {
+    List<CheckLine> all() {
         return List.of(privileges(), release(), tun(), bridgeFilter(), processor(), clock());
     }
 
-    Finding privileges() {
+    CheckLine privileges() {
         String capabilities =
                 lines("proc/self/status")
                         .filter(line -> line.startsWith("CapEff:"))
@@ -55,50 +55,51 @@ final class KernelChecks {
                         .orElse("0");
         boolean isAdmin = (Long.parseUnsignedLong(capabilities, HEX) >> CAP_NET_ADMIN & 1) == 1;
         return isAdmin
-                ? Finding.ok("privileges", "CAP_NET_ADMIN")
-                : Finding.fail("privileges", "no CAP_NET_ADMIN", "run weaved and weave as root");
+                ? CheckLine.ok("privileges", "CAP_NET_ADMIN")
+                : CheckLine.fail("privileges", "no CAP_NET_ADMIN", "run weaved and weave as root");
     }
 
-    Finding release() {
+    CheckLine release() {
         String release = text("proc/sys/kernel/osrelease");
         Matcher matcher = RELEASE.matcher(release);
         if (!matcher.matches()) {
-            return Finding.warn("kernel", "release " + release, "not understood");
+            return CheckLine.warn("kernel", "release " + release, "not understood");
         }
         int version =
                 Integer.parseInt(matcher.group(1)) * MINOR_BASE
                         + Integer.parseInt(matcher.group(2));
         if (version < UDP_GRO_SINCE) {
-            return Finding.warn(
+            return CheckLine.warn(
                     "kernel", release + " does not join UDP segments", "5.0 and later are faster");
         }
         if (version < TAP_USO_SINCE) {
-            return Finding.ok("kernel", release + "; UDP between containers is faster from 6.2 on");
+            return CheckLine.ok(
+                    "kernel", release + "; UDP between containers is faster from 6.2 on");
         }
-        return Finding.ok("kernel", release);
+        return CheckLine.ok("kernel", release);
     }
 
-    Finding tun() {
+    CheckLine tun() {
         Path device = root.resolve("dev/net/tun");
         if (!Files.exists(device)) {
-            return Finding.fail("TAP", device + " is missing", "modprobe tun");
+            return CheckLine.fail("TAP", device + " is missing", "modprobe tun");
         }
         return Files.isWritable(device)
-                ? Finding.ok("TAP", device.toString())
-                : Finding.warn(
+                ? CheckLine.ok("TAP", device.toString())
+                : CheckLine.warn(
                         "TAP",
                         device + " is not ours to open",
                         "run weaved as root; in a service or container, also allow the device");
     }
 
     /** With it on, every frame on a bridge goes through iptables, whose FORWARD may drop it. */
-    Finding bridgeFilter() {
+    CheckLine bridgeFilter() {
         if (!text("proc/sys/net/bridge/bridge-nf-call-iptables").equals("1")) {
-            return Finding.ok("bridge filter", "off");
+            return CheckLine.ok("bridge filter", "off");
         }
         String rules = forwardRules.get().strip();
         if (rules.isEmpty() || rules.equals("-P FORWARD ACCEPT")) {
-            return Finding.ok("bridge filter", "on; there are no rules in FORWARD");
+            return CheckLine.ok("bridge filter", "on; there are no rules in FORWARD");
         }
         // What weaved puts there itself.
         String accepted = "-A FORWARD -i " + bridge + " -o " + bridge + " -j ACCEPT";
@@ -107,8 +108,8 @@ final class KernelChecks {
         boolean isOptional =
                 !rules.contains("KUBE-") && Files.notExists(root.resolve("var/lib/kubelet"));
         return rules.lines().anyMatch(line -> line.strip().equals(accepted))
-                ? Finding.ok("bridge filter", "on; FORWARD accepts frames between containers")
-                : Finding.warn(
+                ? CheckLine.ok("bridge filter", "on; FORWARD accepts frames between containers")
+                : CheckLine.warn(
                         "bridge filter",
                         "frames between containers go through iptables",
                         "accept them in FORWARD"
@@ -117,27 +118,27 @@ final class KernelChecks {
                                         : ""));
     }
 
-    Finding processor() {
+    CheckLine processor() {
         boolean hasAes =
                 lines("proc/cpuinfo")
                         .filter(line -> line.startsWith("flags") || line.startsWith("Features"))
                         .anyMatch(line -> line.matches(".*\\saes(\\s.*)?"));
         return hasAes
-                ? Finding.ok("processor", "has AES instructions")
-                : Finding.warn(
+                ? CheckLine.ok("processor", "has AES instructions")
+                : CheckLine.warn(
                         "processor",
                         "has no AES instructions",
                         "encryption will be slow; weaved --frame-cipher=secretbox may be faster");
     }
 
-    Finding clock() {
+    CheckLine clock() {
         return Clocks.state(new CallState()) == Clocks.TIME_ERROR
-                ? Finding.warn(
+                ? CheckLine.warn(
                         "clock",
                         "is not synchronised",
                         "install chrony or systemd-timesyncd, so that logs and the ages of names"
                                 + " agree between hosts")
-                : Finding.ok("clock", "synchronised");
+                : CheckLine.ok("clock", "synchronised");
     }
 
     private String text(String file) {

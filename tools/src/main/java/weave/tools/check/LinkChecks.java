@@ -13,18 +13,18 @@ final class LinkChecks {
     /**
      * @param port of the mesh
      */
-    static List<Finding> down(String bridge, int port) {
+    static List<CheckLine> down(String bridge, int port) {
         try (Links links = new Links()) {
             return new OwnLinks(bridge, port + VxlanLayout.PORT_OFFSET)
                     .down(links).stream()
                             .map(link ->
-                                    Finding.fail(
+                                    CheckLine.fail(
                                             "link",
                                             link.name() + " is down, and frames there are lost",
                                             "ip link set " + link.name() + " up"))
                             .toList();
         } catch (LinuxException refused) {
-            return List.of(Finding.warn("link", refused.getMessage(), "run weave as root"));
+            return List.of(CheckLine.warn("link", refused.getMessage(), "run weave as root"));
         }
     }
 }

@@ -32,20 +32,20 @@ final class NetworkChecks {
     /**
      * @param isOurs whether a daemon of ours answers on this host, which then holds the ports
      */
-    static List<Finding> ports(int port, boolean isOurs) {
+    static List<CheckLine> ports(int port, boolean isOurs) {
         return List.of(meshPort(port, isOurs), fastPort(port, isOurs));
     }
 
-    private static Finding meshPort(int port, boolean isOurs) {
+    private static CheckLine meshPort(int port, boolean isOurs) {
         String subject = "port " + port;
         if (isOurs) {
-            return Finding.ok(subject, "weaved has it");
+            return CheckLine.ok(subject, "weaved has it");
         }
         try (ServerSocket _ = new ServerSocket(port);
                 DatagramSocket _ = new DatagramSocket(port)) {
-            return Finding.ok(subject, "free for TCP and UDP");
+            return CheckLine.ok(subject, "free for TCP and UDP");
         } catch (IOException e) {
-            return Finding.fail(
+            return CheckLine.fail(
                     subject,
                     "taken",
                     "end what listens there (ss -tulpn), or weaved --port on every host");
@@ -53,24 +53,24 @@ final class NetworkChecks {
     }
 
     /** Of the fast datapath, without which everything works, too. */
-    private static Finding fastPort(int meshPort, boolean isOurs) {
+    private static CheckLine fastPort(int meshPort, boolean isOurs) {
         int port = meshPort + VxlanLayout.PORT_OFFSET;
         String subject = "port " + port;
         if (port > PORT_MAX) {
-            return Finding.warn(
+            return CheckLine.warn(
                     subject,
                     "is none: there is no fast datapath beside " + meshPort,
                     "weaved --port below " + PORT_MAX + " on every host");
         }
         try (DatagramSocket _ = new DatagramSocket(port)) {
             return isOurs
-                    ? Finding.ok(subject, "free for UDP: this weaved has no fast datapath")
-                    : Finding.ok(subject, "free for UDP, for the fast datapath");
+                    ? CheckLine.ok(subject, "free for UDP: this weaved has no fast datapath")
+                    : CheckLine.ok(subject, "free for UDP, for the fast datapath");
         } catch (IOException e) {
             if (isOurs || Links.isThere(VxlanDatapath.deviceNames(port).getFirst())) {
-                return Finding.ok(subject, "the fast datapath has it");
+                return CheckLine.ok(subject, "the fast datapath has it");
             }
-            return Finding.warn(
+            return CheckLine.warn(
                     subject,
                     "taken: there will be no fast datapath, frames go through user space",
                     "end what listens there (ss -ulpn), or weaved --port on every host");
@@ -78,8 +78,8 @@ final class NetworkChecks {
     }
 
     /** Of every interface that could be the underlay, which our bridge is not. */
-    static List<Finding> mtus(String bridge) throws IOException {
-        List<Finding> findings = new ArrayList<>();
+    static List<CheckLine> mtus(String bridge) throws IOException {
+        List<CheckLine> findings = new ArrayList<>();
         NetworkInterface own = NetworkInterface.getByName(bridge);
         int containerMtu = own == null ? FastMtu.DEFAULT : own.getMTU();
         for (NetworkInterface device : NetworkInterface.networkInterfaces().toList()) {
@@ -97,7 +97,8 @@ final class NetworkChecks {
         }
         if (findings.isEmpty()) {
             findings.add(
-                    Finding.warn("MTU", "no interface with an IPv4 address is up", "bring one up"));
+                    CheckLine.warn(
+                            "MTU", "no interface with an IPv4 address is up", "bring one up"));
         }
         return findings;
     }
@@ -105,11 +106,11 @@ final class NetworkChecks {
     /**
      * @param containerMtu what full packets of containers have
      */
-    static Finding mtu(String name, int mtu, int containerMtu) {
+    static CheckLine mtu(String name, int mtu, int containerMtu) {
         String text = name + " " + mtu;
         return mtu >= FastMtu.underlay(containerMtu, true)
-                ? Finding.ok("MTU", text)
-                : Finding.warn(
+                ? CheckLine.ok("MTU", text)
+                : CheckLine.warn(
                         "MTU",
                         text
                                 + " makes full packets of "
@@ -123,7 +124,7 @@ final class NetworkChecks {
      *
      * @param peer {@code host[:port]}
      */
-    static Finding peer(String peer) {
+    static CheckLine peer(String peer) {
         int colon = peer.lastIndexOf(':');
         boolean hasPort = colon > 0 && peer.indexOf(':') == colon;
         String subject = "peer";
@@ -136,11 +137,11 @@ final class NetworkChecks {
             }
             return datagrams(peer, address);
         } catch (UnknownHostException e) {
-            return Finding.fail(subject, peer + " has no address", "is the name right?");
+            return CheckLine.fail(subject, peer + " has no address", "is the name right?");
         } catch (IllegalArgumentException e) {
-            return Finding.fail(subject, peer + " is no host[:port]", "write host or host:port");
+            return CheckLine.fail(subject, peer + " is no host[:port]", "write host or host:port");
         } catch (IOException e) {
-            return Finding.fail(
+            return CheckLine.fail(
                     subject,
                     peer + " does not answer (" + e.getMessage() + ")",
                     "is weaved running there, and does a firewall let TCP and UDP through?");
@@ -151,21 +152,21 @@ final class NetworkChecks {
      * Whether somebody says that datagrams are not wanted there. Of those that are dropped on the
      * way nobody says anything: that only connections find out.
      */
-    private static Finding datagrams(String peer, InetSocketAddress mesh) {
+    private static CheckLine datagrams(String peer, InetSocketAddress mesh) {
         int fastPort = mesh.getPort() + VxlanLayout.PORT_OFFSET;
         if (isRefused(mesh)) {
-            return Finding.fail(
+            return CheckLine.fail(
                     "peer",
                     peer + " answers, but refuses UDP " + mesh.getPort(),
                     "let it through between the hosts, both ways");
         }
         if (fastPort <= PORT_MAX && isRefused(new InetSocketAddress(mesh.getAddress(), fastPort))) {
-            return Finding.warn(
+            return CheckLine.warn(
                     "peer",
                     peer + " answers, but refuses UDP " + fastPort + ": no fast datapath to it",
                     "let it through between the hosts, both ways, unless it is switched off there");
         }
-        return Finding.ok(
+        return CheckLine.ok(
                 "peer",
                 peer + " answers; UDP " + mesh.getPort() + " and " + fastPort + " not refused");
     }

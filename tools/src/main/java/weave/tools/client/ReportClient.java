@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import weave.tools.http.BareHttp.Reply;
+import weave.tools.report.FindingReport;
 import weave.tools.report.IpamReport;
 import weave.tools.report.Report;
 import weave.tools.report.ServiceReport;
@@ -47,6 +48,13 @@ public final class ReportClient {
     public List<ServiceReport> troubles() throws IOException {
         return value("{{json .Troubles}}")
                 .map(all -> all.list(ReportClient::trouble))
+                .orElse(List.of());
+    }
+
+    /** The daemon's findings; a daemon of an older release reports none. */
+    public List<FindingReport> findings() throws IOException {
+        return value("{{json .Findings}}")
+                .map(all -> all.list(ReportClient::finding))
                 .orElse(List.of());
     }
 
@@ -116,6 +124,18 @@ public final class ReportClient {
 
     private static ServiceReport trouble(Json service) {
         return new ServiceReport(service.field("Name").text(), service.field("Trouble").text());
+    }
+
+    private static FindingReport finding(Json finding) {
+        return new FindingReport(
+                finding.field("Reason").text(),
+                finding.field("Severity").text(),
+                finding.field("Subject").text(),
+                finding.field("Message").text(),
+                finding.field("Remedy").text(),
+                finding.field("Area").text(),
+                finding.field("Peer").text(),
+                finding.field("Connections").list(Json::text));
     }
 
     private static IpamReport ipam(Json ipam) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import weave.gossip.ipam.Cidr;
+import weave.tools.findings.Finding;
 
 /** Compares the daemon's settings, and what it can do, with what the cluster wishes. */
 public final class ClusterCheckup {
@@ -44,9 +45,11 @@ public final class ClusterCheckup {
         long policies = hasPolicies ? 0 : readable(POLICIES, ClusterCheckup::count, 0L);
         if (policies > 0) {
             findings.add(
-                    new Finding(
+                    Finding.warn(
                             "PoliciesNotEnforced",
-                            "network policies are not enforced; the cluster has " + policies));
+                            "networkpolicies",
+                            "network policies are not enforced; the cluster has " + policies,
+                            "start weaved with --expect-npc"));
         }
         String configuration =
                 readable(
@@ -63,23 +66,27 @@ public final class ClusterCheckup {
         List<Cidr> pods = networks(networking.path("podSubnet").asText(""));
         if (!pods.isEmpty() && pods.stream().noneMatch(this::isRangeIn)) {
             findings.add(
-                    new Finding(
+                    Finding.warn(
                             "PodRangeDiffers",
+                            range.toString(),
                             "pods get addresses of "
                                     + range
                                     + ", but kubeadm was told "
                                     + pods.getFirst()
-                                    + ": set IPALLOC_RANGE to that before there are pods"));
+                                    + ": set IPALLOC_RANGE to that before there are pods",
+                            ""));
         }
         for (Cidr services : networks(networking.path("serviceSubnet").asText(""))) {
             if (services.range().overlaps(range.range())) {
                 findings.add(
-                        new Finding(
+                        Finding.warn(
                                 "ServiceRangeOverlaps",
+                                services.toString(),
                                 "addresses of pods, "
                                         + range
                                         + ", are addresses of services, too: "
-                                        + services));
+                                        + services,
+                                "set IPALLOC_RANGE to another range before there are pods"));
             }
         }
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 
 /** Says in the cluster what concerns this node, where {@code kubectl describe node} shows it. */
 public final class NodeVoice {
@@ -55,12 +56,26 @@ public final class NodeVoice {
      * @throws IOException if that is refused, or nobody answers
      */
     public void warn(String node, String reason, String message) throws IOException {
+        post(name(node, reason + message), node, reason, message);
+    }
+
+    /**
+     * Makes an event about a problem that many nodes may see. Its name is the same on all of them,
+     * so the server keeps the first node's and refuses the others.
+     *
+     * @param subject identifies the problem among those of its reason, on every node alike
+     * @throws IOException if that is refused, or nobody answers
+     */
+    public void warnOnceInCluster(String node, String reason, String subject, String message)
+            throws IOException {
+        post(name(reason.toLowerCase(Locale.ROOT), subject), node, reason, message);
+    }
+
+    private void post(String name, String node, String reason, String message) throws IOException {
         String now = now();
         ObjectNode event = OBJECTS.objectNode();
         event.put("apiVersion", "v1").put("kind", "Event");
-        event.putObject("metadata")
-                .put("name", name(node, reason + message))
-                .put("namespace", "default");
+        event.putObject("metadata").put("name", name).put("namespace", "default");
         event.putObject("involvedObject")
                 .put("apiVersion", "v1")
                 .put("kind", "Node")
@@ -78,8 +93,8 @@ public final class NodeVoice {
         }
     }
 
-    private static String name(String node, String said) {
-        return node + ".weave." + Integer.toHexString(said.hashCode());
+    private static String name(String prefix, String said) {
+        return prefix + ".weave." + Integer.toHexString(said.hashCode());
     }
 
     private String now() {

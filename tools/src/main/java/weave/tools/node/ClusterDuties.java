@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import weave.tools.findings.Finding;
 import weave.tools.kube.ClusterNode;
-import weave.tools.kube.Finding;
 import weave.tools.kube.NodeVoice;
 import weave.tools.kube.Reclaimer;
 
@@ -71,12 +71,11 @@ final class ClusterDuties implements AutoCloseable {
         return Optional.ofNullable(trouble);
     }
 
-    /** What an operator should know, in lines. */
-    List<String> warnings() {
-        return findings.stream().map(Finding::message).toList();
+    /** The results of the last checkup. */
+    List<Finding> findings() {
+        return findings;
     }
 
-    /** The second look comes soon: by then it shows who is connected. */
     private void serve() {
         try {
             long next = AGAIN_SECONDS;
@@ -98,7 +97,7 @@ final class ClusterDuties implements AutoCloseable {
                 voice.networkAvailable(node.name());
                 LOG.log(Level.INFO, "node " + node.name() + ": reported that its network is there");
             }
-            warn(node.name());
+            check();
             boolean isLeft = reclaimer.isPresent() && reclaim(reclaimer.get(), node.name());
             trouble = null;
             return !isLeft;
@@ -112,13 +111,12 @@ final class ClusterDuties implements AutoCloseable {
         }
     }
 
-    private void warn(String node) throws IOException {
+    private void check() throws IOException {
         List<Finding> found = checkup.look();
         for (Finding finding : found) {
             if (!findings.contains(finding)) {
                 LOG.log(Level.WARNING, finding.message());
             }
-            voice.warn(node, finding.reason(), finding.message());
         }
         findings = found;
     }

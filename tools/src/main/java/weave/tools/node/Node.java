@@ -17,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.control.ForwardingTable;
 import weave.core.dataplane.Dataplane;
@@ -31,6 +32,7 @@ import weave.core.port.TapPort;
 import weave.gossip.crypto.HkdfEspKeys;
 import weave.gossip.crypto.NegotiatedFrameCiphers;
 import weave.gossip.crypto.SessionListener;
+import weave.gossip.ipam.IpamStatus;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.MeshStatus;
 import weave.gossip.mesh.NettyControlLoop;
@@ -43,6 +45,7 @@ import weave.tools.api.StopRoutes;
 import weave.tools.attach.AddressPool;
 import weave.tools.attach.NameRegistry;
 import weave.tools.cni.PodNames;
+import weave.tools.diagnosis.NeighbourAddresses;
 import weave.tools.flags.NodeConfig;
 import weave.tools.host.HostException;
 import weave.tools.host.WeaveBridge;
@@ -51,6 +54,7 @@ import weave.tools.http.HttpServer;
 import weave.tools.http.Routes;
 import weave.tools.metrics.DataplaneMetrics;
 import weave.tools.metrics.FastDatapathMetrics;
+import weave.tools.metrics.FindingMetrics;
 import weave.tools.metrics.MeshMetrics;
 import weave.tools.metrics.MetricGroup;
 import weave.tools.metrics.ProcessMetrics;
@@ -87,6 +91,8 @@ public final class Node implements AutoCloseable {
     private NettyControlLoop loop;
     private MeshRouter mesh;
     private NodeParts parts;
+    private NeighbourAddresses neighbours;
+    private NodeFindings findings;
     private Optional<NodeKeyLog> keyLog = Optional.empty();
     private volatile boolean ready;
 
@@ -211,6 +217,7 @@ public final class Node implements AutoCloseable {
         NegotiatedFrameCiphers ciphers = NodeEncryption.ciphers(config);
         keyLog = NodeKeyLog.open(config);
         loop = closer.add(NettyControlLoop.open());
+        neighbours = new NeighbourAddresses(config.port());
         NodeShortId shortId = new NodeShortId(store, name);
         mesh =
                 new MeshRouter(
@@ -237,7 +244,8 @@ public final class Node implements AutoCloseable {
 
     /** In the order of preference. */
     private List<Overlay> overlays(NegotiatedFrameCiphers ciphers) {
-        Overlay sleeve = host.uplink().followed(dataplane.sleeve(ciphers, loop), dataplane, loop);
+        Overlay plain = neighbours.recording(dataplane.sleeve(ciphers, loop));
+        Overlay sleeve = host.uplink().followed(plain, dataplane, loop);
         if (host.kernel().isEmpty()) {
             host.datapath().ifPresent(_ -> NodeEncryption.clear(config));
             return host.uplink().overlays(config, dataplane, sleeve, loop);
@@ -260,6 +268,8 @@ public final class Node implements AutoCloseable {
         NodeIdentity identity = new NodeIdentity(parts);
         services.add("identity", () -> Optional.of(identity));
         var addresses = services.add("ipam", () -> NodeAddresses.join(parts, identity, pods::in));
+        Optional<Supplier<IpamStatus>> ring = addresses.map(ipam -> ipam::status);
+        findings = new NodeFindings(parts, services, this::isReady, neighbours, ring);
         var names = services.add("dns", () -> NodeNames.join(parts));
         AddressPool pool = addresses.map(NodeAddresses::pool).orElse(AddressPool.none());
         NameRegistry registry = names.map(NodeNames::registry).orElse(NameRegistry.none());
@@ -285,16 +295,19 @@ public final class Node implements AutoCloseable {
                 .ifPresent(changes -> services.add("proxy", () -> NodeProxy.of(parts, changes)));
         services.add("peers", () -> Optional.of(new RememberedMesh(parts)));
         services.add(
-                "kubernetes", () -> NodeCluster.of(parts, addresses.map(NodeAddresses::heritage)));
+                "kubernetes",
+                () ->
+                        NodeCluster.of(
+                                parts, addresses.map(NodeAddresses::heritage), findings::list));
         services.add("probes", () -> containers.map(here -> new NodeProbes(parts, here::isHere)));
         var links = services.add("links", () -> Optional.of(new NodeLinks(parts)));
         var sources =
                 new NodePage.Sources(
                         this::isReady,
-                        services::troubles,
+                        findings::list,
                         directory,
                         names.map(NodeNames::nameserver),
-                        addresses.map(ring -> ring::status),
+                        ring,
                         policies.map(policy -> policy::everybody),
                         links,
                         () -> containers.map(here -> here.exposures().list()).orElse(List.of()));
@@ -321,7 +334,7 @@ public final class Node implements AutoCloseable {
         services.addRoutes(control);
         listen(
                 config.httpAddress(),
-                withPage(config.httpAddress(), control),
+                withPage(config.httpAddress(), findings.observing(control)),
                 "--http-addr",
                 "HTTP");
         if (!config.statusAddress().equals(config.httpAddress())) {
@@ -363,6 +376,9 @@ public final class Node implements AutoCloseable {
     /** Told by an operator; what was asked is answered before the end comes. */
     private void stop(boolean reset) {
         LOG.log(Level.INFO, reset ? "told to stop and remove everything" : "told to stop");
+        if (reset) {
+            findings.announceReset();
+        }
         loop.schedule(ANSWER_NANOS, () -> ending.completeAsync(() -> stopped(reset)));
     }
 
@@ -394,11 +410,13 @@ public final class Node implements AutoCloseable {
                         status,
                         pods.byMac(),
                         Instant.now());
-        return services.addTo(ReportBuilder.build(isReady(), Version.current(), status, way));
+        return services.addTo(ReportBuilder.build(isReady(), Version.current(), status, way))
+                .withFindings(findings.list());
     }
 
     private List<MetricGroup> metrics() {
         List<MetricGroup> groups = new ArrayList<>();
+        groups.add(new FindingMetrics(findings::list));
         groups.add(new MeshMetrics(mesh::status));
         groups.add(new DataplaneMetrics(dataplane::status));
         host.kernel().ifPresent(kernel -> groups.add(new FastDatapathMetrics(kernel::status)));

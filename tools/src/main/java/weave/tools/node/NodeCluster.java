@@ -2,20 +2,19 @@ package weave.tools.node;
 
 import java.io.IOException;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import weave.gossip.ipam.Cidr;
+import weave.tools.findings.Finding;
 import weave.tools.flags.KubernetesSettings;
 import weave.tools.host.HostException;
 import weave.tools.kube.ApiClient;
 import weave.tools.kube.ClusterAccess;
 import weave.tools.kube.ClusterCheckup;
 import weave.tools.kube.ClusterNode;
-import weave.tools.kube.Finding;
 import weave.tools.kube.Heritage;
 import weave.tools.kube.NodeVoice;
 import weave.tools.kube.NodeWatch;
@@ -24,6 +23,7 @@ import weave.tools.kube.Reclaimer;
 import weave.tools.metrics.ClusterMetrics;
 import weave.tools.metrics.MetricGroup;
 import weave.tools.report.ClusterReport;
+import weave.tools.report.FindingReport;
 import weave.tools.report.Report;
 
 /**
@@ -31,13 +31,11 @@ import weave.tools.report.Report;
  * done on threads of its own, and goes on with what is known while the API server is away.
  */
 final class NodeCluster implements Service {
-    /** A wrong password shows at the first of them; a thousand events help nobody. */
-    private static final int TROUBLES_MAX = 5;
-
     private final KubernetesSettings settings;
     private final ClusterPeers peers;
     private final ApiClient api;
     private final ClusterDuties duties;
+    private final ClusterEvents events;
     private volatile Map<String, ClusterNode> nodes = Map.of();
     private volatile Optional<ClusterNode> own = Optional.empty();
     private NodeWatch watch;
@@ -46,47 +44,45 @@ final class NodeCluster implements Service {
             NodeParts parts,
             KubernetesSettings settings,
             ApiClient api,
-            Optional<Heritage> heritage) {
+            Optional<Heritage> heritage,
+            Supplier<List<FindingReport>> findings) {
         this.settings = settings;
         this.peers = new ClusterPeers(parts.store(), parts.mesh(), parts.loop());
         this.api = api;
         String self = parts.name().toString();
+        NodeVoice voice = new NodeVoice(api, Clock.systemUTC());
+        this.events = new ClusterEvents(voice, findings, parts.loop());
         this.duties =
                 new ClusterDuties(
-                        new NodeVoice(api, Clock.systemUTC()),
+                        voice,
                         heritage.map(addresses ->
                                 new Reclaimer(api, self, addresses, settings.reclaimAfter())),
                         () -> look(parts));
     }
 
-    /** Compares settings with the cluster's, and tells of nodes that do not come by themselves. */
+    /** Compares the daemon's settings with the cluster's. */
     private List<Finding> look(NodeParts parts) throws IOException {
-        List<Finding> findings = new ArrayList<>();
-        if (parts.config().ipam().isPresent()) {
-            Cidr range = parts.config().ipam().get().range();
-            boolean hasPolicies = parts.config().policy().ofCluster();
-            findings.addAll(new ClusterCheckup(api, range, hasPolicies).look());
+        if (parts.config().ipam().isEmpty()) {
+            return List.of();
         }
-        CompletableFuture.supplyAsync(() -> parts.mesh().status().troubles(), parts.loop())
-                .join()
-                .stream()
-                .limit(TROUBLES_MAX)
-                .map(one -> new Finding("PeerNotConnected", one.peer() + ": " + one.text()))
-                .forEach(findings::add);
-        return findings;
+        Cidr range = parts.config().ipam().get().range();
+        return new ClusterCheckup(api, range, parts.config().policy().ofCluster()).look();
     }
 
     /**
      * Makes it.
      *
      * @param heritage the addresses of nodes that are gone; empty if none are handed out
+     * @param findings the daemon's list; called on the control loop
      * @return empty if no cluster is served
      * @throws HostException if nobody says where the API server is
      */
-    static Optional<NodeCluster> of(NodeParts parts, Optional<Heritage> heritage) {
+    static Optional<NodeCluster> of(
+            NodeParts parts, Optional<Heritage> heritage, Supplier<List<FindingReport>> findings) {
         return parts.config()
                 .kubernetes()
-                .map(settings -> new NodeCluster(parts, settings, client(settings), heritage));
+                .map(settings ->
+                        new NodeCluster(parts, settings, client(settings), heritage, findings));
     }
 
     /**
@@ -118,6 +114,7 @@ final class NodeCluster implements Service {
         peers.resume();
         watch = NodeWatch.start(api, this::changed);
         duties.start();
+        events.start();
     }
 
     private void changed(Map<String, ClusterNode> all) {
@@ -127,6 +124,7 @@ final class NodeCluster implements Service {
         own = found;
         peers.follow(OwnNode.others(all, found, addresses));
         duties.changed(all, found);
+        events.changed(all.size(), found);
     }
 
     @Override
@@ -140,12 +138,19 @@ final class NodeCluster implements Service {
     public Report addTo(Report report) {
         return report.withKubernetes(
                 new ClusterReport(
-                        own.map(ClusterNode::name).orElse(""), nodes.size(), duties.warnings()));
+                        own.map(ClusterNode::name).orElse(""),
+                        nodes.size(),
+                        findings().stream().map(Finding::message).toList()));
+    }
+
+    @Override
+    public List<Finding> findings() {
+        return duties.findings();
     }
 
     @Override
     public Optional<String> trouble() {
-        return watch.trouble().or(duties::trouble).or(this::missing);
+        return watch.trouble().or(duties::trouble).or(events::trouble).or(this::missing);
     }
 
     private Optional<String> missing() {
@@ -158,6 +163,7 @@ final class NodeCluster implements Service {
     /** Leaves the report as it is: pods go on talking while no daemon runs. */
     @Override
     public void close() {
+        events.close();
         duties.close();
         if (watch != null) {
             watch.close();

@@ -29,7 +29,7 @@ import weave.tools.http.Routes;
 import weave.tools.page.About;
 import weave.tools.page.Known;
 import weave.tools.page.LivePage;
-import weave.tools.report.ServiceReport;
+import weave.tools.report.FindingReport;
 import weave.tools.report.Version;
 
 /** The live page: gathers what the daemon's parts know. */
@@ -45,14 +45,14 @@ final class NodePage implements Service, ContainerListener {
      * Who knows what the page shows. All but the exposed addresses are asked on the control loop.
      *
      * @param isReady whether the start is complete
-     * @param troubles who does not serve
+     * @param findings the daemon's list
      * @param cluster whom network policies speak of
      * @param links what hosts tell of their connections
      * @param exposed the host's own addresses
      */
     record Sources(
             BooleanSupplier isReady,
-            Supplier<List<ServiceReport>> troubles,
+            Supplier<List<FindingReport>> findings,
             Optional<ContainerDirectory> directory,
             Optional<Nameserver> names,
             Optional<Supplier<IpamStatus>> addresses,
@@ -118,7 +118,7 @@ final class NodePage implements Service, ContainerListener {
                                 hosts(parts.mesh()),
                                 parts.mesh().ownStatus(),
                                 sources.links().map(links -> links.told(looks)).orElse(Map.of()),
-                                sources.troubles().get(),
+                                sources.findings().get(),
                                 sources.addresses().map(Supplier::get),
                                 looks.isPresent() ? Optional.of(stock()) : Optional.empty()),
                 parts.loop());

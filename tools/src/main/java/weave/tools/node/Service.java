@@ -56,7 +56,10 @@ interface Service extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** The problems that it has found. Called on the control loop. */
+    /**
+     * The problems that it has found, besides its {@link #trouble}. Called on the control loop, for
+     * every status page and scrape.
+     */
     default List<Finding> findings() {
         return List.of();
     }

@@ -12,9 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import weave.gossip.ipam.Cidr;
 import weave.tools.attach.ContainerListener;
+import weave.tools.findings.Finding;
+import weave.tools.findings.Reasons;
 import weave.tools.host.HostException;
 import weave.tools.http.Routes;
 import weave.tools.metrics.MetricGroup;
+import weave.tools.report.FindingReport;
 import weave.tools.report.Report;
 import weave.tools.report.ServiceReport;
 
@@ -121,13 +124,26 @@ final class Services implements AutoCloseable {
         return all.withTroubles(reports(troubles));
     }
 
-    /** Who does not serve, and why. On the control loop. */
-    List<ServiceReport> troubles() {
+    /** The findings of all services, their troubles included. Called on the control loop. */
+    List<FindingReport> findings() {
         Map<String, String> troubles = new LinkedHashMap<>(failed);
+        List<FindingReport> all = new ArrayList<>();
         for (Service service : running) {
-            service.trouble().ifPresent(why -> troubles.put(service.name(), why));
+            try {
+                service.trouble().ifPresent(why -> troubles.put(service.name(), why));
+                service.findings().forEach(one -> all.add(FindingReport.of(service.name(), one)));
+            } catch (RuntimeException failure) {
+                troubles.put(service.name(), unreported(service, failure));
+            }
         }
-        return reports(troubles);
+        troubles.forEach((name, why) -> all.add(FindingReport.of(name, finding(name, why))));
+        return all;
+    }
+
+    private static Finding finding(String service, String trouble) {
+        return service.equals(ServiceReport.UPLINK_LOSS)
+                ? Finding.fail(Reasons.UPLINK_LOSS, service, trouble, "")
+                : Finding.warn(Reasons.SERVICE_TROUBLE, service, trouble, "");
     }
 
     private static List<ServiceReport> reports(Map<String, String> troubles) {
@@ -171,10 +187,14 @@ final class Services implements AutoCloseable {
             service.trouble().ifPresent(why -> troubles.put(service.name(), why));
             return service.addTo(soFar);
         } catch (RuntimeException failure) {
-            LOG.log(Level.DEBUG, service.name() + " cannot tell of itself", failure);
-            troubles.put(service.name(), "cannot tell of itself: " + reason(failure));
+            troubles.put(service.name(), unreported(service, failure));
             return soFar;
         }
+    }
+
+    private static String unreported(Service service, RuntimeException failure) {
+        LOG.log(Level.DEBUG, service.name() + " cannot tell of itself", failure);
+        return "cannot tell of itself: " + reason(failure);
     }
 
     private static String reason(RuntimeException failure) {

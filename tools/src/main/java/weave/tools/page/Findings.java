@@ -1,29 +1,34 @@
 package weave.tools.page;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import weave.core.peer.PeerName;
-import weave.tools.check.Finding;
-import weave.tools.check.Judge;
+import weave.tools.findings.Finding;
+import weave.tools.findings.Reasons;
 import weave.tools.page.HostBook.Seen;
+import weave.tools.report.FindingReport;
 
 /**
- * What is wrong: what {@code weave check} says of the daemon and its connections, and what the
- * topology shows of other hosts. For one thread at a time.
+ * The page's findings: the daemon's list, and what the link tables show of the paths between other
+ * hosts. For one thread at a time.
  */
 final class Findings {
     /** What mends itself sooner is not worth a word. */
     private static final long RIPE_MILLIS = TimeUnit.SECONDS.toMillis(2);
 
+    /** The page rates the whole mesh, in which a lost host is a fault and not just a warning. */
+    private static final String LOST_LEVEL = "fail";
+
+    private static final Set<String> OF_WHOLE_SERVICE =
+            Set.of(Reasons.NOT_READY, Reasons.SERVICE_TROUBLE, Reasons.UPLINK_LOSS);
+
     private final Story story;
-    private final OwnConnections connections;
 
     /** Since when things are wrong, by the keys of findings. */
     private Map<String, Long> begun = new HashMap<>();
@@ -32,12 +37,8 @@ final class Findings {
     private Map<String, Values.Finding> latest = new TreeMap<>();
     private Known known;
 
-    /**
-     * @param threads may wait
-     */
-    Findings(Story story, Executor threads) {
+    Findings(Story story) {
         this.story = story;
-        this.connections = new OwnConnections(threads);
     }
 
     Map<String, Values.Finding> follow(Known now) {
@@ -45,91 +46,115 @@ final class Findings {
         latest = new TreeMap<>();
         begunBefore = begun;
         begun = new HashMap<>();
-        for (Finding finding : Judge.troubles(now.isReady(), now.services())) {
-            add("service/" + finding.subject(), finding, List.of(id(now.own().name())));
+        int self = id(now.own().name());
+        BitSet told = new BitSet();
+        List<FindingReport> lost = new ArrayList<>();
+        for (FindingReport finding : now.findings()) {
+            switch (finding.area()) {
+                case FindingReport.HOST -> lost.add(finding);
+                case FindingReport.CONNECTION -> {
+                    Seen other = peer(finding);
+                    if (other != null) {
+                        told.set(other.id());
+                    }
+                    add(
+                            "connection/" + finding.connections().getFirst(),
+                            finding,
+                            other == null ? List.of(self) : List.of(self, other.id()));
+                }
+                default -> add(serviceKey(finding), finding, List.of(self));
+            }
         }
-        BitSet told = connections();
-        lostHosts();
+        lostHosts(lost);
         unreached();
         links(told);
         return latest;
+    }
+
+    private static String serviceKey(FindingReport finding) {
+        String key = "service/" + finding.area();
+        return OF_WHOLE_SERVICE.contains(finding.reason())
+                ? key
+                : key + "/" + finding.reason() + "/" + finding.subject();
     }
 
     private int id(PeerName host) {
         return story.hosts().id(host);
     }
 
+    /** The other host that a finding concerns; {@code null} if the page does not know it. */
+    private Seen peer(FindingReport finding) {
+        return finding.peer().isEmpty() ? null : story.hosts().find(PeerName.parse(finding.peer()));
+    }
+
     /** Takes note of it, and tells of it if it lasts. */
-    private void add(String key, Finding finding, List<Integer> hosts) {
-        long since = begunBefore.getOrDefault(key, known.atMillis());
-        begun.put(key, since);
+    private void add(String key, FindingReport finding, List<Integer> hosts) {
+        long since = since(key);
         if (known.atMillis() - since >= RIPE_MILLIS) {
-            latest.put(key, value(finding, since, hosts));
+            latest.put(key, value(finding, finding.severity(), since, hosts));
         }
     }
 
-    private static Values.Finding value(Finding finding, long since, List<Integer> hosts) {
+    /** The same for a finding of the page's own, whose subject is a kind of object. */
+    private void add(String key, Finding finding, List<Integer> hosts) {
+        add(key, FindingReport.of(finding.subject(), finding), hosts);
+    }
+
+    private long since(String key) {
+        long since = begunBefore.getOrDefault(key, known.atMillis());
+        begun.put(key, since);
+        return since;
+    }
+
+    private static Values.Finding value(
+            FindingReport finding, String level, long since, List<Integer> hosts) {
         return new Values.Finding(
-                finding.level().name().toLowerCase(Locale.ROOT),
-                finding.subject(),
-                finding.text(),
-                finding.advice(),
+                finding.reason(),
+                level,
+                finding.area(),
+                finding.message(),
+                finding.remedy(),
                 since,
                 hosts);
     }
 
     /**
-     * Of this host's own.
-     *
-     * @return the hosts at the other ends of those that are not as they should be
+     * Hosts that were lost at once are shown as one finding: the cause is most likely the same. So
+     * are those that only the ring names, which the page has never seen or has forgotten.
      */
-    private BitSet connections() {
-        int self = id(known.own().name());
-        BitSet others = new BitSet();
-        for (OwnConnections.Trouble trouble : connections.troubles(known.own(), story.hosts())) {
-            Seen other = story.hosts().find(trouble.remote());
-            if (other != null) {
-                others.set(other.id());
-            }
-            if (other == null || !isMissed(other)) {
-                add(
-                        "connection/" + trouble.address(),
-                        trouble.finding(),
-                        other == null ? List.of(self) : List.of(self, other.id()));
-            }
+    private void lostHosts(List<FindingReport> lost) {
+        Map<Long, List<FindingReport>> byTime = new HashMap<>();
+        for (FindingReport finding : lost) {
+            Seen host = peer(finding);
+            long gone = host == null ? 0 : host.gone();
+            byTime.computeIfAbsent(gone, _ -> new ArrayList<>()).add(finding);
         }
-        return others;
-    }
-
-    /** Whether a host is gone that has not left for good. */
-    private boolean isMissed(Seen host) {
-        return !host.isThere() && !story.shares().hasLeft(host.name());
-    }
-
-    /** Those who were lost at once are told of at once: the reason is most likely the same. */
-    private void lostHosts() {
-        Map<Long, List<Seen>> lost =
-                story.hosts().all().stream()
-                        .filter(this::isMissed)
-                        .collect(Collectors.groupingBy(Seen::gone));
-        lost.forEach((gone, hosts) -> {
-            List<Integer> ids = hosts.stream().map(Seen::id).toList();
-            Seen first = hosts.getFirst();
-            Finding finding =
-                    hosts.size() == 1
-                            ? Finding.fail(
-                                    "host",
-                                    first.shown() + " is not reachable",
-                                    "start weaved there; if the host is gone for good:"
-                                            + " weave rmpeer "
-                                            + first.name())
-                            : Finding.fail(
-                                    "hosts",
-                                    story.names(ids) + " are not reachable",
-                                    "do the hosts run, and is the network between them and these"
-                                            + " whole?");
-            latest.put("lost/" + first.id(), value(finding, gone, ids));
+        byTime.forEach((gone, group) -> {
+            FindingReport first = group.getFirst();
+            List<Integer> ids =
+                    gone == 0 ? List.of() : group.stream().map(one -> peer(one).id()).toList();
+            String key = "lost/" + (gone == 0 ? first.peer() : ids.getFirst().toString());
+            FindingReport shown = group.size() == 1 ? first : summary(group, ids);
+            latest.put(key, value(shown, LOST_LEVEL, gone == 0 ? since(key) : gone, ids));
         });
+    }
+
+    private FindingReport summary(List<FindingReport> group, List<Integer> ids) {
+        String reason = group.getFirst().reason();
+        return FindingReport.of(
+                "hosts",
+                ids.isEmpty()
+                        ? Finding.warn(
+                                reason,
+                                "hosts",
+                                group.size() + " owners of addresses are not reachable",
+                                "weave check lists them")
+                        : Finding.warn(
+                                reason,
+                                "hosts",
+                                story.names(ids) + " are not reachable",
+                                "do the hosts run, and is the network between them and these"
+                                        + " whole?"));
     }
 
     /** Hosts that gossip reaches, and frames do not. */
@@ -146,6 +171,7 @@ final class Findings {
             add(
                     "cut",
                     Finding.fail(
+                            "NoDataPath",
                             "frames",
                             "find no way from here to " + story.names(cut),
                             "weave trace says which connections it would take"),
@@ -189,6 +215,7 @@ final class Findings {
         String rest = story.names(others);
         if (!group.isPair()) {
             return Finding.warn(
+                    "LinkMissing",
                     "connections",
                     "between " + host + " and " + rest + " carry no frames, which take other ways",
                     "let TCP and UDP of the mesh's ports through between the hosts, both ways");
@@ -198,12 +225,14 @@ final class Findings {
         boolean back = story.links().told(other).get(group.host());
         if (there && back) {
             return Finding.warn(
+                    "LinkPending",
                     "connection",
                     "between " + host + " and " + rest + " TCP passes, and no datagrams",
                     "let UDP of the mesh's ports through between the hosts, both ways");
         }
         return there == back
                 ? Finding.warn(
+                        "LinkMissing",
                         "connection",
                         "between "
                                 + host
@@ -212,6 +241,7 @@ final class Findings {
                                 + " there is none: frames take another way",
                         "let TCP and UDP of the mesh's ports through between them, both ways")
                 : Finding.warn(
+                        "LinkOneSided",
                         "connection",
                         "between "
                                 + host

@@ -12,7 +12,7 @@ import weave.gossip.ipam.IpamStatus;
 import weave.gossip.links.LinkExchange;
 import weave.gossip.mesh.MeshStatus;
 import weave.gossip.topology.Connections;
-import weave.tools.report.ServiceReport;
+import weave.tools.report.FindingReport;
 
 /**
  * What the daemon knows at one moment. It is gathered on the control loop, so most of it are
@@ -22,7 +22,7 @@ import weave.tools.report.ServiceReport;
  * @param hosts those of the topology, this one too, ascending by name
  * @param own connections and targets of this host; without peers and routes
  * @param links what hosts tell of theirs: this one, and others if somebody looks
- * @param services what does not serve
+ * @param findings the daemon's list
  * @param addresses how they are shared; empty if nobody hands them out
  * @param stock empty if only the mesh was asked for
  */
@@ -32,13 +32,13 @@ public record Known(
         List<Host> hosts,
         MeshStatus own,
         Map<PeerName, LinkExchange.Heard> links,
-        List<ServiceReport> services,
+        List<FindingReport> findings,
         Optional<IpamStatus> addresses,
         Optional<Stock> stock) {
     public Known {
         hosts = List.copyOf(hosts);
         links = Map.copyOf(links);
-        services = List.copyOf(services);
+        findings = List.copyOf(findings);
     }
 
     /**

@@ -86,7 +86,7 @@ public final class LivePage implements AutoCloseable {
 
     public LivePage(Source source, About about) {
         this.source = source;
-        this.state = new PageState(about, threads);
+        this.state = new PageState(about);
         this.stream = new StateStream(PageFiles.build());
     }
 

@@ -2,7 +2,6 @@ package weave.tools.page;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Executor;
 
 /**
  * What the page shows, as a flat map of keys to small values. To be asked by one thread at a time.
@@ -14,14 +13,10 @@ final class PageState {
     private final About about;
     private final Story story = new Story();
     private final ToldLinks links = new ToldLinks(story.hosts());
-    private final Findings findings;
+    private final Findings findings = new Findings(story);
 
-    /**
-     * @param threads may wait
-     */
-    PageState(About about, Executor threads) {
+    PageState(About about) {
         this.about = about;
-        this.findings = new Findings(story, threads);
     }
 
     /** Takes note of how things are, for what is told later. */

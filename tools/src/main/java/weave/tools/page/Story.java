@@ -53,7 +53,6 @@ final class Story {
         tell(now, NewsLog.OK, turnover.back(), " is back", " are back");
         tell(now, NewsLog.FAIL, turnover.lost(), " is not reachable", " are not reachable");
         shares.follow(known);
-        shares.retain(hosts);
         LinkTable before = links;
         links = links.followedBy(known.hosts(), hosts);
         if (links != before) {

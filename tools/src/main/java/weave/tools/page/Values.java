@@ -79,6 +79,7 @@ final class Values {
 
     /** Something that is wrong. */
     record Finding(
+            String reason,
             String level,
             String subject,
             String text,

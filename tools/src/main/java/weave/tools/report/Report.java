@@ -27,7 +27,8 @@ public record Report(
         @JsonInclude(JsonInclude.Include.NON_NULL) HostReport host,
         @JsonInclude(JsonInclude.Include.NON_NULL) ClusterReport kubernetes,
         @JsonInclude(JsonInclude.Include.NON_NULL) PolicyReport policy,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ServiceReport> troubles) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ServiceReport> troubles,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<FindingReport> findings) {
 
     /** What services add, one after the other. */
     private static final class Parts {
@@ -39,6 +40,7 @@ public record Report(
         private ClusterReport kubernetes;
         private PolicyReport policy;
         private List<ServiceReport> troubles;
+        private List<FindingReport> findings;
     }
 
     private Report with(Consumer<Parts> change) {
@@ -51,6 +53,7 @@ public record Report(
         parts.kubernetes = kubernetes;
         parts.policy = policy;
         parts.troubles = troubles;
+        parts.findings = findings;
         change.accept(parts);
         return new Report(
                 ready,
@@ -64,7 +67,8 @@ public record Report(
                 parts.host,
                 parts.kubernetes,
                 parts.policy,
-                parts.troubles);
+                parts.troubles,
+                parts.findings);
     }
 
     /** This report, with address management; {@code null} where it is switched off. */
@@ -105,6 +109,11 @@ public record Report(
     /** This report, with the services that do not serve; an empty list leaves the field out. */
     public Report withTroubles(List<ServiceReport> services) {
         return with(parts -> parts.troubles = services);
+    }
+
+    /** This report, with the list of findings; an empty list leaves the field out. */
+    public Report withFindings(List<FindingReport> list) {
+        return with(parts -> parts.findings = list);
     }
 
     /** Whether newer versions are looked for. */

@@ -26,6 +26,7 @@ public final class ReportBuilder {
                 null,
                 null,
                 null,
+                List.of(),
                 List.of());
     }
 
@@ -59,7 +60,7 @@ public final class ReportBuilder {
      * The connections in their order, then those who called and were refused: they have none, but a
      * line.
      */
-    public static List<Report.Connection> connections(MeshStatus mesh) {
+    private static List<Report.Connection> connections(MeshStatus mesh) {
         List<Report.Connection> all = new ArrayList<>();
         for (MeshStatus.Connection connection : mesh.connections()) {
             boolean isDoubtful =
@@ -108,6 +109,11 @@ public final class ReportBuilder {
         return new Report.BroadcastRoute(
                 route.source().toString(),
                 orNull(route.via().stream().map(Object::toString).toList()));
+    }
+
+    /** A connection as the report has it. */
+    public static Report.Connection connection(MeshStatus.Connection connection) {
+        return connection(connection, "");
     }
 
     private static Report.Connection connection(MeshStatus.Connection connection, String question) {

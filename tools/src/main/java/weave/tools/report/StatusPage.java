@@ -25,6 +25,7 @@ public final class StatusPage {
     /** All of it in one screen. */
     public static String overview(Report report) {
         Report.Router router = report.router();
+        FindingLines findings = new FindingLines(report.findings());
         return """
                 Version: %s (%s)
 
@@ -50,13 +51,14 @@ public final class StatusPage {
                                 connectionCounts(router),
                                 peerCounts(router),
                                 list(router.trustedSubnets()))
-                + peerTroubles(router)
+                + peerTroubles(router, findings)
                 + IpamPage.overview(report.ipam())
                 + (report.dns() == null ? "" : "\n" + DnsPage.overview(report.dns()))
                 + proxy(report.proxy())
                 + plugin(report.plugin())
-                + cluster(report.kubernetes())
-                + troubles(report.troubles());
+                + cluster(report.kubernetes(), findings)
+                + troubles(report.troubles(), findings)
+                + findings.rest();
     }
 
     private static String proxy(ProxyReport proxy) {
@@ -79,7 +81,7 @@ public final class StatusPage {
         return line("%n        Service: plugin (legacy)%n     DriverName: %s%n", name);
     }
 
-    private static String cluster(ClusterReport cluster) {
+    private static String cluster(ClusterReport cluster, FindingLines findings) {
         if (cluster == null) {
             return "";
         }
@@ -90,26 +92,31 @@ public final class StatusPage {
                                 "           Node: %s%n",
                                 cluster.node().isEmpty() ? "none of them" : cluster.node()))
                 .append(line("          Nodes: %d%n", cluster.nodes()));
-        cluster.warnings().forEach(one -> section.append(line("        Warning: %s%n", one)));
+        for (String warning : cluster.warnings()) {
+            section.append(line("        Warning: %s%n", warning));
+            section.append(findings.below("kubernetes", warning));
+        }
         return section.toString();
     }
 
     /** A line for each peer that does not come by itself; the original has none. */
-    private static String peerTroubles(Report.Router router) {
+    private static String peerTroubles(Report.Router router, FindingLines findings) {
         StringBuilder lines = new StringBuilder();
         for (Report.PeerTrouble trouble : orEmpty(router.troubles())) {
             lines.append(line("        Trouble: %s: %s%n", trouble.peer(), trouble.trouble()));
+            lines.append(findings.below(trouble));
         }
         return lines.toString();
     }
 
     /** A section for each service that does not serve; the original knows none. */
-    private static String troubles(List<ServiceReport> troubles) {
+    private static String troubles(List<ServiceReport> troubles, FindingLines findings) {
         StringBuilder sections = new StringBuilder();
         for (ServiceReport service : troubles) {
             sections.append(
                     line("%n        Service: %s%n", service.name())
                             + line("        Trouble: %s%n", service.trouble()));
+            sections.append(findings.below(service.name(), service.trouble()));
         }
         return sections.toString();
     }
@@ -132,6 +139,11 @@ public final class StatusPage {
     /** What there is to say of a connection after its state. */
     public static String details(Report.Connection connection) {
         return connection.info() + " " + attributes(connection.attrs());
+    }
+
+    /** Whether {@link #details} names something that an operator could fix. */
+    public static boolean showsTrouble(Report.Connection connection) {
+        return connection.attrs() != null && !trouble(connection.attrs().get("why")).isEmpty();
     }
 
     /** A paragraph for each peer. */

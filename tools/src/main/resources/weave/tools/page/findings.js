@@ -7,8 +7,8 @@ import { deviates, LINKS, MISSING, PENDING } from "./mesh.js";
 const MANY = 4;
 
 /**
- * Groups of findings, the worst first: {level, subject, text, advice, since, hosts, items}. A host
- * behind a firewall makes a finding for each of its connections, and is one trouble.
+ * Groups of findings, the worst first: {reason, level, subject, text, advice, since, hosts, items}.
+ * A host behind a firewall makes a finding for each of its connections, and is one trouble.
  *
  * @param {Finding[]} findings
  */
@@ -53,11 +53,12 @@ function common(findings) {
 
 /** @param {Host} host @param {Finding[]} items @return {FindingGroup} */
 function aboutOne(host, items) {
-    const { level, subject, advice, text } = items[0];
+    const { reason, level, subject, advice, text } = items[0];
     const since = Math.min(...items.map((one) => one.since));
     const what = `${host.label}: ${number(items.length)} times ${subject}, such as: ${text}`;
     return {
         key: `${host.peer} ${level} ${subject}`,
+        reason,
         level,
         subject,
         text: what,

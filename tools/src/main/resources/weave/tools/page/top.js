@@ -62,9 +62,9 @@ export class Top {
 }
 
 /** @param {FindingElement} item @param {FindingGroup} group @param {number} now */
-function fill(item, { level, subject, text, advice, since, hosts, items }, now) {
+function fill(item, { reason, level, subject, text, advice, since, hosts, items }, now) {
     const when = `since ${clock(since, now)}, ${lasting(now - since)}`;
-    const sample = [level, subject, text, advice, hosts.map((host) => host.key)].join("\n");
+    const sample = [reason, level, subject, text, advice, hosts.map((host) => host.key)].join("\n");
     if (item.sign === sample) {
         write(/** @type {HTMLTimeElement} */ (item.when), when);
         return;
@@ -78,7 +78,7 @@ function fill(item, { level, subject, text, advice, since, hosts, items }, now) 
         el(
             "div",
             {},
-            el("p", {}, el("b", {}, subject), " ", named.text),
+            el("p", {}, el("b", {}, subject), " ", named.text, reason ? ` [${reason}]` : ""),
             advice ? el("p", { class: "advice" }, advice) : "",
             items.length > 1
                 ? el(

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import weave.tools.check.Finding.Level;
+import weave.tools.check.CheckLine.Level;
 import weave.tools.client.WeaveClient;
+import weave.tools.findings.Finding;
 import weave.tools.http.HttpAddress;
+import weave.tools.report.FindingReport;
 import weave.tools.report.HostReport;
 import weave.tools.report.Report;
 import weave.tools.report.Samples;
@@ -105,13 +107,13 @@ class ChecksTest {
         int port;
         try (DatagramSocket taken = new DatagramSocket()) {
             port = taken.getLocalPort();
-            Finding others = NetworkChecks.ports(port - 1, false).getLast();
+            CheckLine others = NetworkChecks.ports(port - 1, false).getLast();
             assertEquals(Level.WARN, others.level());
             assertTrue(others.line().startsWith("warn  port " + port), others.line());
             assertEquals(Level.OK, NetworkChecks.ports(port - 1, true).getLast().level());
         }
         assertTrue(NetworkChecks.ports(port - 1, false).getLast().text().startsWith("free"));
-        Finding unused = NetworkChecks.ports(port - 1, true).getLast();
+        CheckLine unused = NetworkChecks.ports(port - 1, true).getLast();
         assertTrue(unused.text().endsWith("has no fast datapath"), unused.text());
         assertEquals(Level.WARN, NetworkChecks.ports(65_535, false).getLast().level());
     }
@@ -121,11 +123,11 @@ class ChecksTest {
         try (ServerSocket mesh = new ServerSocket(0)) {
             int port = mesh.getLocalPort();
             String peer = "127.0.0.1:" + port;
-            Finding deaf = NetworkChecks.peer(peer);
+            CheckLine deaf = NetworkChecks.peer(peer);
             assertEquals(Level.FAIL, deaf.level());
             assertTrue(deaf.text().endsWith("refuses UDP " + port), deaf.text());
             try (DatagramSocket _ = new DatagramSocket(port)) {
-                Finding slow = NetworkChecks.peer(peer);
+                CheckLine slow = NetworkChecks.peer(peer);
                 assertEquals(Level.WARN, slow.level());
                 assertTrue(slow.text().contains("UDP " + (port + 1)), slow.text());
                 try (DatagramSocket _ = new DatagramSocket(port + 1)) {
@@ -141,7 +143,7 @@ class ChecksTest {
         try (ServerSocket socket = new ServerSocket(0)) {
             free = socket.getLocalPort();
         }
-        Finding silent = NetworkChecks.peer("127.0.0.1:" + free);
+        CheckLine silent = NetworkChecks.peer("127.0.0.1:" + free);
         assertEquals(Level.FAIL, silent.level());
         assertTrue(silent.line().contains("does not answer"), silent.line());
         assertTrue(NetworkChecks.peer("127.0.0.1:x").line().contains("is no host[:port]"));
@@ -158,7 +160,7 @@ class ChecksTest {
     }
 
     @Test
-    void shouldTellHowConnectionsAre() throws IOException {
+    void shouldJudgeConnectionsByTheirStateWhenTheDaemonListsNoFindings() throws IOException {
         List<Report.Connection> connections =
                 List.of(
                         from("192.0.2.1:33866", "established", sleeve("45(host2)"), mtu(1438)),
@@ -222,22 +224,14 @@ class ChecksTest {
                             Level.WARN,
                             Level.WARN,
                             Level.OK),
-                    checks.findings().stream().map(Finding::level).toList());
-            List<String> lines = checks.findings().stream().map(Finding::line).toList();
-            assertTrue(
-                    lines.get(3).endsWith("running there? weave forget 192.0.2.3 if it is gone"),
-                    lines.get(3));
-            assertTrue(lines.get(4).contains("password?"), lines.get(4));
-            assertTrue(
-                    lines.get(5).endsWith("is failed: retry: never: is weaved running there?"),
-                    lines.get(5));
+                    checks.lines().stream().map(CheckLine::level).toList());
+            List<String> lines = checks.lines().stream().map(CheckLine::line).toList();
+            assertTrue(lines.get(2).contains("let UDP 6783 and 6784 through"), lines.get(2));
+            assertTrue(lines.get(5).endsWith("is failed: retry: never"), lines.get(5));
             assertTrue(
                     lines.get(6).endsWith("7000 is connecting: is weaved running there?"),
                     lines.get(6));
-            assertTrue(lines.get(2).contains("let UDP 6783 and 6784 through"), lines.get(2));
-            assertTrue(lines.get(7).contains("let UDP 7001 through"), lines.get(7));
-            assertTrue(lines.get(9).contains("let ESP (IP protocol 50) through"), lines.get(9));
-            assertTrue(lines.get(8).endsWith("weaved --mtu=1316 on every host"), lines.get(8));
+            assertTrue(lines.get(8).endsWith("--mtu=1316 on every host)"), lines.get(8));
             assertEquals(
                     "ok    connection    192.0.2.1:33866 " + sleeve("45(host2)") + " mtu=1438",
                     lines.get(1));
@@ -245,39 +239,34 @@ class ChecksTest {
     }
 
     @Test
-    void shouldSayWhereDatagramsAreBlocked() throws IOException {
+    void shouldPrintEachProblemOnceWhenTheDaemonListsFindings() throws IOException {
+        Finding duplicate = Finding.fail("DuplicateAddress", "10.32.0.1", "twice", "detach one");
+        Finding cni = Finding.warn("ServiceTrouble", "cni", "cannot listen", "");
+        Finding dead = Finding.warn("HostUnreachable", "two", "two is not reachable", "start it");
         Report report =
                 Samples.connected(
-                        List.of(
-                                to(
-                                        "192.0.2.1:6783",
-                                        "established",
-                                        sleeve("45(host2)"),
-                                        Samples.attributes("why", "is UDP blocked on this host?")),
-                                to(
-                                        "192.0.2.2:6783",
-                                        "pending",
-                                        sleeve("46(host3)"),
-                                        Samples.attributes("why", "is UDP blocked on that host?"))),
-                        List.of());
+                                List.of(
+                                        to("192.0.2.2:6783", "failed", "refused", null),
+                                        to("192.0.2.3:6783", "established", "sleeve", mtu(1438))),
+                                List.of())
+                        .withTroubles(List.of(new ServiceReport("cni", cni.message())))
+                        .withFindings(
+                                List.of(
+                                        FindingReport.of("ipam", duplicate),
+                                        FindingReport.of("cni", cni),
+                                        FindingReport.of(
+                                                "host", dead, "", List.of("192.0.2.2:6783"))));
         try (ServedReport daemon = new ServedReport(root.resolve("http"), report)) {
-            List<Finding> findings = DaemonChecks.of(daemon.client(), 6783).findings();
-            assertTrue(findings.get(1).line().endsWith("let UDP 6783 and 6784 in on this host"));
-            assertEquals(Level.WARN, findings.get(1).level());
-            assertTrue(findings.get(2).line().endsWith("let UDP 6783 and 6784 in on that host"));
-        }
-    }
-
-    @Test
-    void shouldSayWhatToDoAboutPeersThatStayAway() throws IOException {
-        try (ServedReport daemon = new ServedReport(root.resolve("http"), Samples.troubled())) {
-            List<String> lines =
-                    DaemonChecks.of(daemon.client(), 6783).findings().stream()
-                            .map(Finding::line)
-                            .toList();
-            assertTrue(lines.get(1).startsWith("warn  connection    hots1:6783 is"), lines.get(1));
-            assertTrue(lines.get(1).endsWith("know it, or weave forget hots1"), lines.get(1));
-            assertTrue(lines.get(2).contains("have both sides the same password?"), lines.get(2));
+            assertEquals(
+                    List.of(
+                            "ok    daemon        answers",
+                            "fail  ipam          twice: detach one [DuplicateAddress]",
+                            "warn  cni           cannot listen [ServiceTrouble]",
+                            "warn  host          two is not reachable: start it [HostUnreachable]",
+                            "ok    connection    192.0.2.3:6783 sleeve mtu=1438"),
+                    DaemonChecks.of(daemon.client(), 6783).lines().stream()
+                            .map(CheckLine::line)
+                            .toList());
         }
     }
 
@@ -288,7 +277,7 @@ class ChecksTest {
         try (ServedReport daemon = new ServedReport(root.resolve("http"), report)) {
             assertEquals(
                     "warn  cni           " + cni.trouble(),
-                    DaemonChecks.of(daemon.client(), 6783).findings().get(1).line());
+                    DaemonChecks.of(daemon.client(), 6783).lines().get(1).line());
         }
     }
 

@@ -25,6 +25,8 @@ class LinkChecksTest {
     }
 
     private static List<String> down(NetworkNamespace host) throws Exception {
-        return host.call(() -> LinkChecks.down("weave", 6783)).stream().map(Finding::text).toList();
+        return host.call(() -> LinkChecks.down("weave", 6783)).stream()
+                .map(CheckLine::text)
+                .toList();
     }
 }

@@ -55,6 +55,7 @@ class KubernetesIT {
         Host two = lab.host("two");
         lab.cable(one, two);
         cluster.node("one", one.address());
+        cluster.put("/apis/networking.k8s.io/v1/networkpolicies", "{\"items\":[{}]}");
         one.start("--kubernetes", serve(one));
         Await.until(
                 "the network is reported", Host.SOON, () -> condition(one).equals("[WeaveIsUp]"));
@@ -72,6 +73,17 @@ class KubernetesIT {
         cluster.remove("two");
         Await.until("two is no target", Host.SOON, () -> one.get("/status/targets").isEmpty());
         assertTrue(one.get("/metrics").contains("weave_kubernetes_nodes 1"));
+
+        Await.until(
+                "a finding becomes an event",
+                Host.SOON,
+                () ->
+                        cluster.all("/api/v1/namespaces/default/events/one.").stream()
+                                .anyMatch(event ->
+                                        event.path("reason")
+                                                .asText()
+                                                .equals("PoliciesNotEnforced")));
+        assertTrue(one.get("/status").contains("has 1\n         Reason: PoliciesNotEnforced"));
     }
 
     @Test

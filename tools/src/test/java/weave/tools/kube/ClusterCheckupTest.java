@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import weave.gossip.ipam.Cidr;
+import weave.tools.findings.Finding;
 
 class ClusterCheckupTest {
     private static List<Finding> look(PlayedApi.Player cluster, String range) throws IOException {
@@ -32,9 +33,11 @@ class ClusterCheckupTest {
 
         assertEquals(
                 List.of(
-                        new Finding(
+                        Finding.warn(
                                 "PoliciesNotEnforced",
-                                "network policies are not enforced; the cluster has 42")),
+                                "networkpolicies",
+                                "network policies are not enforced; the cluster has 42",
+                                "start weaved with --expect-npc")),
                 look(cluster, "10.32.0.0/12"));
     }
 

@@ -8,6 +8,7 @@ import weave.core.peer.PeerName;
 public final class AllMetrics {
     public static final List<MetricGroup> GROUPS =
             List.of(
+                    new FindingMetrics(List::of),
                     new MeshMetrics(() -> null),
                     new DataplaneMetrics(() -> null),
                     new FastDatapathMetrics(() -> null),

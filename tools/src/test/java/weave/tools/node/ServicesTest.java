@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import weave.tools.attach.ContainerListener;
+import weave.tools.findings.Finding;
 import weave.tools.host.HostException;
 import weave.tools.http.Request;
 import weave.tools.http.Response;
@@ -63,6 +64,12 @@ class ServicesTest {
         public Report addTo(Report report) {
             hear("report");
             return report.withDns(null);
+        }
+
+        @Override
+        public List<Finding> findings() {
+            hear("findings");
+            return List.of(Finding.fail("Some", "thing", "is broken", ""));
         }
 
         @Override
@@ -140,6 +147,19 @@ class ServicesTest {
                                 Trouble: cannot tell of itself: no report
                         """),
                 page);
+    }
+
+    @Test
+    void shouldListTheFindingsOfTheOthersWhenOneServiceFails() {
+        add("mute", "findings");
+        add("one", "");
+        add(ServiceReport.UPLINK_LOSS, "begin");
+        services.begin();
+        assertEquals(
+                List.of("one Some fail", "uplink loss UplinkLoss fail", "mute ServiceTrouble warn"),
+                services.findings().stream()
+                        .map(one -> one.area() + " " + one.reason() + " " + one.severity())
+                        .toList());
     }
 
     @Test

@@ -12,7 +12,8 @@ import weave.core.peer.PeerName;
 import weave.gossip.links.Link;
 import weave.gossip.links.LinkExchange;
 import weave.gossip.mesh.MeshStatus;
-import weave.tools.report.ServiceReport;
+import weave.tools.findings.Finding;
+import weave.tools.report.FindingReport;
 
 /** What the page shows of meshes in which things happen. */
 class PageStateTest {
@@ -21,8 +22,7 @@ class PageStateTest {
 
     private final SomeMesh mesh = new SomeMesh(4);
     private final PageState state =
-            new PageState(
-                    new About("1.2", "10.32.0.0/12", "weave.local.", "weave", 5), Runnable::run);
+            new PageState(new About("1.2", "10.32.0.0/12", "weave.local.", "weave", 5));
 
     private Map<String, Object> tell() {
         return state.tell(mesh.known());
@@ -132,8 +132,21 @@ class PageStateTest {
         tellLater(1);
         now = tellLater(HOUR + 1);
         assertNull(now.get("host/" + name(3)));
-        assertEquals(List.of(), texts(now, "finding/"));
+        assertEquals(List.of("host3 is not reachable"), texts(now, "finding/"), "still an owner");
+        assertEquals(List.of(), finding(now, "lost/" + name(3)).hosts());
         assertEquals(List.of(), texts(now, "news/"));
+    }
+
+    @Test
+    void shouldShowEachFindingWhenAServiceHasSeveral() {
+        for (String address : List.of("10.32.0.1", "10.32.0.2")) {
+            mesh.services.add(
+                    FindingReport.of(
+                            "ipam", Finding.fail("DuplicateAddress", address, address, "")));
+        }
+        Map<String, Object> now = tellSoon();
+        assertEquals(List.of("10.32.0.1", "10.32.0.2"), texts(now, "finding/"));
+        assertEquals("fail", finding(now, "service/ipam/DuplicateAddress/10.32.0.1").level());
     }
 
     @Test
@@ -218,12 +231,15 @@ class PageStateTest {
 
     @Test
     void shouldSayWhatCheckSays() {
-        mesh.services.add(new ServiceReport("dns", "port 53 is taken"));
+        mesh.services.add(
+                FindingReport.of(
+                        "dns", Finding.warn("ServiceTrouble", "dns", "port 53 is taken", "")));
         mesh.targets.add(failed("127.0.0.1:6783"));
         Map<String, Object> now = tellSoon();
         assertEquals(
                 List.of("127.0.0.1:6783 is failed: refused", "port 53 is taken"),
                 texts(now, "finding/"));
+        assertEquals("ServiceTrouble", finding(now, "service/dns").reason());
         assertEquals(
                 "is weaved running there?", finding(now, "connection/127.0.0.1:6783").advice());
     }

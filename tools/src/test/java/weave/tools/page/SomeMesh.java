@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import weave.core.overlay.OverlayStatus;
 import weave.core.overlay.OverlayTraffic;
+import weave.core.overlay.PathFault;
 import weave.core.peer.PeerName;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload;
@@ -30,7 +31,9 @@ import weave.gossip.topology.Introduction;
 import weave.gossip.topology.PeerRecord;
 import weave.gossip.topology.Peers;
 import weave.gossip.topology.TopologyException;
-import weave.tools.report.ServiceReport;
+import weave.tools.diagnosis.AbsentHosts;
+import weave.tools.diagnosis.FindingList;
+import weave.tools.report.FindingReport;
 
 /** A mesh as the daemon of its first host knows it, in which tests have things happen. */
 final class SomeMesh {
@@ -41,7 +44,7 @@ final class SomeMesh {
     final List<Known.Resident> here = new ArrayList<>();
     final List<NameEntry> names = new ArrayList<>();
     final List<Workload> cluster = new ArrayList<>();
-    final List<ServiceReport> services = new ArrayList<>();
+    final List<FindingReport> services = new ArrayList<>();
     final Map<Integer, String> overlays = new HashMap<>();
     final Map<Integer, String> nickNames = new HashMap<>();
     final List<MeshStatus.Connection> targets = new ArrayList<>();
@@ -62,6 +65,8 @@ final class SomeMesh {
     private final Peers peers =
             new Peers(new Introduction(name(9999), "", 1, 0, true), new Random(1));
     private long now = START;
+    private final AbsentHosts absent =
+            new AbsentHosts(this::isThere, () -> addresses().entries(), () -> now * 1_000_000);
 
     SomeMesh(int hosts) {
         for (int host = 1; host <= hosts; host++) {
@@ -81,6 +86,23 @@ final class SomeMesh {
 
     void lose(Integer... hosts) {
         there.removeAll(Arrays.asList(hosts));
+        absent.lost(
+                Arrays.stream(hosts)
+                        .map(host ->
+                                new PeerRecord(
+                                        name(host), nickName(host), host, 1, 0, false, List.of()))
+                        .toList());
+    }
+
+    private boolean isThere(PeerName peer) {
+        return there.contains((int) (peer.value() - name(0).value()));
+    }
+
+    /** Host {@code n} is at 10.0.0.{@code n + 1}. */
+    private static Optional<PeerName> peerAt(String address) {
+        return Optional.of(address)
+                .filter(text -> text.startsWith("10.0.0."))
+                .map(text -> name(Integer.parseInt(text.split("[.:]")[3]) - 1));
     }
 
     void add(int host) {
@@ -128,7 +150,7 @@ final class SomeMesh {
                 hosts,
                 own,
                 links,
-                services,
+                FindingList.of(true, services, own, absent.list(), SomeMesh::peerAt),
                 Optional.of(addresses()),
                 Optional.of(new Known.Stock(containers, here, names, cluster)));
     }
@@ -214,8 +236,13 @@ final class SomeMesh {
                         true,
                         1376,
                         false,
-                        new OverlayTraffic(bytes / 1000, bytes, bytes / 500, 2 * bytes),
-                        Map.of()));
+                        Map.of(
+                                overlay,
+                                new OverlayTraffic(bytes / 1000, bytes, bytes / 500, 2 * bytes)),
+                        Map.of(),
+                        overlay.equals("sleeve")
+                                ? PathFault.of(PathFault.Kind.PREFERRED_OVERLAY_SILENT)
+                                : PathFault.NONE));
     }
 
     private IpamStatus addresses() {
@@ -233,7 +260,7 @@ final class SomeMesh {
                                                 .toString(),
                                         size,
                                         name(host),
-                                        "",
+                                        nickName(host),
                                         true,
                                         1))
                         .toList(),

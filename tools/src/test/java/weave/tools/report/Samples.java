@@ -145,6 +145,7 @@ public final class Samples {
                 null,
                 null,
                 null,
+                List.of(),
                 List.of());
     }
 

@@ -1,0 +1,81 @@
+package weave.tools.diagnosis;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import weave.core.peer.PeerName;
+import weave.gossip.mesh.MeshStatus;
+import weave.tools.findings.Finding;
+import weave.tools.findings.Reasons;
+import weave.tools.report.FindingReport;
+
+/** Merges the findings of all sources into one list, in which each problem appears once. */
+public final class FindingList {
+    private FindingList() {}
+
+    /**
+     * Builds the list: failures first, and then in the order services, hosts, connections.
+     *
+     * @param ofServices what the daemon's services report
+     * @param mesh needs no peers and routes
+     * @param peerAt the peer that was last connected at an address
+     */
+    public static List<FindingReport> of(
+            boolean isReady,
+            List<FindingReport> ofServices,
+            MeshStatus mesh,
+            List<AbsentHosts.Host> absent,
+            Function<String, Optional<PeerName>> peerAt) {
+        List<FindingReport> all = new ArrayList<>();
+        if (!isReady && ofServices.stream().noneMatch(FindingReport::fails)) {
+            String daemon = FindingReport.DAEMON;
+            Finding starting = Finding.warn(Reasons.NOT_READY, daemon, "is not ready yet", "");
+            all.add(FindingReport.of(daemon, starting));
+        }
+        all.addAll(ofServices);
+        boolean isUplinkLossy =
+                ofServices.stream().anyMatch(one -> one.reason().equals(Reasons.UPLINK_LOSS));
+        ConnectionFindings connections = new ConnectionFindings(mesh, isUplinkLossy);
+
+        // That an absent host accepts no connection is the same problem.
+        Map<PeerName, List<String>> targets = new HashMap<>();
+        absent.forEach(host -> targets.put(host.name(), new ArrayList<>()));
+        for (MeshStatus.Connection target : mesh.connections()) {
+            if (target.overlay() == null) {
+                peerAt.apply(target.address())
+                        .map(targets::get)
+                        .ifPresent(addresses -> addresses.add(target.address()));
+            }
+        }
+        absent.forEach(host -> all.add(unreachable(host, targets.get(host.name()))));
+        for (FindingReport finding : connections.list()) {
+            boolean isExplained =
+                    finding.reason().equals(Reasons.CONNECTION_FAILED)
+                            && peerAt.apply(finding.subject()).map(targets::get).isPresent();
+            if (!isExplained) {
+                all.add(finding);
+            }
+        }
+        all.sort(Comparator.comparing(finding -> !finding.fails()));
+        return List.copyOf(all);
+    }
+
+    /** A warning: this host works, and {@code weave check} is to succeed on it. */
+    private static FindingReport unreachable(AbsentHosts.Host host, List<String> targets) {
+        String name = host.name().toString();
+        Finding finding =
+                Finding.warn(
+                        Reasons.HOST_UNREACHABLE,
+                        name,
+                        (host.nickName().isBlank() ? name : host.nickName()) + " is not reachable",
+                        host.ownsAddresses()
+                                ? "start weaved there; if the host is gone for good: weave rmpeer "
+                                        + name
+                                : "start weaved there, unless the host is gone for good");
+        return FindingReport.of(FindingReport.HOST, finding, name, targets);
+    }
+}

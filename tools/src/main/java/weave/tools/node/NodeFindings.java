@@ -1,0 +1,106 @@
+package weave.tools.node;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import weave.core.peer.PeerName;
+import weave.gossip.ipam.IpamStatus;
+import weave.gossip.mesh.MeshRouter;
+import weave.gossip.topology.Peer;
+import weave.tools.diagnosis.AbsentHosts;
+import weave.tools.diagnosis.DepartureChannel;
+import weave.tools.diagnosis.FindingList;
+import weave.tools.diagnosis.NeighbourAddresses;
+import weave.tools.http.Request;
+import weave.tools.http.Response;
+import weave.tools.http.Routes;
+import weave.tools.report.FindingReport;
+
+/**
+ * The daemon's list of findings. It is built when a reader requests it, so it costs nothing while
+ * there is none. Used on the control loop.
+ */
+final class NodeFindings {
+    private final MeshRouter mesh;
+    private final Executor loop;
+    private final PeerName self;
+    private final Services services;
+    private final BooleanSupplier isReady;
+    private final NeighbourAddresses neighbours;
+    private final AbsentHosts absent;
+    private final DepartureChannel departures;
+
+    /**
+     * Joins a mesh that is about to start.
+     *
+     * @param addresses empty if address allocation is off
+     */
+    NodeFindings(
+            NodeParts parts,
+            Services services,
+            BooleanSupplier isReady,
+            NeighbourAddresses neighbours,
+            Optional<Supplier<IpamStatus>> addresses) {
+        this.mesh = parts.mesh();
+        this.loop = parts.loop();
+        this.self = parts.name();
+        this.services = services;
+        this.isReady = isReady;
+        this.neighbours = neighbours;
+        this.absent =
+                new AbsentHosts(
+                        peer -> mesh.peers().find(peer).isPresent(),
+                        () -> addresses.map(ipam -> ipam.get().entries()).orElse(List.of()),
+                        parts.loop()::nanoTime);
+        this.departures = new DepartureChannel(absent::left);
+        departures.join(mesh::registerChannel);
+        mesh.onPeersRemoved(absent::lost);
+    }
+
+    List<FindingReport> list() {
+        return FindingList.of(
+                isReady.getAsBoolean(),
+                services.findings(),
+                mesh.ownStatus(),
+                absent.list(),
+                neighbours::peerAt);
+    }
+
+    /** Notifies the other peers that this host leaves for good. */
+    void announceReset() {
+        announce(self);
+    }
+
+    /** The same routes, in which a successful {@code weave rmpeer} clears the host's finding. */
+    Routes observing(Routes routes) {
+        return new Routes(routes).add("DELETE", "/peer/{id}", request -> remove(routes, request));
+    }
+
+    private CompletionStage<Response> remove(Routes routes, Request request) {
+        return routes.answer(request)
+                .thenApply(response -> {
+                    if (response.status() == Response.OK) {
+                        loop.execute(
+                                () -> absent.find(request.part("id")).ifPresent(this::removed));
+                    }
+                    return response;
+                });
+    }
+
+    private void removed(PeerName host) {
+        absent.left(host, self);
+        announce(host);
+    }
+
+    private void announce(PeerName host) {
+        departures.announce(
+                host,
+                mesh.peers().all().stream()
+                        .map(Peer::name)
+                        .filter(peer -> !peer.equals(self))
+                        .toList());
+    }
+}
