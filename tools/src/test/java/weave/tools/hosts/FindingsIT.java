@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -47,7 +49,7 @@ class FindingsIT {
         one.kill();
         one.start("--page=off");
         awaitDead();
-        one.weave("rmpeer", "two").orFail();
+        assertEquals(200, one.http("DELETE", "/peer/" + two.peerName(), "").code());
         assertFalse(one.get("/report").contains(REASON), one.get("/report"));
 
         assertLeavesWithoutAddresses();
@@ -67,7 +69,10 @@ class FindingsIT {
         assertTrue(lines.getFirst().startsWith("warn  host          " + MESSAGE), check);
         assertTrue(lines.getFirst().endsWith(remedy + " [" + REASON + "]"), check);
 
-        assertEquals(two.peerName(), one.weave("report", "-f", SUBJECTS).orFail().strip());
+        assertEquals(
+                two.peerName(),
+                one.get("/report?format=" + URLEncoder.encode(SUBJECTS, StandardCharsets.UTF_8))
+                        .strip());
         String series = "weave_findings{reason=\"" + REASON + "\",severity=\"warn\"} 1";
         assertTrue(one.get("/metrics").contains(series), one.get("/metrics"));
 
@@ -102,6 +107,6 @@ class FindingsIT {
         Await.until(
                 () -> "two is reported: " + one.get("/status"),
                 Host.SOON,
-                () -> one.get("/status").contains(MESSAGE));
+                () -> one.get("/status").contains(REASON));
     }
 }

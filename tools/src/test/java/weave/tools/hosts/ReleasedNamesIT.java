@@ -26,8 +26,11 @@ import weave.tools.released.ReleasedNames;
 class ReleasedNamesIT {
     private static final int METHOD_NOT_ALLOWED = 405;
     private static final Pattern BPF_ID = Pattern.compile("(map|prog)_id:\\s+(\\d+)");
+
+    /** Without weave_findings, whose series depend on what is wrong at the moment. */
     private static final Pattern ENUM_LABEL =
-            Pattern.compile("(?m)^(weave_\\w+)\\{.*\\b((?:reason|outcome|way|state)=\"\\w+\")");
+            Pattern.compile(
+                    "(?m)^(weave_(?!findings)\\w+)\\{.*\\b((?:reason|outcome|way|state)=\"\\w+\")");
 
     @RegisterExtension final Lab lab = new Lab();
 
