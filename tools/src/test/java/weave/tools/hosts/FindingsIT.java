@@ -60,7 +60,7 @@ class FindingsIT {
         String status = one.weave("status").orFail();
         assertTrue(status.contains("Finding: " + MESSAGE + "\n         Reason: " + REASON), status);
         assertTrue(status.contains(remedy), status);
-        assertEquals(1, status.split("Reason: ").length - 1, status);
+        assertFalse(status.contains("ConnectionFailed"), status);
 
         String check = one.weave("check").stdout();
         List<String> lines =
