@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import weave.tools.findings.Reasons;
 import weave.tools.report.FindingReport;
@@ -34,9 +33,6 @@ public final class FindingEvents {
 
     /** The server's limit for the note of an event. */
     private static final int MESSAGE_MAX = 1024;
-
-    /** Reasons of services that many nodes report with the same subject. */
-    private static final Set<String> MESH_WIDE = Set.of("RingConflict", "DuplicateAddress");
 
     private final NodeVoice voice;
 
@@ -107,6 +103,16 @@ public final class FindingEvents {
                 || finding.area().equals(FindingReport.CONNECTION);
     }
 
+    /** Whether many nodes may report it, with the same subject. */
+    private static boolean isMeshWide(FindingReport finding) {
+        return switch (finding.reason()) {
+            case "RingConflict", "DuplicateAddress" -> true;
+            // The clone itself fails, and its node needs an event of its own.
+            case "DuplicatePeerName" -> !finding.fails();
+            default -> isOfPeer(finding);
+        };
+    }
+
     private boolean takeToken(long nowNanos) {
         long missingNanos = Math.max(0, fullNanos - nowNanos) + TOKEN_NANOS;
         if (missingNanos > BURST * TOKEN_NANOS) {
@@ -125,7 +131,7 @@ public final class FindingEvents {
                         + finding.message()
                         + (finding.remedy().isEmpty() ? "" : ": " + finding.remedy());
         String message = text.substring(0, Math.min(text.length(), MESSAGE_MAX));
-        if (isOfPeer(finding) || MESH_WIDE.contains(finding.reason())) {
+        if (isMeshWide(finding)) {
             voice.warnOnceInCluster(node, key.reason(), key.subject(), message);
         } else {
             voice.warn(node, key.reason(), message);

@@ -89,6 +89,20 @@ class FindingEventsTest {
     }
 
     @Test
+    void shouldGiveACloneItsOwnEventWhenOthersHaveReportedIt() throws IOException {
+        for (String node : List.of("n1", "n2", "clone")) {
+            Finding finding =
+                    node.equals("clone")
+                            ? Finding.fail("DuplicatePeerName", "name", node, "")
+                            : Finding.warn("DuplicatePeerName", "name", node, "");
+            FindingEvents events = events();
+            events.follow(node, List.of(FindingReport.of("identity", finding)), at(0));
+            events.follow(node, List.of(FindingReport.of("identity", finding)), at(3));
+        }
+        assertEquals(List.of("clone", "n1"), messages().stream().sorted().toList());
+    }
+
+    @Test
     void shouldBoundEventsWhenThereAreManyFindings() throws IOException {
         List<FindingReport> many =
                 IntStream.range(0, 1_000)
