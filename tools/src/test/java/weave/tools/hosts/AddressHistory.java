@@ -349,6 +349,12 @@ final class AddressHistory implements AutoCloseable {
             healing.awaitCloneReported(mesh.spare(), twin);
             checker.check(unavoidable);
             discardSpare();
+            if (twin.isRefusedAsClone()) {
+                // It would rejoin by itself, but only after up to 45 s.
+                twin.host().kill();
+                mesh.launch(twin, twin, range);
+                twin.awaitApi();
+            }
             twin = null;
         }
         if (!mesh.toleratesDuplicates()) {

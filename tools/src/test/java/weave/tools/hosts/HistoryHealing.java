@@ -30,12 +30,12 @@ final class HistoryHealing {
         return reported;
     }
 
-    /** Waits for the finding that two of these hosts have one name. */
+    /** Waits until one of these hosts stays out of the mesh because another has its name. */
     void awaitCloneReported(HistoryHost... hosts) {
         Await.until(
-                "one of " + List.of(hosts) + " reports DuplicatePeerName",
+                "one of " + List.of(hosts) + " is not ready and reports DuplicatePeerName",
                 reportWithin,
-                () -> List.of(hosts).stream().anyMatch(host -> host.reports("DuplicatePeerName")));
+                () -> List.of(hosts).stream().anyMatch(HistoryHost::isRefusedAsClone));
     }
 
     /** Requires the report of every duplicate, and then removes one of its holders. */

@@ -185,6 +185,11 @@ final class HistoryHost implements AutoCloseable {
         return !subjects(reason).isEmpty();
     }
 
+    /** The established host has the finding too, but stays ready. */
+    boolean isRefusedAsClone() {
+        return reports("DuplicatePeerName") && host.http("GET", "/status", "").code() == 503;
+    }
+
     /** The subjects of the findings with this reason. */
     List<String> subjects(String reason) {
         return json("/report")
