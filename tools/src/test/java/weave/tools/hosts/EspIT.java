@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,12 @@ class EspIT {
 
     /** Less than the new daemon needs until it is connected: the kernel goes on by itself. */
     private static final Duration STILL_MAX = Duration.ofSeconds(5);
+
+    /** The kernel carries frames for 30 s after the connection has ended. */
+    private static final Duration WITHOUT_DAEMON = Duration.ofSeconds(30);
+
+    private static final String SWITCHED = "]: using ";
+    private static final String CLOSED = "connection deleted";
 
     private static final Pattern SPI = Pattern.compile("proto esp spi 0x([0-9a-f]+)");
 
@@ -209,11 +216,11 @@ class EspIT {
     @Test
     @Order(7)
     void shouldCarryOnInEspWhenKilledAndBeTakenOver() {
-        Set<String> before = spis(one);
-        one.kill();
+        endWhileTheKernelCarries(one::kill);
         // What the kernel has goes on, without the daemon and encrypted.
-        assertFalse(spis(one).isEmpty());
-        assertTrue(left.reachesInTwoTries(right), states(one));
+        Set<String> before = spis(one);
+        assertFalse(before.isEmpty());
+        left.awaitReaches(right, WITHOUT_DAEMON);
 
         one.start(PASSWORD, VXLAN);
         awaitCarriedBy("fastdp");
@@ -232,7 +239,7 @@ class EspIT {
     void shouldCarryAStreamOnWhenTheDaemonIsAwayAndBack() throws Exception {
         try (SteadyStream stream = SteadyStream.between(left, right)) {
             stream.awaitMore(BLOCKS, Host.SOON);
-            one.terminate();
+            endWhileTheKernelCarries(one::terminate);
             stream.awaitMore(BLOCKS, Host.SOON);
             one.start(PASSWORD, VXLAN);
             awaitCarriedBy("fastdp");
@@ -274,6 +281,45 @@ class EspIT {
                         left.reaches(right)
                                 && flows(two).contains("set(skb_mark(0x20000)),set(tunnel("));
         assertNothingInClear();
+    }
+
+    /**
+     * Ends the first host's daemon at a moment when both hosts use the fast datapath. On a loaded
+     * machine heartbeats are sometimes late, and sleeve takes over for a moment; a daemon that ends
+     * just then leaves nothing in the kernel to test, so it is started again.
+     */
+    private void endWhileTheKernelCarries(Runnable end) {
+        Await.until(
+                () -> "both hosts stay on the fast datapath: " + String.join("\n", two.log()),
+                Host.SOON,
+                () -> {
+                    if (!one.isRunning()) {
+                        one.start(PASSWORD, VXLAN);
+                    }
+                    awaitCarriedBy("fastdp");
+                    long switches = count(one, SWITCHED) + count(two, SWITCHED);
+                    long closed = count(two, CLOSED);
+                    // The first frames teach the kernel both MACs; the others give it time.
+                    left.awaitReaches(right, Host.SOON);
+                    left.namespace().run("ping", "-n", "-c", "3", "-i", "0.3", right.ip());
+                    awaitCarriedBy("fastdp");
+                    end.run();
+                    two.awaitLogCount(CLOSED, Math.toIntExact(closed + 1), Host.SOON);
+                    return count(one, SWITCHED) + count(two, SWITCHED) == switches;
+                });
+    }
+
+    private static long count(Host host, String text) {
+        return host.log().stream().filter(line -> line.contains(text)).count();
+    }
+
+    /** Keeps a test that fails while the daemon is down from failing the next ones too. */
+    @BeforeEach
+    void restartTheFirstHost() {
+        if (!one.isRunning()) {
+            one.start(PASSWORD, VXLAN);
+            awaitCarriedBy("fastdp");
+        }
     }
 
     private static String flows(Host host) {
