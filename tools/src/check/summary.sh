@@ -46,6 +46,22 @@ tests_with() {
         $0 ~ element { print test }' {} + | sort -u
 }
 
+# Prints the start of the first failures' messages, for readers who see only the end of the output.
+first_failures() {
+    # shellcheck disable=SC2016 # the dollar is awk's
+    reports -exec awk '
+        /<testcase / { match($0, / name="[^"]*/); test = substr($0, RSTART + 7, RLENGTH - 7) }
+        /<(failure|error)[ >]/ {
+            match($0, / message="[^"]*/)
+            message = RSTART ? substr($0, RSTART + 10, RLENGTH - 10) : "no message"
+            gsub(/&#10;/, " | ", message)
+            print "    " test ": " substr(message, 1, 600)
+            frames = 3
+            next
+        }
+        frames > 0 && /^[ \t]+at (.*\/)?weave\./ { print "    " $0; frames-- }' {} + | sed 33,\$d
+}
+
 summarize() {
     local tests failed skipped line
     read -r tests failed skipped < <(reports -exec grep -h -m1 -A3 '<testsuite ' {} + | counts_of_reports)
@@ -54,6 +70,7 @@ summarize() {
         longest_classes
     fi
     [ ! -e "$work/scripts-passed" ] || tests=$((tests + $(wc -l <"$work/scripts-passed")))
+    first_failures
     tests_with 'failure|error' | while read -r line; do say "failed: $line"; done
     tests_with skipped | while read -r line; do say "skipped: $line"; done
     while read -r line; do say "omitted: $line"; done <"$work/omitted"
