@@ -241,7 +241,7 @@ final class Admission {
             verify();
             return;
         }
-        Optional<String> exclusion = parts.claim().exclusion(verifies);
+        Optional<String> exclusion = parts.claim().exclusion();
         if (exclusion.isEmpty() && !admitSent) {
             admitSent = true;
             send(new IdentityMessage.Admit());

@@ -153,7 +153,6 @@ public final class MeshRouter implements Mesh {
         periodicGossip.cancel();
         List.copyOf(live).forEach(connection -> connection.close("router stopped"));
         connectionMaker.stop();
-        claim.stop();
         topology.stop();
         routes.stop();
     }

@@ -109,16 +109,6 @@ record MeshTimes(int timeScale) {
         return scaled(SECONDS.toNanos(8));
     }
 
-    /** How long a clone stays out after its last refusal: longer than any wait for a retry. */
-    long cloneQuiet() {
-        return scaled(SECONDS.toNanos(20));
-    }
-
-    /** How long a clone that no peer refuses or admits remains one. */
-    long cloneLapse() {
-        return scaled(MINUTES.toNanos(5));
-    }
-
     /** How long another host is reported as a clone after it was last seen. */
     long cloneMemory() {
         return scaled(MINUTES.toNanos(1));

@@ -19,11 +19,12 @@ import weave.gossip.wire.Incarnation.Standing;
  *
  * <pre>
  *   alone --- first neighbour ---> joined
- *    ^  |                           |  ^
- *    |  +-------> yielded <---------+  |      another running host has the better claim
- *    |             |  |                |
- *    +-- lapsed ---+  +--- admitted ---+
+ *      |                           |
+ *      +-------> yielded <---------+      another running host has the better claim
  * </pre>
+ *
+ * Yielding is final for this run: the other host's containers keep their addresses while its daemon
+ * is down, and it must find its name free when it returns.
  */
 final class NameClaim {
     private static final Logger LOG = System.getLogger(MeshRouter.LOGGER);
@@ -33,7 +34,6 @@ final class NameClaim {
     private final ControlLoop loop;
     private final Peer self;
     private final Neighbours neighbours;
-    private final Deadline lapse;
     private final Set<Admission> verifiers = new HashSet<>();
 
     /** When each clone was last seen. */
@@ -42,7 +42,6 @@ final class NameClaim {
     private Standing standing = Standing.ALONE;
     private long sinceNanos;
     private IdentityStatus.Host yieldedTo;
-    private long confirmedNanos;
 
     NameClaim(MeshTimes times, ControlLoop loop, Peer self, Neighbours neighbours) {
         this.times = times;
@@ -50,7 +49,6 @@ final class NameClaim {
         this.self = self;
         this.neighbours = neighbours;
         this.sinceNanos = loop.nanoTime();
-        this.lapse = new Deadline(loop, () -> enter(Standing.ALONE));
     }
 
     Incarnation incarnation() {
@@ -86,22 +84,15 @@ final class NameClaim {
         }
         enter(Standing.YIELDED);
         yieldedTo = rival;
-        confirmedNanos = loop.nanoTime();
-        lapse.set(times.cloneLapse());
         neighbours.all().forEach(each -> each.close(collision(rival), CloseCause.CLONE));
     }
 
     /**
      * Why this host must not join a neighbour even if admitted; empty if it may. A neighbour may
-     * admit a clone only because it does not know the incumbent, or while the incumbent restarts.
-     *
-     * @param verifies whether the neighbour checks for an incumbent at all
+     * admit a clone only because it does not know the incumbent, or while the incumbent is down.
      */
-    Optional<String> exclusion(boolean verifies) {
-        boolean recent = loop.nanoTime() - confirmedNanos < times.cloneQuiet();
-        return standing == Standing.YIELDED && (recent || !verifies)
-                ? Optional.of(collision(yieldedTo))
-                : Optional.empty();
+    Optional<String> exclusion() {
+        return Optional.ofNullable(yieldedTo).map(NameClaim::collision);
     }
 
     /** Notes whether the peer at the other end of a connection is verifying us. */
@@ -134,10 +125,6 @@ final class NameClaim {
                 List.copyOf(clones.keySet()));
     }
 
-    void stop() {
-        lapse.cancel();
-    }
-
     /** The reason for which a clone closes its connections. */
     static String collision(IdentityStatus.Host incumbent) {
         return "peer names collision: %s is already running as %s"
@@ -151,13 +138,8 @@ final class NameClaim {
     }
 
     private void enter(Standing next) {
-        if (standing == next) {
+        if (standing == next || standing == Standing.YIELDED) {
             return;
-        }
-        if (standing == Standing.YIELDED) {
-            LOG.log(Level.INFO, "no other host responds as " + self.name() + " any more");
-            yieldedTo = null;
-            lapse.cancel();
         }
         standing = next;
         sinceNanos = loop.nanoTime();

@@ -133,15 +133,19 @@ class CloneTest {
     }
 
     @Test
-    void shouldAdmitTheCloneWhenTheTwinIsGone() {
+    void shouldAdmitTheCloneOnlyWhenItRestartsAfterTheTwinIsGone() {
         List<TestPeer> mesh = chain(3);
         TestPeer clone = refusedClone(mesh.get(2));
-        loop.runSeconds(3600);
         mesh.getFirst().router.stop();
-        await(45, () -> clone.isEstablishedWith(mesh.get(2)));
+        loop.runSeconds(5);
+        assertHolds(600, () -> hasYielded(clone) && mesh.get(2).router.peers().count() == 2);
+        clone.router.stop();
+        TestPeer again = namesake(CLONE);
+        again.connect(mesh.get(2));
+        await(5, () -> again.isEstablishedWith(mesh.get(2)));
         assertEquals(
                 new IdentityStatus(Optional.empty(), false, true, List.of()),
-                clone.router.identity());
+                again.router.identity());
         assertEquals(List.of(), mesh.get(2).router.identity().clones());
     }
 
@@ -151,7 +155,7 @@ class CloneTest {
         TestPeer clone = refusedClone(mesh.get(1));
         loop.runSeconds(100);
         mesh.getFirst().router.stop();
-        assertHolds(5, () -> hasYielded(clone));
+        assertHolds(120, () -> hasYielded(clone));
         TestPeer again = namesake(TWIN);
         again.connect(mesh.get(1));
         assertHolds(120, () -> hasYielded(clone) && !hasYielded(again));
@@ -164,15 +168,6 @@ class CloneTest {
         TestPeer stranger = peer(7);
         clone.connect(stranger);
         assertHolds(120, () -> hasYielded(clone) && stranger.router.peers().count() == 1);
-    }
-
-    @Test
-    void shouldReleaseTheCloneWhenItsOnlyPeerWasTheTwinAndIsLongGone() {
-        TestPeer twin = chain(1).getFirst();
-        TestPeer clone = refusedClone(twin);
-        twin.router.stop();
-        assertHolds(290, () -> hasYielded(clone));
-        await(20, () -> !hasYielded(clone));
     }
 
     @Test

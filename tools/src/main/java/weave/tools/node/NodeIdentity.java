@@ -16,13 +16,14 @@ final class NodeIdentity implements Service {
 
     NodeIdentity(NodeParts parts) {
         this.mesh = parts.mesh();
-        this.remedy =
+        String rename =
                 parts.config().name() != null
                         ? "restart weaved with a --name that no other host has"
                         : ("stop weaved, run 'rm /etc/machine-id; systemd-machine-id-setup', delete"
                                         + " the bridge and %sstate.db, and start weaved; or"
                                         + " restart it with a --name that no other host has")
                                 .formatted(parts.config().databasePrefix());
+        this.remedy = rename + ". If that host is gone for good, restart weaved here";
     }
 
     @Override

@@ -3,7 +3,6 @@ package weave.tools.hosts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,6 @@ import weave.testkit.Soak;
 class CloneIT {
     private static final int READY = 200;
     private static final int NOT_READY = 503;
-    private static final Duration ADMISSION_TIME = Duration.ofSeconds(90);
 
     @RegisterExtension final Lab lab = new Lab();
 
@@ -34,14 +32,15 @@ class CloneIT {
     }
 
     @Test
-    void shouldKeepACloneOutUntilItsTwinIsGone() {
-        // Only the clone's timers are short: they set the time until it tries again.
+    void shouldKeepACloneOutWhenItsTwinRunsAndAdmitItWhenRestartedLater() {
         String before = connectTwin();
-        launchClone("--time-scale=10");
+        launchClone();
         assertKeptOut(before);
         twin.terminate();
-        Await.until("the clone is ready", ADMISSION_TIME, () -> status(clone) == READY);
-        Await.until("the clone is connected", Host.SOON, () -> clone.connectedTo(third));
+        clone.terminate();
+        launchClone();
+        clone.awaitAnswers();
+        clone.awaitConnectedTo(third);
     }
 
     @Soak
@@ -50,7 +49,7 @@ class CloneIT {
         String before = connectTwin();
         twin.pause();
         try {
-            launchClone("--time-scale=1");
+            launchClone();
             third.awaitLog(clone.address() + ".* connection accepted", Host.SOON);
             TimeUnit.SECONDS.sleep(8);
             assertEquals(NOT_READY, status(clone));
@@ -66,7 +65,7 @@ class CloneIT {
         connectTwin();
         twin.namespace().ip("addr flush to " + twin.address());
         twin.kill();
-        launchClone("--time-scale=1");
+        launchClone();
         third.awaitLog("no response, and the peer has restarted", Host.SOON);
         clone.awaitAnswers();
         Await.until("it is connected", Host.SOON, () -> clone.connectedTo(third));
@@ -81,8 +80,8 @@ class CloneIT {
         return third.connections().getFirst().address();
     }
 
-    private void launchClone(String timers) {
-        clone.launch("--name=" + twin.peerName(), timers, "--peers=" + third.address());
+    private void launchClone() {
+        clone.launch("--name=" + twin.peerName(), "--time-scale=1", "--peers=" + third.address());
     }
 
     private void assertKeptOut(String twinsConnection) {
