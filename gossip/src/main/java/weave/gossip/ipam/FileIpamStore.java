@@ -34,6 +34,11 @@ public final class FileIpamStore implements IpamStore {
 
     @Override
     public void save(Map<String, byte[]> values, Consumer<String> done) {
-        store.putAllApart("ipam-save", () -> values, loop, done);
+        // The store's own description names the file, which the exception's may not.
+        store.putAllApart(
+                "ipam-save",
+                () -> values,
+                loop,
+                cause -> done.accept(cause == null ? null : store.writeFailure().orElse(cause)));
     }
 }

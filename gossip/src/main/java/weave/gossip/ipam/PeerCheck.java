@@ -160,7 +160,7 @@ final class PeerCheck {
         boolean haveAllAnswered = haveAllAnswered();
         if (estate.ring().isEmpty()) {
             estate.gate().missesPeers(!haveAllAnswered);
-            if (haveAllAnswered && hasWaited() && silentPeers().isEmpty()) {
+            if (haveAllAnswered && hasWaited() && silentPeers().isEmpty() && !isRingElsewhere()) {
                 allowVote();
             }
             return;
@@ -214,6 +214,11 @@ final class PeerCheck {
 
     private boolean isSilent(PeerName peer) {
         return !peer.equals(estate.self()) && !answered.contains(peer) && !isOlderRouter(peer);
+    }
+
+    private boolean isRingElsewhere() {
+        return reachableRecords().stream()
+                .anyMatch(other -> other.rank() > 0 && other.universe().equals(estate.universe()));
     }
 
     private boolean isMeshMixed() {

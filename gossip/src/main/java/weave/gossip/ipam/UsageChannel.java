@@ -104,7 +104,9 @@ final class UsageChannel implements GossipChannel {
         sender.unicast(to, UsageMessage.update(estate.self(), ours()).encode());
     }
 
-    /** Requests a peer's current record, and its ring if that gives our ranges to others. */
+    /**
+     * Requests a peer's current record, and its ring if we have none or it contradicts our ranges.
+     */
     void query(PeerName peer, long id) {
         List<AddressRange> owned = estate.ring().ownedBy(estate.self());
         UsageMessage query = new UsageMessage(UsageMessage.QUERY, estate.self(), id, owned, ours());
@@ -186,7 +188,9 @@ final class UsageChannel implements GossipChannel {
 
     private void answer(PeerName asker, UsageMessage query) {
         AddressSet theirs = AddressSet.of(estate.ring().ownedBy(asker));
-        if (!estate.ring().isEmpty() && !query.owned().stream().allMatch(theirs::containsAll)) {
+        boolean lacksRing = query.records().stream().anyMatch(record -> record.rank() == 0);
+        if (!estate.ring().isEmpty()
+                && (lacksRing || !query.owned().stream().allMatch(theirs::containsAll))) {
             messenger.sendRing(asker);
         }
         // Behind the ring, which waits for the disk.

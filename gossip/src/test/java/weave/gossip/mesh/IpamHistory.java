@@ -1,6 +1,7 @@
 package weave.gossip.mesh;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
@@ -29,6 +30,7 @@ import weave.gossip.testkit.VirtualLoop;
  */
 final class IpamHistory {
     private static final int HOSTS = 4;
+    private static final int CLONE = 9;
     private static final int CONTAINERS_MAX = 12;
     private static final int PENDING_MAX = 3;
     private static final int STEPS_SHOWN = 60;
@@ -87,7 +89,7 @@ final class IpamHistory {
 
     private void step(SimulatedHost host) {
         int what = random.nextInt(1_000);
-        if (what < 70) {
+        if (what < 75) {
             fault(host, what);
         } else if (!host.daemon.isUp()) {
             if (what < 250) {
@@ -121,6 +123,7 @@ final class IpamHistory {
             case 10 -> removePeer(host, hosts.get(random.nextInt(HOSTS)));
             case 11 -> take("change range", host, () -> changeRange(host));
             case 12 -> take("toggle disk", host, () -> toggleDisk(host));
+            case 13 -> cloneHost(host);
             default -> take("recover", host, this::recover);
         }
     }
@@ -220,6 +223,24 @@ final class IpamHistory {
             isPastLimit |= !removed.add(other) || host.allocator().isChecking();
             take("rmpeer host" + other.daemon.number, host, () -> host.allocator().takeOver(name));
         }
+    }
+
+    /** Runs a second host with the same name for a while, with or without a copy of the state. */
+    private void cloneHost(SimulatedHost twin) {
+        if (!isWhole()) {
+            return;
+        }
+        IpamInit init = IpamInit.parse("consensus");
+        IpamHost daemon = new IpamHost(CLONE, loop, network, random, RANGE, init, true);
+        daemon.nameNumber = twin.daemon.number;
+        SimulatedHost clone = new SimulatedHost(daemon, _ -> {});
+        clone.restoreState(random.nextBoolean() ? twin.daemon.disk : Map.of());
+        take("clone", twin, () -> clone.start(hosts));
+        CompletableFuture<Cidr> answer = clone.attach("c" + nextIdent++);
+        loop.runSeconds(REPORT_SECONDS + 2);
+        assertFalse(answer.isDone(), "the clone has allocated");
+        assertTrue(isWhole() && twin.daemon.peer().router.identity().yieldedTo().isEmpty());
+        clone.kill();
     }
 
     private void changeRange(SimulatedHost host) {

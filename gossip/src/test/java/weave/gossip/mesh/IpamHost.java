@@ -7,11 +7,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipChannel;
+import weave.gossip.channel.GossipData;
 import weave.gossip.channel.GossipSender;
 import weave.gossip.ipam.Allocator;
 import weave.gossip.ipam.Cidr;
@@ -40,6 +42,9 @@ final class IpamHost {
 
     /** The number in its peer name, for the next start; a clone has another host's. */
     int nameNumber;
+
+    /** Whether it serves the channel of usage records, which Weave Net and older releases lack. */
+    boolean publishesUsage = true;
 
     /** Why saving fails; {@code null} if it works. */
     String diskFailure;
@@ -105,7 +110,7 @@ final class IpamHost {
         IpamConfig config = new IpamConfig(name(), "host" + number, universe, universe, init);
         Reach reach = new Reach(peer.router);
         Disk store = new Disk(incarnation);
-        BiFunction<String, GossipChannel, GossipSender> channels = peer.router::registerChannel;
+        BiFunction<String, GossipChannel, GossipSender> channels = this::register;
         // A clock that stands still: nothing may depend on it.
         Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
         ipam =
@@ -120,6 +125,22 @@ final class IpamHost {
             }
         });
         peer.router.begin(addresses);
+    }
+
+    private GossipSender register(String name, GossipChannel channel) {
+        if (publishesUsage || !name.equals("weaved-addresses")) {
+            return peer.router.registerChannel(name, channel);
+        }
+        return new GossipSender() {
+            @Override
+            public void unicast(PeerName destination, byte[] data) {}
+
+            @Override
+            public void broadcast(GossipData data) {}
+
+            @Override
+            public void gossip(GossipData data) {}
+        };
     }
 
     /** Nothing is said good-bye, nothing saved. */
@@ -155,6 +176,14 @@ final class IpamHost {
         @Override
         public List<String> missingPeers() {
             return router.missingPeers();
+        }
+
+        @Override
+        public Optional<String> hold() {
+            IdentityStatus identity = router.identity();
+            return identity.yieldedTo().isPresent() || identity.verifying()
+                    ? Optional.of("a name of its own")
+                    : Optional.empty();
         }
     }
 
