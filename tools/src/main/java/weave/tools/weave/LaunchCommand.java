@@ -54,6 +54,7 @@ final class LaunchCommand implements Callable<Integer> {
     private static final String PASSWORD = "--password";
     private static final List<String> RANGE = List.of("--ipalloc-range", "--iprange", "-iprange");
     static final String LOG_DEFAULT = "/var/log/weaved.log";
+    private static final Path LOG_FALLBACK = Path.of("/run/weave/weaved.log");
 
     @ParentCommand private Weave weave;
     @Spec private CommandSpec spec;
@@ -166,6 +167,12 @@ final class LaunchCommand implements Callable<Integer> {
                     .close();
             return true;
         } catch (IOException e) {
+            if (log.equals(Path.of(LOG_DEFAULT)) && !(e instanceof AccessDeniedException)) {
+                // A full or read-only disk must not keep the host's containers off the network.
+                weave.complain("cannot write " + log + "; logging to " + LOG_FALLBACK);
+                log = LOG_FALLBACK;
+                return canLog();
+            }
             String hint =
                     e instanceof AccessDeniedException
                             ? "run as root, or choose --log"
