@@ -265,6 +265,7 @@ public final class Node implements AutoCloseable {
         closer.add(services);
         services.add("key log", () -> keyLog);
         host.uplink().addTo(services, config);
+        services.add("state", () -> Optional.of(new NodeDisk(store)));
         NodeIdentity identity = new NodeIdentity(parts);
         services.add("identity", () -> Optional.of(identity));
         var addresses = services.add("ipam", () -> NodeAddresses.join(parts, identity, pods::in));

@@ -44,9 +44,15 @@ class UnwritableStateIT {
         one.awaitConnectedTo(two);
         near.awaitReaches(far, Host.SOON);
         one.awaitLog("weavestate.db: No space left on device", Host.SOON);
+        HttpAnswer refused = one.http("POST", "/ip/new", "");
+        assertEquals(400, refused.code());
+        assertTrue(
+                refused.body().contains("weavestate.db: No space left on device"), refused.body());
+        assertTrue(one.get("/status").contains("StateNotWritable"), one.get("/status"));
         weave("top", "--count=1", "--interval=0.1", prefix).orFail();
         shell("rm $1/fill");
         one.awaitLog("the state file is writable again", Host.SOON);
+        assertEquals(200, one.http("POST", "/ip/new", "").code());
         // This start named no peers, which it could not store until now.
         shell("cp $1/weavestate.db $1/../copy-state.db");
         StateStore stored = StateStore.look(one.folder() + "/copy-");
