@@ -55,7 +55,7 @@ public final class Allocator {
         this.election = new Election(estate, messenger, this::ringUpdated);
         this.departure = new Departure(estate, messenger);
         this.unowned = new UnownedUses(estate, messenger, election, clockNanos);
-        this.operations = new Operations(estate);
+        this.operations = new Operations(estate, election::begin);
         estate.journal().onFailure(operations::refuseAll);
     }
 

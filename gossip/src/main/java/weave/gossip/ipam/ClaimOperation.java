@@ -153,7 +153,6 @@ final class ClaimOperation implements PendingOperation {
                 return;
             }
             estate.release(holder.get(), cidr.number());
-            holder = Optional.empty();
         }
         estate.adopt(under, cidr, isContainer);
         succeed();

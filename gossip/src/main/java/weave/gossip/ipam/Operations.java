@@ -12,12 +12,17 @@ import weave.core.peer.PeerName;
 /** Keeps the operations that are not over, and tries them again. */
 final class Operations {
     private final Estate estate;
+    private final Runnable wantRing;
     private final List<ClaimOperation> claims = new ArrayList<>();
     private final List<AllocateOperation> allocations = new ArrayList<>();
     private final List<AllocateOperation> unsaved = new ArrayList<>();
     private final List<CompletableFuture<Void>> primings = new ArrayList<>();
 
-    Operations(Estate estate) {
+    /**
+     * @param wantRing starts an election, unless one is going on
+     */
+    Operations(Estate estate, Runnable wantRing) {
+        this.wantRing = wantRing;
         this.estate = estate;
     }
 
@@ -57,6 +62,10 @@ final class Operations {
      * one address and no other.
      */
     void retry() {
+        if (estate.ring().isEmpty() && !(claims.isEmpty() && allocations.isEmpty())) {
+            // Not from within an attempt: a ring that results at once retries every operation.
+            wantRing.run();
+        }
         claims.removeAll(attempted(claims));
         List<AllocateOperation> done = attempted(allocations);
         allocations.removeAll(done);

@@ -31,6 +31,9 @@ final class PeerCheck {
     /** How long a peer with a saved ring waits, and how long others get to dial one without. */
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The longest that the wait is put off because the daemon has not begun to connect. */
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(60);
+
     /** A reachable peer that publishes no record within this time runs an older router. */
     private static final long RECORD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -46,6 +49,7 @@ final class PeerCheck {
     private final Set<PeerName> answered = new HashSet<>();
     private final Set<PeerName> sentRing = new HashSet<>();
     private final Map<PeerName, Query> queries = new HashMap<>();
+    private final long startNanos;
     private long id;
     private long sinceNanos;
     private Cancellable poll = () -> {};
@@ -69,7 +73,8 @@ final class PeerCheck {
         this.loop = loop;
         this.id = id;
         this.onChecked = onChecked;
-        this.sinceNanos = loop.nanoTime();
+        this.startNanos = loop.nanoTime();
+        this.sinceNanos = startNanos;
         estate.gate().checking(!estate.ring().isEmpty());
         estate.gate().mayVote(!estate.recovery().mustHearAll());
         channel.onAnswer(this::answered);
@@ -93,6 +98,10 @@ final class PeerCheck {
 
     /** Sends the queries that are due, and ends the waits that are over. */
     void poll() {
+        // A slow start must not use up the peers' time to answer.
+        if (!estate.mesh().arePeersKnown() && loop.nanoTime() - startNanos < START_NANOS) {
+            sinceNanos = loop.nanoTime();
+        }
         if (isPending()) {
             query();
             evaluate();

@@ -45,11 +45,11 @@ final class UnownedUses {
      * @param requested addresses that a pending claim asks for already
      */
     void claimAll(Set<Long> requested) {
-        List<Long> unowned = unowned().stream().filter(a -> !requested.contains(a)).toList();
-        requests.keySet().retainAll(Set.copyOf(unowned));
-        if (!unowned.isEmpty()) {
+        if (estate.ring().isEmpty() && !unowned().isEmpty()) {
             election.begin();
         }
+        List<Long> unowned = unowned().stream().filter(a -> !requested.contains(a)).toList();
+        requests.keySet().retainAll(Set.copyOf(unowned));
         if (!estate.gate().isClosed()) {
             unowned.forEach(this::request);
         }

@@ -298,6 +298,20 @@ class IpamSafeguardsTest {
     }
 
     @Test
+    void shouldGiveOneAddressOfTheNewRangeWhenARequestWaitsDuringTheChange() {
+        SimulatedHost host = network(1, "consensus").getFirst();
+        attach(host, HostInventory.HOST);
+        host.kill();
+        host.daemon.universe = OTHER_RANGE;
+        host.start(all);
+
+        Cidr given = attach(host, "early");
+
+        assertEquals("10.32.0.2/23", given.toString());
+        assertEquals(List.of(given), host.allocator().all().get("early"));
+    }
+
+    @Test
     void shouldRefuseAtOnceAndStillReleaseWhenTheDiskFails() {
         List<SimulatedHost> hosts = network(1, "consensus");
         SimulatedHost first = hosts.getFirst();
