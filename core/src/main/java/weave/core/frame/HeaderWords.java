@@ -4,9 +4,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A copy of a frame's headers as 64-bit words, to be written to or compared with each segment. For
- * so few bytes that is several times faster than a {@code memcpy} or a comparison of fields. The
- * last word overlaps the one before it, so nothing behind the headers is touched.
+ * A copy of a frame's headers as 64-bit words, to be written to or compared with each segment. That
+ * saves a {@code memcpy} call or a comparison of fields. The last word overlaps the one before it,
+ * so nothing behind the headers is touched.
  */
 final class HeaderWords {
     /** Enough for untagged IPv6 and TCP with all options. */

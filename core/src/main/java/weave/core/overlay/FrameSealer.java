@@ -50,24 +50,7 @@ public interface FrameSealer {
         seal(buffer, offset, headLength + tailLength, sequenceField);
     }
 
-    /**
-     * Seals a plaintext that lies contiguously in another buffer. The ciphertext is written to
-     * {@code offset} in {@code buffer}; header and tag precede it as in {@link #seal}.
-     *
-     * @param text off-heap and not overlapping the datagram; left unchanged
-     */
-    default void sealFrom(
-            MutableDirectBuffer buffer,
-            int offset,
-            DirectBuffer text,
-            int textOffset,
-            int length,
-            long sequenceField) {
-        buffer.putBytes(offset, text, textOffset, length);
-        seal(buffer, offset, length, sequenceField);
-    }
-
-    /** Whether {@link #sealFrom} encrypts without copying the plaintext first. */
+    /** Whether a text that lies wholly in the tail is encrypted without being copied first. */
     default boolean sealsOutOfPlace() {
         return false;
     }

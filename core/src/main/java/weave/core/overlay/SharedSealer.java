@@ -27,34 +27,6 @@ public interface SharedSealer extends FrameSealer {
             int tailLength,
             long sequenceField);
 
-    /**
-     * Seals the datagram whose field was claimed; the rest is as in {@link FrameSealer#sealFrom}.
-     *
-     * @param thread of the crew
-     */
-    default void sealFrom(
-            int thread,
-            MutableDirectBuffer buffer,
-            int offset,
-            DirectBuffer text,
-            int textOffset,
-            int length,
-            long sequenceField) {
-        seal(thread, buffer, offset, 0, text, textOffset, length, sequenceField);
-    }
-
-    @Override
-    default void sealFrom(
-            MutableDirectBuffer buffer,
-            int offset,
-            DirectBuffer text,
-            int textOffset,
-            int length,
-            long sequenceField) {
-        claim(sequenceField);
-        sealFrom(0, buffer, offset, text, textOffset, length, sequenceField);
-    }
-
     @Override
     default void seal(MutableDirectBuffer buffer, int offset, int length, long sequenceField) {
         seal(buffer, offset, length, buffer, offset, 0, sequenceField);

@@ -110,7 +110,7 @@ final class OpenDatagram {
         MutableDirectBuffer buffer = sink.buffer();
         tail.getBytes(text, displaced, 0, head);
         tail.putBytes(text, buffer, offset + overhead, head);
-        sealer.sealFrom(buffer, offset + overhead, tail, text, length - overhead, field);
+        sealer.seal(buffer, offset + overhead, 0, tail, text, length - overhead, field);
         tail.putBytes(text, displaced, 0, head);
     }
 

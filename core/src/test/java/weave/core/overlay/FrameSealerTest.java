@@ -24,7 +24,7 @@ class FrameSealerTest {
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[] {9, 1, 2, 9, 9, 9, 9});
         UnsafeBuffer tail = new UnsafeBuffer(new byte[] {8, 3, 4, 5, 8});
         sealer.seal(buffer, 1, 2, tail, 1, 3, 77);
-        sealer.sealFrom(buffer, 2, tail, 1, 3, 78);
+        sealer.seal(buffer, 2, 0, tail, 1, 3, 78);
         assertEquals(List.of("77 0102030405", "78 030405"), sealed);
         assertFalse(sealer.sealsOutOfPlace());
         assertEquals(0, sealer.epochField());

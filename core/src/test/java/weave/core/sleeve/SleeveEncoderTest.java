@@ -193,15 +193,16 @@ final class SleeveEncoderTest {
         }
 
         @Override
-        public void sealFrom(
+        public void seal(
                 MutableDirectBuffer buffer,
                 int offset,
+                int head,
                 DirectBuffer text,
                 int at,
                 int length,
                 long field) {
-            sealedFrom++;
-            cipher.sealFrom(buffer, offset, text, at, length, field);
+            sealedFrom += head == 0 ? 1 : 0;
+            cipher.seal(buffer, offset, head, text, at, length, field);
         }
 
         @Override

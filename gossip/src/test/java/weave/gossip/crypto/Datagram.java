@@ -54,7 +54,7 @@ final class Datagram {
         byte[] before = bytes(source);
         buffer.putBytes(0, NAME);
         buffer.putLong(FIELD_OFFSET, field, ByteOrder.BIG_ENDIAN);
-        sealer.sealFrom(buffer, textOffset(sealer), source, 3, text.length, field);
+        sealer.seal(buffer, textOffset(sealer), 0, source, 3, text.length, field);
         assertArrayEquals(before, bytes(source));
         return bytes(buffer);
     }

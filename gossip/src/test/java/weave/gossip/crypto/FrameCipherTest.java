@@ -174,7 +174,7 @@ class FrameCipherTest {
                                 if (field % 2 == 0) {
                                     sealer.seal(buffer, text, length, field);
                                 } else {
-                                    sealer.sealFrom(buffer, text, source, 0, length, field);
+                                    sealer.seal(buffer, text, 0, source, 0, length, field);
                                 }
                                 int box = sealer.tagLength() + length;
                                 opener.open(buffer, Datagram.BOX_OFFSET, box, field);

@@ -54,8 +54,13 @@ record WatchedBypass(
     private static WatchedBypass startSleeve(NodeConfig config, String tap) {
         try {
             SleeveBypass bypass = SleeveBypass.start(config.bridge(), tap);
-            return new WatchedBypass(
-                    Optional.of(bypass), Optional.of(FilterWatches.ofBridge(config, bypass)), "");
+            try {
+                FilterWatches watches = FilterWatches.ofBridge(config, bypass);
+                return new WatchedBypass(Optional.of(bypass), Optional.of(watches), "");
+            } catch (RuntimeException failure) {
+                bypass.close();
+                throw failure;
+            }
         } catch (LinuxException refused) {
             LOG.log(Level.DEBUG, "containers stay on the bridge: " + refused.getMessage());
             return off(refused.getMessage());
