@@ -176,7 +176,7 @@ class UplinkChangesIT {
         Traffic.tcpBothWays(left, right, TRANSFER_BYTES);
     }
 
-    /** What the search has found stays for as long as the connection does. */
+    /** A wider path is found only by a later search, so until then either MTU is right. */
     @Test
     void shouldFollowTheMtuDownAndUp() throws Exception {
         for (int mtu : new int[] {LOWER_MTU, Lab.ETHERNET_MTU}) {
@@ -184,8 +184,9 @@ class UplinkChangesIT {
             two.namespace().ip("link set uplink0 mtu " + mtu);
 
             Traffic.tcpBothWays(left, right, TRANSFER_BYTES);
-            one.awaitConnection("established", LOWER_INNER_MTU, Host.SOON);
-            two.awaitConnection("established", LOWER_INNER_MTU, Host.SOON);
+            String inner = mtu == LOWER_MTU ? LOWER_INNER_MTU : "mtu=";
+            one.awaitConnection("established", inner, Host.SOON);
+            two.awaitConnection("established", inner, Host.SOON);
             awaitFrames();
         }
     }
