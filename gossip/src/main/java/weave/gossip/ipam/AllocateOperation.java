@@ -115,8 +115,8 @@ final class AllocateOperation implements PendingOperation {
     }
 
     @Override
-    public boolean refuse(String cause) {
-        answer.completeExceptionally(IpamException.unsaved(cause));
+    public boolean refuse(IpamException reason) {
+        answer.completeExceptionally(reason);
         return true;
     }
 
@@ -137,7 +137,7 @@ final class AllocateOperation implements PendingOperation {
                                 answer.complete(cidr);
                             } else {
                                 estate.release(holder, cidr.number());
-                                refuse(cause);
+                                refuse(IpamException.unsaved(cause));
                             }
                         });
     }

@@ -56,7 +56,7 @@ public final class Allocator {
         this.departure = new Departure(estate, messenger);
         this.unowned = new UnownedUses(estate, messenger, election, clockNanos);
         this.operations = new Operations(estate, election::begin);
-        estate.journal().onFailure(operations::refuseAll);
+        estate.journal().onFailure(cause -> operations.refuseAll(IpamException.unsaved(cause)));
     }
 
     /**
@@ -191,6 +191,7 @@ public final class Allocator {
             return CompletableFuture.failedFuture(left());
         }
         event(firstTry);
+        refuseIfExcluded();
         operations.follow(answer, operation);
         return answer;
     }
@@ -311,6 +312,10 @@ public final class Allocator {
      * @return completed on the loop when that is saved, with how many more addresses are free here
      */
     public CompletableFuture<Long> takeOver(String peer) {
+        Optional<String> exclusion = estate.mesh().exclusion();
+        if (exclusion.isPresent()) {
+            return CompletableFuture.failedFuture(new IpamException(exclusion.get()));
+        }
         CompletableFuture<Long> answer = new CompletableFuture<>();
         event(() -> {
             long before = estate.space().freeCount();
@@ -390,6 +395,7 @@ public final class Allocator {
             estate.conflicts().forgetGone(peer -> !estate.mesh().isReachable(peer));
             channel().reconsider();
             withSafeguards(Safeguards::tick);
+            refuseIfExcluded();
             retry();
         });
     }
@@ -443,6 +449,10 @@ public final class Allocator {
         if (settles) {
             retry();
         }
+    }
+
+    private void refuseIfExcluded() {
+        estate.mesh().exclusion().map(IpamException::new).ifPresent(operations::refuseAll);
     }
 
     /** An allocator that is not joined to a mesh by {@link Ipam} has none. */

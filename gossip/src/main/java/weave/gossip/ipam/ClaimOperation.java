@@ -121,9 +121,9 @@ final class ClaimOperation implements PendingOperation {
     }
 
     @Override
-    public boolean refuse(String cause) {
+    public boolean refuse(IpamException reason) {
         if (!isConfigured) {
-            answer.completeExceptionally(IpamException.unsaved(cause));
+            answer.completeExceptionally(reason);
         }
         return !isConfigured;
     }
@@ -237,7 +237,7 @@ final class ClaimOperation implements PendingOperation {
                                 answer.complete(null);
                             } else {
                                 estate.release(holder(), cidr.number());
-                                refuse(cause);
+                                refuse(IpamException.unsaved(cause));
                             }
                         });
     }

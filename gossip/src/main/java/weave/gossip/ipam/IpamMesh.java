@@ -46,4 +46,9 @@ public interface IpamMesh {
     default Optional<String> hold() {
         return Optional.empty();
     }
+
+    /** Why the {@link #hold} will last until this peer is restarted; empty if it will not. */
+    default Optional<String> exclusion() {
+        return Optional.empty();
+    }
 }

@@ -23,15 +23,13 @@ final class LostReservations {
     }
 
     /**
-     * Corrects the warning by the ring that a peer has sent.
+     * Adds a number from the ring that a peer has sent. Its counts lag, so none is no proof.
      *
      * @param missing how many more addresses it counts as in use here than were found
      */
     void count(Cidr universe, long missing) {
-        if (missing <= 0) {
-            problem = null;
-        } else if (problem != null) {
-            warn(universe, "About " + missing + " addresses");
+        if (missing > 0 && problem != null) {
+            warn(universe, "Addresses (the ring counts " + missing + ")");
         }
     }
 

@@ -83,12 +83,12 @@ final class Operations {
         }
     }
 
-    /** Fails the operations that are not answered, because the state cannot be saved. */
-    void refuseAll(String cause) {
-        all().stream().filter(operation -> operation.refuse(cause)).forEach(this::forget);
+    /** Fails the operations that are not answered. */
+    void refuseAll(IpamException reason) {
+        all().stream().filter(operation -> operation.refuse(reason)).forEach(this::forget);
         List<CompletableFuture<Void>> refused = List.copyOf(primings);
         primings.clear();
-        refused.forEach(answer -> answer.completeExceptionally(IpamException.unsaved(cause)));
+        refused.forEach(answer -> answer.completeExceptionally(reason));
     }
 
     /** The addresses that pending claims ask for. */

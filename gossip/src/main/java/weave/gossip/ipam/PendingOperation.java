@@ -14,8 +14,8 @@ interface PendingOperation {
     /** One line that says what the operation waits for. */
     String waitingFor();
 
-    /** Fails the operation because the state cannot be saved; returns whether it is over. */
-    boolean refuse(String cause);
+    /** Fails the operation unless it is answered; returns whether it is over. */
+    boolean refuse(IpamException reason);
 
     /** Gives the operation up. */
     void cancel();

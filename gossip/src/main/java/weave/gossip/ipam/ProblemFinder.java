@@ -122,7 +122,7 @@ final class ProblemFinder {
                 true,
                 text,
                 text + " is in use more than once: " + Phrases.list(holders),
-                "detach or restart all holders but one");
+                "weave detach all holders but one; for a bridge, weave hide " + text);
     }
 
     private IpamProblem denial(long address, PeerName owner) {
@@ -154,10 +154,10 @@ final class ProblemFinder {
                         "AllocationHeld",
                         hasNoRing,
                         estate.config().universe().toString(),
-                        "this host has no saved ring, so %s allocated without an answer from %s"
+                        "this host started without a saved ring, so %s allocated without an answer from %s"
                                 .formatted(held, Phrases.list(silent)),
-                        "start weaved there; for a host that is gone, weave forget and weave"
-                                + " rmpeer"));
+                        "start weaved there; if a host is gone for good, weave forget its address"
+                                + " here, and weave rmpeer its name on a host that has the ring"));
     }
 
     private List<IpamProblem> conflicts() {
@@ -189,6 +189,9 @@ final class ProblemFinder {
                         + " "
                         + reason
                         + (held == null ? "" : "; held back here: " + Phrases.list(held.ranges())),
-                hasOtherRange ? "set the same --ipalloc-range on every host" : REPAIR);
+                hasOtherRange
+                        ? "set the same --ipalloc-range on every host, and remove the containers"
+                                + " where it is refused"
+                        : REPAIR);
     }
 }

@@ -1,7 +1,6 @@
 package weave.gossip.mesh;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
@@ -238,7 +237,7 @@ final class IpamHistory {
         take("clone", twin, () -> clone.start(hosts));
         CompletableFuture<Cidr> answer = clone.attach("c" + nextIdent++);
         loop.runSeconds(REPORT_SECONDS + 2);
-        assertFalse(answer.isDone(), "the clone has allocated");
+        assertTrue(answer.isCompletedExceptionally(), "the clone was not refused");
         assertTrue(isWhole() && twin.daemon.peer().router.identity().yieldedTo().isEmpty());
         clone.kill();
     }

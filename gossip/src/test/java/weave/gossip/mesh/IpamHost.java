@@ -179,6 +179,11 @@ final class IpamHost {
         }
 
         @Override
+        public Optional<String> exclusion() {
+            return router.identity().yieldedTo().map(_ -> "a clone");
+        }
+
+        @Override
         public Optional<String> hold() {
             IdentityStatus identity = router.identity();
             return identity.yieldedTo().isPresent() || identity.verifying()

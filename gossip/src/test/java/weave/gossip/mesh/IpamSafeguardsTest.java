@@ -134,7 +134,7 @@ class IpamSafeguardsTest {
         loop.runSeconds(1);
 
         String message = only(first, "UnknownReservations").message();
-        assertTrue(message.contains("About 2 addresses"), message);
+        assertTrue(message.contains("the ring counts 2"), message);
     }
 
     @ParameterizedTest
@@ -268,7 +268,9 @@ class IpamSafeguardsTest {
         attach(twin, "next");
         twin.kill();
         loop.runSeconds(600);
-        assertFalse(waiting.isDone(), "the twin's containers still run");
+        assertTrue(waiting.isCompletedExceptionally());
+        assertTrue(clone.attach("later").isCompletedExceptionally(), "the twin's containers run");
+        assertTrue(clone.allocator().takeOver("host2").isCompletedExceptionally());
     }
 
     @Test

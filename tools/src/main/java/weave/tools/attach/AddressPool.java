@@ -42,10 +42,10 @@ public interface AddressPool {
     void claim(String ident, Cidr address);
 
     /**
-     * Claims a saved address before it is configured again. If it was ours and the ring has given
-     * it to another peer since, that peer must agree.
+     * Claims a saved address before it is configured again. Unlike {@link #claim}, this waits for a
+     * ring and for the address's owner: the state may be stale, or a copy of another host's.
      *
-     * @throws AttachException if another holder has it, or that peer is unreachable
+     * @throws AttachException if another holder has it, or its owner is unreachable
      */
     default void restore(String ident, Cidr address) {
         claim(ident, address);

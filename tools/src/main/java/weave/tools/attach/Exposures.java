@@ -81,8 +81,9 @@ public final class Exposures {
         for (Exposed one : saved.all()) {
             boolean needsClaim =
                     !present.contains(one.cidr())
-                            && one.cidr().isIpv4()
-                            && pool.range().isPresent();
+                            && pool.range()
+                                    .filter(Cidr.ofOne(one.cidr().address())::isWithin)
+                                    .isPresent();
             (needsClaim ? withheld : exposed).put(one.cidr(), one);
         }
         gateway = saved.gateway();

@@ -125,7 +125,8 @@ public final class HostWatch implements AutoCloseable {
         try {
             work.run();
         } catch (AttachException | LinuxException refused) {
-            LOG.log(Level.WARNING, refused.getMessage());
+            boolean isEnding = Thread.currentThread().isInterrupted();
+            LOG.log(isEnding ? Level.DEBUG : Level.WARNING, refused.getMessage());
         } catch (RuntimeException bug) {
             LOG.log(Level.ERROR, "looking after the host failed", bug);
         }

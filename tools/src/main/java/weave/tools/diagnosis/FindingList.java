@@ -37,6 +37,12 @@ public final class FindingList {
             all.add(FindingReport.of(daemon, starting));
         }
         all.addAll(ofServices);
+        if (ofServices.stream()
+                .anyMatch(one -> one.fails() && one.reason().equals(Reasons.DUPLICATE_PEER_NAME))) {
+            // A clone reaches no host, and none of them is to blame.
+            all.sort(Comparator.comparing(finding -> !finding.fails()));
+            return List.copyOf(all);
+        }
         boolean isUplinkLossy =
                 ofServices.stream().anyMatch(one -> one.reason().equals(Reasons.UPLINK_LOSS));
         ConnectionFindings connections = new ConnectionFindings(mesh, isUplinkLossy);

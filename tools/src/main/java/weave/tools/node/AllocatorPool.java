@@ -84,8 +84,7 @@ final class AllocatorPool implements AddressPool {
 
     @Override
     public void restore(String ident, Cidr address) {
-        boolean wasNeverGranted = !all(ident).contains(address);
-        await(ident, () -> allocator.claim(ident, address, isContainer(ident), wasNeverGranted));
+        await(ident, () -> allocator.claim(ident, address, isContainer(ident), false));
     }
 
     @Override

@@ -209,5 +209,10 @@ final class NodeAddresses implements Service {
         public Optional<String> hold() {
             return identity.allocationHold();
         }
+
+        @Override
+        public Optional<String> exclusion() {
+            return identity.exclusion();
+        }
     }
 }

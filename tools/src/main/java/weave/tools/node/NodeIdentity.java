@@ -6,11 +6,10 @@ import java.util.Optional;
 import weave.gossip.mesh.IdentityStatus;
 import weave.gossip.mesh.MeshRouter;
 import weave.tools.findings.Finding;
+import weave.tools.findings.Reasons;
 
 /** Reports whether another running host has this peer's name. */
 final class NodeIdentity implements Service {
-    private static final String REASON = "DuplicatePeerName";
-
     private final MeshRouter mesh;
     private final String remedy;
 
@@ -61,12 +60,23 @@ final class NodeIdentity implements Service {
                 : Optional.empty();
     }
 
+    /** Why this host will allocate nothing until it is restarted. On the control loop. */
+    Optional<String> exclusion() {
+        return mesh.identity()
+                .yieldedTo()
+                .map(incumbent ->
+                        incumbent.describe()
+                                + " is running with this host's peer name: see "
+                                + Reasons.DUPLICATE_PEER_NAME
+                                + " in weave status");
+    }
+
     @Override
     public void close() {}
 
     private Finding excluded(IdentityStatus.Host incumbent) {
         return Finding.fail(
-                REASON,
+                Reasons.DUPLICATE_PEER_NAME,
                 incumbent.name().toString(),
                 incumbent.describe()
                         + " is already running with this host's peer name, so this host stays"
@@ -76,7 +86,7 @@ final class NodeIdentity implements Service {
 
     private static Finding refused(IdentityStatus.Host clone) {
         return Finding.warn(
-                REASON,
+                Reasons.DUPLICATE_PEER_NAME,
                 clone.name().toString(),
                 clone.describe() + " has the name of the running peer " + clone.name(),
                 "give that host a peer name of its own; 'weave status' there shows how");

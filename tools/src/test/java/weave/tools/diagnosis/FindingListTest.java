@@ -153,6 +153,13 @@ class FindingListTest {
     }
 
     @Test
+    void shouldBlameNoOtherHostWhenThisOneIsAClone() {
+        absent.add(new AbsentHosts.Host(TWO, "two", true));
+        services.add(FindingReport.of("identity", Finding.fail("DuplicatePeerName", "", "", "")));
+        assertEquals(List.of("DuplicatePeerName"), reasons());
+    }
+
+    @Test
     void shouldPutTheFailureFirstAndOmitNotReadyWhenAFailureExplainsIt() {
         isReady = false;
         services.add(FindingReport.of("dns", Finding.warn("ServiceTrouble", "", "", "")));

@@ -115,6 +115,22 @@ class AddressRecoveryIT {
     }
 
     @Test
+    void shouldNotExposeACopiedAddressWhenACloneGetsANameOfItsOwn() throws IOException {
+        Host one = lab.host("one");
+        Host copy = lab.host("copy");
+        lab.cable(one, copy);
+        one.start();
+        assertEquals(200, one.http("POST", "/ip/first", "").code());
+        one.weave("expose").orFail();
+        Files.copy(one.folder().resolve("weavestate.db"), copy.folder().resolve("weavestate.db"));
+
+        copy.start(one.address());
+
+        awaitFinding(copy, "ExposeWithheld");
+        assertEquals("", bridge(copy));
+    }
+
+    @Test
     void shouldReportAGoodStatusWhenOnePodWaitsForAFullSubnet() {
         Host node = lab.host("node");
         node.start();
