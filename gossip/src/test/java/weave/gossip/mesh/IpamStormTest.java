@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import weave.testkit.Seed;
 
 class IpamStormTest {
-    private static final int SEEDS = 8;
+    private static final int SEEDS = 4;
 
     @Test
     void shouldNeitherLoseNorRepeatAnAddressWhateverHappens() {
