@@ -45,11 +45,16 @@ final class Shutdown {
         }
     }
 
-    /** Starts a node. A signal that comes meanwhile closes it as soon as it is there. */
-    Node start(NodeConfig config) throws IOException {
+    /**
+     * Starts a node. A signal that comes meanwhile closes it as soon as it is there.
+     *
+     * @param greeting writes the first lines of the log; from then on the end is logged too
+     */
+    Node start(NodeConfig config, Runnable greeting) throws IOException {
         CompletableFuture<Node> started = new CompletableFuture<>();
         start = started;
         try {
+            greeting.run();
             Node node = Node.start(config);
             started.complete(node);
             return node;

@@ -87,17 +87,8 @@ public final class Weaved {
     private int start(NodeConfig config, Flags flags) {
         LineLog.configure(config.logLevel());
         Logger log = System.getLogger("weaved");
-        log.log(Level.INFO, "Command line options: " + flags.text(config.password() != null));
-        log.log(Level.INFO, "weaved " + Version.current());
-        flags.ignored().forEach(line -> log.log(Level.WARNING, line));
-        if (config.isPasswordDoubtful()) {
-            log.log(
-                    Level.WARNING,
-                    "the password begins or ends with blanks or quotes: they count, so every host"
-                            + " needs them");
-        }
         try {
-            Node node = shutdown.start(config);
+            Node node = shutdown.start(config, () -> greet(log, config, flags));
             ServiceManager.of(environment.variables()).tellReady(node::isAlive);
             Thrift.begin();
             return shutdown.await(node, config);
@@ -107,5 +98,17 @@ public final class Weaved {
             log.log(Level.ERROR, "cannot go on", e);
         }
         return FAILED;
+    }
+
+    private static void greet(Logger log, NodeConfig config, Flags flags) {
+        log.log(Level.INFO, "Command line options: " + flags.text(config.password() != null));
+        log.log(Level.INFO, "weaved " + Version.current());
+        flags.ignored().forEach(line -> log.log(Level.WARNING, line));
+        if (config.isPasswordDoubtful()) {
+            log.log(
+                    Level.WARNING,
+                    "the password begins or ends with blanks or quotes: they count, so every host"
+                            + " needs them");
+        }
     }
 }
