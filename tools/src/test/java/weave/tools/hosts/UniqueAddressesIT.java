@@ -15,7 +15,7 @@ import weave.testkit.Seed;
 import weave.testkit.Soak;
 
 /** No address is allocated twice, whatever happens to hosts, state files and the network. */
-class AddressHistoryIT {
+class UniqueAddressesIT {
     private static final List<HistoryStep> SCRIPT =
             List.of(
                     HistoryStep.ATTACH,
@@ -52,7 +52,7 @@ class AddressHistoryIT {
         assertEquals(EnumSet.allOf(HistoryStep.class), EnumSet.copyOf(SCRIPT));
         long began = System.nanoTime();
         try (AddressHistory history =
-                new AddressHistory(lab, Seed.next(AddressHistoryIT.class), Host.SOON)) {
+                new AddressHistory(lab, Seed.next(UniqueAddressesIT.class), Host.SOON)) {
             history.begin();
             for (HistoryStep step : SCRIPT) {
                 history.run(step);
@@ -68,7 +68,7 @@ class AddressHistoryIT {
     @Timeout(value = 3, unit = TimeUnit.HOURS)
     void shouldAllocateNoAddressTwiceWhenTheHistoryIsLongAndRandom() {
         long began = System.nanoTime();
-        long seed = Seed.next(AddressHistoryIT.class);
+        long seed = Seed.next(UniqueAddressesIT.class);
         try (AddressHistory history = new AddressHistory(lab, seed, Duration.ofSeconds(10))) {
             history.begin();
             for (int left = Integer.getInteger("history.steps", 2000); left > 0; left--) {
