@@ -261,7 +261,9 @@ final class AllocatorPool implements AddressPool {
             throw switch (e.getCause()) {
                 case IpamException refused ->
                         new AttachException(
-                                Kind.CONFLICT, names.apply(refused.getMessage()), refused);
+                                refused.isTransient() ? Kind.FAILED : Kind.CONFLICT,
+                                names.apply(refused.getMessage()),
+                                refused);
                 case CancellationException _ -> new AttachException(Kind.FAILED, "cancelled", e);
                 default -> new IllegalStateException(e.getCause());
             };

@@ -271,12 +271,13 @@ class CniIT {
                 });
         Box pod = new Box(lab, "pod");
         NetworkNamespace.Result refused = runtime.add(pod);
-        assertEquals(11, CniRuntime.json(refused).path("code").asInt(), refused.toString());
-        assertTrue(refused.stdout().contains("weaved waits for the disk"), refused.toString());
-        assertFalse(pod.namespace().ip("link").contains("eth0"));
+        String links = pod.namespace().ip("link");
         Files.delete(inTheWay);
-        Files.delete(inTheWay.getParent());
+        // The daemon's next write removes the empty directory.
         Await.until("the disk is there", Host.SOON, () -> runtime.add(pod).exit() == 0);
+        assertEquals(11, CniRuntime.json(refused).path("code").asInt(), refused.toString());
+        assertTrue(refused.stdout().contains("weavestate.db"), refused.toString());
+        assertFalse(links.contains("eth0"));
         runtime.delete(pod).orFail();
     }
 
