@@ -40,7 +40,7 @@ class CloneIT {
         clone.terminate();
         launchClone();
         clone.awaitAnswers();
-        clone.awaitConnectedTo(third);
+        Await.until("the clone is connected", Host.SOON, () -> clone.connectedTo(third));
     }
 
     @Soak
