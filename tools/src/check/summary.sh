@@ -59,6 +59,7 @@ first_failures() {
             frames = 3
             next
         }
+        /<\/(failure|error)>/ { frames = 0 }
         frames > 0 && /^[ \t]+at (.*\/)?weave\./ { print "    " $0; frames-- }' {} + | sed 33,\$d
 }
 
