@@ -154,7 +154,8 @@ final class ProblemFinder {
                         "AllocationHeld",
                         hasNoRing,
                         estate.config().universe().toString(),
-                        "this host started without a saved ring, so %s allocated without an answer from %s"
+                        ("this host started without a saved ring, so %s allocated without an"
+                                        + " answer from %s")
                                 .formatted(held, Phrases.list(silent)),
                         "start weaved there; if a host is gone for good, weave forget its address"
                                 + " here, and weave rmpeer its name on a host that has the ring"));
