@@ -23,6 +23,7 @@ import weave.tools.http.HttpAddress;
  * @param port of TCP and UDP
  * @param name this peer's name; {@code null} to find one
  * @param password {@code null} without one; never shown
+ * @param passwords the password file and the transition mode
  * @param frameCipher restricts the ciphers that sleeve offers
  * @param keyLog the file for the keys of encrypted connections; empty if they are secret
  * @param connectionLimit 0 for no limit
@@ -30,6 +31,8 @@ import weave.tools.http.HttpAddress;
  *     whole records
  * @param minProtocolVersion 1 or 2
  * @param timeScale divides the timers of the protocol
+ * @param control who may use the control API
+ * @param confinement the limits on containers and pods
  * @param page who may look at it
  * @param databasePrefix what the paths of the state's files begin with
  * @param resume whether to go on with the last run's peers
@@ -54,6 +57,7 @@ public record NodeConfig(
         PeerName name,
         String nickname,
         byte[] password,
+        PasswordSettings passwords,
         CipherChoice frameCipher,
         Optional<Path> keyLog,
         TrustedSubnets trustedSubnets,
@@ -65,6 +69,8 @@ public record NodeConfig(
         HttpAddress httpAddress,
         HttpAddress statusAddress,
         HttpAddress metricsAddress,
+        ControlSettings control,
+        ConfinementSettings confinement,
         PageAccess page,
         String databasePrefix,
         Level logLevel,
@@ -106,6 +112,11 @@ public record NodeConfig(
                 .build();
     }
 
+    /** Whether a password is configured, directly or in a file. */
+    public boolean isEncrypted() {
+        return password != null || passwords.file().isPresent();
+    }
+
     /** Whether the password has blanks or quotes around it, which may have got there by mistake. */
     public boolean isPasswordDoubtful() {
         String text = password == null ? "" : new String(password, StandardCharsets.UTF_8);
@@ -139,6 +150,7 @@ public record NodeConfig(
                 arguments.name(options.name),
                 arguments.nickname(options.nickname),
                 arguments.password(options.password),
+                options.passwords.settings(),
                 arguments.frameCipher(options.frameCipher),
                 arguments.keyLog(options.keyLog),
                 arguments.trustedSubnets(options.trustedSubnets),
@@ -150,6 +162,8 @@ public record NodeConfig(
                 arguments.address("--http-addr", options.httpAddress, HTTP_ADDRESS_DEFAULT),
                 arguments.address("--status-addr", options.statusAddress, STATUS_ADDRESS_DEFAULT),
                 arguments.address("--metrics-addr", options.metricsAddress, ""),
+                options.control.settings(),
+                options.confinement.settings(),
                 arguments.page(options.page),
                 arguments.databasePrefix(options.databasePrefix),
                 arguments.logLevel(options.logLevel),

@@ -91,6 +91,8 @@ final class WeavedOptions {
             description = "Encrypts everything; the same on every host.")
     String password;
 
+    @Mixin PasswordOptions passwords = new PasswordOptions();
+
     @Option(
             names = "--frame-cipher",
             paramLabel = "<cipher>",
@@ -195,6 +197,10 @@ final class WeavedOptions {
                     "For test networks: divide the protocol's heartbeat intervals and timeouts by"
                             + " this, the same on every peer. [1]")
     String timeScale;
+
+    @Mixin ControlOptions control = new ControlOptions();
+
+    @Mixin ConfinementOptions confinement = new ConfinementOptions();
 
     @Mixin IpamOptions ipam = new IpamOptions();
 

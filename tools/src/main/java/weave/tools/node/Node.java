@@ -39,9 +39,6 @@ import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.mesh.NettyTransport;
 import weave.gossip.store.StateStore;
 import weave.linux.LinuxException;
-import weave.tools.api.MetricsRoutes;
-import weave.tools.api.ReportRoutes;
-import weave.tools.api.StopRoutes;
 import weave.tools.attach.AddressPool;
 import weave.tools.attach.NameRegistry;
 import weave.tools.cni.PodNames;
@@ -49,9 +46,6 @@ import weave.tools.diagnosis.NeighbourAddresses;
 import weave.tools.flags.NodeConfig;
 import weave.tools.host.HostException;
 import weave.tools.host.WeaveBridge;
-import weave.tools.http.HttpAddress;
-import weave.tools.http.HttpServer;
-import weave.tools.http.Routes;
 import weave.tools.metrics.DataplaneMetrics;
 import weave.tools.metrics.FastDatapathMetrics;
 import weave.tools.metrics.FindingMetrics;
@@ -324,46 +318,7 @@ public final class Node implements AutoCloseable {
     }
 
     private void serveHttp() {
-        List<MetricGroup> metrics = metrics();
-        Routes numbers = new Routes();
-        MetricsRoutes.addTo(numbers, metrics);
-        services.addNumbers(numbers);
-        Routes pages = new Routes(numbers);
-        ReportRoutes.addTo(pages, this::report);
-        Routes control = new Routes(pages);
-        StopRoutes.addTo(control, HostReset.leftFile(config), this::stop);
-        services.addRoutes(control);
-        listen(
-                config.httpAddress(),
-                withPage(config.httpAddress(), findings.observing(control)),
-                "--http-addr",
-                "HTTP");
-        if (!config.statusAddress().equals(config.httpAddress())) {
-            Routes status = withPage(config.statusAddress(), pages);
-            listen(config.statusAddress(), status, "--status-addr", "status");
-        } else if (!(config.statusAddress() instanceof HttpAddress.Off)) {
-            LOG.log(Level.INFO, "--status-addr is --http-addr: the one serves both");
-        }
-        listen(config.metricsAddress(), numbers, "--metrics-addr", "metrics");
-    }
-
-    private Routes withPage(HttpAddress address, Routes others) {
-        Routes all = new Routes(others);
-        if (config.page().isAt(address)) {
-            services.addPages(all);
-        }
-        return all;
-    }
-
-    private void listen(HttpAddress address, Routes served, String flag, String what) {
-        if (!(address instanceof HttpAddress.Off)) {
-            try {
-                closer.add(HttpServer.listen(loop.eventLoop(), address, served));
-            } catch (IOException refused) {
-                throw StartTrouble.explained(flag, refused);
-            }
-            LOG.log(Level.INFO, "Listening for " + what + " at " + address);
-        }
+        new NodeHttp(parts, services, closer).serve(metrics(), this::report, findings, this::stop);
     }
 
     private void connectPeers() throws IOException {

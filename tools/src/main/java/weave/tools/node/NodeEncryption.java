@@ -26,7 +26,7 @@ final class NodeEncryption {
 
     /** What encrypts the frames that go by sleeve. */
     static NegotiatedFrameCiphers ciphers(NodeConfig config) {
-        if (config.password() == null) {
+        if (!config.isEncrypted()) {
             LOG.log(Level.INFO, "Encryption: off, without a password");
             return NegotiatedFrameCiphers.unused();
         }
@@ -55,7 +55,7 @@ final class NodeEncryption {
      */
     static void keepOrRemoveDatapath(NodeConfig config) {
         boolean wasEncrypted = XfrmTunnels.isLeft(XfrmTunnels.requestId(config.bridge()));
-        if (wasEncrypted == (config.password() != null)) {
+        if (wasEncrypted == config.isEncrypted()) {
             return;
         }
         try {
@@ -73,7 +73,7 @@ final class NodeEncryption {
      * @return empty if nothing is encrypted
      */
     static Optional<EspKernel> open(NodeConfig config) {
-        if (config.password() == null) {
+        if (!config.isEncrypted()) {
             clear(config);
             return Optional.empty();
         }

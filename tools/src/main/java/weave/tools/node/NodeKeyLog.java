@@ -28,7 +28,7 @@ final class NodeKeyLog implements Service {
         if (config.keyLog().isEmpty()) {
             return Optional.empty();
         }
-        if (config.password() == null) {
+        if (!config.isEncrypted()) {
             LOG.log(Level.WARNING, "--key-log: there are no keys without a password");
             return Optional.empty();
         }

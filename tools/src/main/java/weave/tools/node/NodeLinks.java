@@ -40,7 +40,7 @@ final class NodeLinks implements Service {
     private List<Link> own() {
         return own.look(
                 parts.mesh().ownStatus().connections(),
-                parts.config().password() != null,
+                parts.config().isEncrypted(),
                 parts.loop().nanoTime());
     }
 

@@ -136,7 +136,7 @@ record NodeUplink(Optional<HostUplink> uplink, String reason) {
         if (!NodeDatapath.isPortAbove(config)) {
             return "off, there is no port above " + config.port();
         }
-        if (config.password() == null) {
+        if (!config.isEncrypted()) {
             return "with hosts whose kernels carry theirs";
         }
         return (hasTrustedSubnets(config) ? "in trusted subnets alone" : "off")
@@ -157,7 +157,7 @@ record NodeUplink(Optional<HostUplink> uplink, String reason) {
     private static boolean isForVxlan(NodeConfig config) {
         return config.datapath().fastdp()
                 && NodeDatapath.isPortAbove(config)
-                && (config.password() == null || hasTrustedSubnets(config));
+                && (!config.isEncrypted() || hasTrustedSubnets(config));
     }
 
     private static boolean hasTrustedSubnets(NodeConfig config) {

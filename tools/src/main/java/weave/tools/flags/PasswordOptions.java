@@ -1,0 +1,33 @@
+package weave.tools.flags;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The flags for password rotation, as they were given. */
+final class PasswordOptions {
+    @Option(
+            names = "--password-file",
+            paramLabel = "<path>",
+            description =
+                    "A file with one password per line, or a directory with one per file. Peers"
+                            + " with any of them are accepted. Reloaded when it changes.")
+    String file;
+
+    @Option(
+            names = "--encryption-transition",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description =
+                    "Also connect, unencrypted, to peers without a password, while encryption is"
+                            + " being enabled in a running mesh.")
+    boolean isTransition;
+
+    PasswordSettings settings() {
+        if (file != null && (file.isBlank() || file.indexOf('\0') >= 0)) {
+            throw Arguments.wrong("--password-file", file, "the path of a file or directory");
+        }
+        return new PasswordSettings(Optional.ofNullable(file).map(Path::of), isTransition);
+    }
+}
