@@ -19,4 +19,12 @@ public interface SessionListener {
      * @param dialler who dialled the other
      */
     void begun(byte[] publicKey, byte[] sessionKey, PeerName dialler, PeerName acceptor);
+
+    /**
+     * Called before {@link #begun} if the features were sealed under a key of their own, because
+     * ML-KEM went into the session key.
+     *
+     * @param featuresKey 32 bytes, not to be kept
+     */
+    default void featuresSealed(byte[] publicKey, byte[] featuresKey) {}
 }

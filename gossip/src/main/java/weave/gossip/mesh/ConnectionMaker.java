@@ -46,7 +46,7 @@ final class ConnectionMaker {
     private final Set<MeshLink> links = new LinkedHashSet<>();
     private final RefusedCallers refusedCallers;
 
-    /** Whom an operator told us to forget, and who has not connected since. */
+    /** Whom an operator told us to forget or has expelled, and who has not connected since. */
     private final Set<PeerName> forgotten = new HashSet<>();
 
     private BiConsumer<PeerName, Boolean> expectation = (name, isBack) -> {};
@@ -120,6 +120,26 @@ final class ConnectionMaker {
         expectOnly(before);
         soon.request();
         return unknown;
+    }
+
+    /** Has the overlays stop forwarding to a neighbour as soon as its connection ends. */
+    void expel(PeerName name) {
+        if (forgotten.add(name)) {
+            expectation.accept(name, false);
+        }
+    }
+
+    /** A caller has passed the password check, perhaps after it tried other passwords. */
+    void authenticated(String host) {
+        refusedCallers.admitted(host);
+    }
+
+    /** Retries at once the targets that refused our passwords, because these have changed. */
+    void retryRefused() {
+        targets.values().stream()
+                .filter(target -> target.lastCause() == CloseCause.PASSWORD && !isBusy(target))
+                .forEach(target -> target.tryNow(loop.nanoTime()));
+        soon.request();
     }
 
     /** Sets who hears whether a neighbour may come back when its connection ends. */

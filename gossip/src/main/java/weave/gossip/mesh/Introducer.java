@@ -1,19 +1,24 @@
 package weave.gossip.mesh;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import weave.core.overlay.Overlay;
 import weave.core.peer.PeerName;
 import weave.gossip.crypto.KeyPair;
+import weave.gossip.crypto.Keyring;
+import weave.gossip.crypto.Password;
 import weave.gossip.topology.Peer;
 import weave.gossip.wire.Features;
 import weave.gossip.wire.Incarnation;
 import weave.gossip.wire.Introduction;
 import weave.gossip.wire.IntroductionResult;
 import weave.gossip.wire.IntroductionTerms;
+import weave.gossip.wire.KeyExchangeOptions;
 
 /**
  * Carries out the introduction on one wire: says what we are, and limits how long the other end may
@@ -34,17 +39,21 @@ final class Introducer {
     private final Incarnation announced;
     private final Introduction introduction;
     private final boolean outbound;
+    private final List<Password> passwords;
     private byte[] publicKey;
     private boolean headerAccepted;
     private int length;
 
     /**
+     * @param dialled the dialler's attempt; {@code null} for an accepted connection
      * @param deadline is pushed back as the introduction proceeds
      */
-    Introducer(MeshParts parts, Wire wire, boolean outbound, Deadline deadline) {
+    Introducer(MeshParts parts, Wire wire, PasswordAttempt dialled, Deadline deadline) {
+        Keyring keyring = parts.keyring().get();
         this.parts = parts;
         this.wire = wire;
-        this.outbound = outbound;
+        this.outbound = dialled != null;
+        this.passwords = outbound ? dialled.passwords() : keyring.passwords();
         this.deadline = deadline;
         this.connectionId = parts.random().nextLong();
         this.remoteTrusted =
@@ -57,9 +66,14 @@ final class Introducer {
                                 ourselves().toMap(),
                                 parts.config().protocolMin(),
                                 MeshConfig.PROTOCOL_MAX,
-                                parts.config().password(),
+                                passwords.isEmpty() ? null : passwords.getFirst().bytes(),
                                 outbound,
-                                this::makeKeys));
+                                this::makeKeys),
+                        new KeyExchangeOptions(
+                                passwords.stream().skip(1).map(Password::bytes).toList(),
+                                keyring.acceptsUnencrypted(),
+                                true,
+                                parts.secrets()));
     }
 
     void start() {
@@ -111,6 +125,31 @@ final class Introducer {
                 : new MeshException(why);
     }
 
+    boolean isRemoteUnencrypted() {
+        return introduction.isRemoteUnencrypted();
+    }
+
+    /**
+     * The standing of a peer whose introduction is complete.
+     *
+     * @throws MeshException if two hosts with passwords have met unencrypted, because the acceptor
+     *     got its password between two of the dialler's attempts
+     */
+    Authentication authentication(IntroductionResult.Done done) throws MeshException {
+        boolean hasKeyring = done.remote().others().containsKey(PasswordProofs.FEATURE);
+        if (done.sessionKey() == null) {
+            if (hasKeyring && !parts.keyring().get().isEmpty()) {
+                throw new MeshException("both peers have passwords; reconnecting with encryption");
+            }
+            return new Authentication(parts.keyring(), null, false);
+        }
+        Password password = passwords.get(introduction.passwordIndex());
+        return new Authentication(
+                parts.keyring(),
+                new PasswordProofs(password, done.sessionKey(), outbound, hasKeyring),
+                introduction.featuresKey().isPresent());
+    }
+
     /** Our incarnation as the other end receives it. */
     Incarnation announced() {
         return announced;
@@ -143,6 +182,10 @@ final class Introducer {
         if (done.sessionKey() != null) {
             PeerName self = parts.config().name();
             PeerName remote = done.remote().name();
+            introduction.featuresKey().ifPresent(key -> {
+                parts.config().sessions().featuresSealed(publicKey, key);
+                Arrays.fill(key, (byte) 0);
+            });
             parts.config()
                     .sessions()
                     .begun(
@@ -170,6 +213,9 @@ final class Introducer {
     private Map<String, String> further() {
         Map<String, String> features = new HashMap<>();
         features.put(Incarnation.FEATURE, announced.toFeature());
+        if (!parts.keyring().get().isEmpty()) {
+            features.put(PasswordProofs.FEATURE, "1");
+        }
         if (parts.config().topologyDeltas()) {
             features.put(TopologyDeltas.FEATURE, TopologyDeltas.announced(deltaChannels));
         }

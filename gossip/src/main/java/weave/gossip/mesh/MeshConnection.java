@@ -36,7 +36,10 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     private final MeshParts parts;
     private final Wire wire;
     private final boolean outbound;
-    private final boolean mayIntroduce;
+
+    /** {@code null} for an accepted connection. */
+    private final Dial dial;
+
     private final String remoteAddress;
     private final Consumer<MeshConnection> onProgress;
     private final GossipSlots slots = new GossipSlots(new SlotOutput());
@@ -48,6 +51,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     private Cancellable heartbeat = () -> {};
     private IntroductionResult.Done introduction;
     private Admission admission;
+    private Authentication authentication;
     private Peer remotePeer;
     private long uid;
     private boolean trusted;
@@ -56,26 +60,19 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     private OverlaySwitch overlays;
 
     /**
-     * @param remoteAddress the address dialled, or the one the peer comes from
-     * @param mayIntroduce whether a peer that is unknown so far is accepted
+     * @param dial how the connection was dialled; {@code null} if it was accepted
      * @param onProgress called when the peer has been admitted, and when the connection ends
      */
-    MeshConnection(
-            MeshParts parts,
-            Wire wire,
-            boolean outbound,
-            String remoteAddress,
-            boolean mayIntroduce,
-            Consumer<MeshConnection> onProgress) {
+    MeshConnection(MeshParts parts, Wire wire, Dial dial, Consumer<MeshConnection> onProgress) {
         this.parts = parts;
         this.wire = wire;
-        this.outbound = outbound;
-        this.remoteAddress = remoteAddress;
-        this.mayIntroduce = mayIntroduce;
+        this.dial = dial;
+        this.outbound = dial != null;
+        this.remoteAddress = outbound ? dial.target() : AddressText.of(wire.remoteAddress());
         this.onProgress = onProgress;
         this.drain = new Delayed(parts.loop(), 0, this::writable);
         this.deadline = new Deadline(parts.loop(), () -> close("i/o timeout"));
-        this.introducer = new Introducer(parts, wire, outbound, deadline);
+        this.introducer = new Introducer(parts, wire, outbound ? dial.attempt() : null, deadline);
     }
 
     /** Begins the introduction. */
@@ -150,6 +147,19 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     /** Whether frames go in clear because both ends trust the network between them. */
     boolean trusted() {
         return trusted;
+    }
+
+    /** {@code null} before the introduction is complete. */
+    Authentication authentication() {
+        return authentication;
+    }
+
+    /** Proves the new passwords, and ends a connection in the mesh if it depended on an old one. */
+    void keyringChanged() {
+        guarded(() -> {
+            authentication.prove(this::send);
+            requireAuthentication();
+        });
     }
 
     boolean isEstablished() {
@@ -251,6 +261,10 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
 
     private void introduced(IntroductionResult.Done done) throws MeshException, WireException {
         introduction = done;
+        authentication = introducer.authentication(done);
+        if (!outbound) {
+            parts.connectionMaker().authenticated(remoteHost());
+        }
         deadline.set(parts.times().readTimeout());
         admission = new Admission(parts, this, done.remote(), held -> guarded(() -> join(held)));
         admission.start(introducer.announced());
@@ -264,11 +278,12 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     private void join(List<ProtocolMessage> held)
             throws MeshException, WireException, GossipException {
         Features remote = introduction.remote();
+        requireAuthentication();
         uid = introducer.connectionUid(remote);
         trusted = introducer.trusted(remote);
         deltaChannels = introducer.deltaChannels(remote);
         weaved = remote.areOfWeaved();
-        remotePeer = parts.localPeer().acquire(remote, mayIntroduce);
+        remotePeer = parts.localPeer().acquire(remote, !outbound || dial.mayIntroduce());
         boolean restarted = remotePeer.uid() != remote.uid();
         log("connection ready; using protocol version " + introduction.version());
         prepareOverlays(remote, introduction.sessionKey());
@@ -279,12 +294,22 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         parts.claim().joined(this);
         onProgress.accept(this);
         overlays.confirm();
+        authentication.prove(this::send);
         heartbeat = parts.loop().schedule(parts.times().heartbeatInterval(), this::beat);
         deadline.set(parts.times().readTimeout());
         for (ProtocolMessage message : held) {
             if (!closed) {
                 handle(message);
             }
+        }
+    }
+
+    private void requireAuthentication() throws MeshException {
+        if (!authentication.isValid()) {
+            if (remotePeer != null) {
+                parts.connectionMaker().expel(remotePeer.name());
+            }
+            throw new MeshException("no password in common any more", CloseCause.PASSWORD);
         }
     }
 
@@ -333,7 +358,8 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         }
     }
 
-    private void handle(ProtocolMessage message) throws WireException, GossipException {
+    private void handle(ProtocolMessage message)
+            throws MeshException, WireException, GossipException {
         switch (message.tag()) {
             case ProtocolMessage.HEARTBEAT -> {}
             case ProtocolMessage.GOSSIP,
@@ -344,6 +370,10 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
             default -> {
                 if (OverlaySwitch.isControl(message.tag())) {
                     overlays.control(message.tag(), message.payload());
+                } else if (message.tag() == ProtocolMessage.KEYRING
+                        && authentication.exchangesProofs()) {
+                    authentication.receive(message.payload());
+                    requireAuthentication();
                 } else {
                     log("ignoring unknown protocol tag: " + message.tag());
                 }
@@ -413,7 +443,10 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
             parts.localPeer().remove(this);
         }
         onProgress.accept(this);
-        parts.connectionMaker().terminated(this, reason, cause);
+        boolean isRefused = outbound && introduction == null && cause == CloseCause.PASSWORD;
+        if (!isRefused || !dial.retry(introducer.isRemoteUnencrypted())) {
+            parts.connectionMaker().terminated(this, reason, cause);
+        }
     }
 
     private interface Step {

@@ -2,13 +2,16 @@ package weave.gossip.mesh;
 
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import weave.core.overlay.Overlay;
+import weave.gossip.crypto.Keyring;
 import weave.gossip.topology.Peers;
 
 /**
  * The parts of a mesh that its connections need.
  *
+ * @param keyring the current passwords
  * @param secrets the source of randomness for keys
  * @param random the source for everything else
  */
@@ -23,5 +26,6 @@ record MeshParts(
         ConnectionMaker connectionMaker,
         NameClaim claim,
         IdentityChannel identity,
+        Supplier<Keyring> keyring,
         SecureRandom secrets,
         RandomGenerator random) {}

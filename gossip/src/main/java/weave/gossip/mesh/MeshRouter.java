@@ -18,6 +18,8 @@ import weave.core.overlay.Overlay;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipChannel;
 import weave.gossip.channel.GossipSender;
+import weave.gossip.crypto.Keyring;
+import weave.gossip.crypto.Password;
 import weave.gossip.topology.Introduction;
 import weave.gossip.topology.PeerRecord;
 import weave.gossip.topology.Peers;
@@ -52,6 +54,7 @@ public final class MeshRouter implements Mesh {
     private final Set<MeshConnection> live = new HashSet<>();
     private Consumer<List<String>> directPeersListener = given -> {};
     private Cancellable periodicGossip = () -> {};
+    private Keyring keyring;
     private int port;
     private boolean begun;
     private long begunNanos;
@@ -86,6 +89,7 @@ public final class MeshRouter implements Mesh {
         this.transport = transport;
         this.names = names;
         this.port = config.port();
+        this.keyring = Keyring.of(config.password());
         this.peers = new Peers(ourselves(config, random), random);
         this.neighbours = new Neighbours(config.connectionLimit());
         this.routes = new RouteKeeper(times, loop, peers, table);
@@ -120,6 +124,7 @@ public final class MeshRouter implements Mesh {
                         connectionMaker,
                         claim,
                         identity,
+                        () -> keyring,
                         new SecureRandom(),
                         random);
     }
@@ -193,6 +198,7 @@ public final class MeshRouter implements Mesh {
     public MeshStatus status() {
         return new MeshStatusBuilder(
                         config,
+                        !keyring.isEmpty(),
                         port,
                         peers,
                         routes.fresh(),
@@ -209,6 +215,7 @@ public final class MeshRouter implements Mesh {
     public MeshStatus ownStatus() {
         return new MeshStatusBuilder(
                         config,
+                        !keyring.isEmpty(),
                         port,
                         peers,
                         routes.current(),
@@ -216,6 +223,32 @@ public final class MeshRouter implements Mesh {
                         connectionMaker,
                         loop.nanoTime())
                 .buildOwn();
+    }
+
+    /**
+     * Replaces the passwords, which are at first the one of the configuration. Connections stay if
+     * the other end knows one of the new passwords. Call it before {@link #start}, or on the loop.
+     *
+     * @throws IllegalArgumentException if that would disable encryption
+     */
+    public void useKeyring(Keyring next) {
+        if (next.isEmpty() && !keyring.isEmpty()) {
+            throw new IllegalArgumentException("a running mesh cannot disable encryption");
+        }
+        keyring = next;
+        if (begun) {
+            connectionMaker.retryRefused();
+        }
+        neighbours.all().forEach(MeshConnection::keyringChanged);
+    }
+
+    public KeyringStatus keyringStatus() {
+        List<MeshConnection> connected = neighbours.all();
+        return new KeyringStatus(
+                keyring.passwords().stream().map(Password::label).toList(),
+                keyring.acceptsUnencrypted(),
+                connected.stream().map(one -> one.authentication().status(one)).toList(),
+                Math.max(0, peers.all().size() - 1 - connected.size()));
     }
 
     /**
@@ -339,10 +372,20 @@ public final class MeshRouter implements Mesh {
     private void accepted(Wire wire) {
         String address = AddressText.of(wire.remoteAddress());
         LOG.log(Level.INFO, "->[" + address + "] connection accepted");
-        begin(new MeshConnection(parts, wire, false, address, true, this::progressed));
+        begin(new MeshConnection(parts, wire, null, this::progressed));
     }
 
     private void dial(String target, InetSocketAddress address, boolean mayIntroduce) {
+        dial(new Dial(target, address, mayIntroduce, PasswordAttempt.first(keyring), this::redial));
+    }
+
+    private void redial(Dial dial) {
+        LOG.log(Level.INFO, "->[" + dial.target() + "] retrying " + dial.attempt().description());
+        dial(dial);
+    }
+
+    private void dial(Dial dial) {
+        String target = dial.target();
         Optional<String> refusal = neighbours.refusal();
         if (refusal.isPresent()) {
             attemptFailed(target, refusal.get());
@@ -351,11 +394,11 @@ public final class MeshRouter implements Mesh {
         LOG.log(Level.INFO, "->[" + target + "] attempting connection");
         transport.connect(
                 config.host(),
-                address,
+                dial.address(),
                 new Transport.DialHandler() {
                     @Override
                     public void connected(Wire wire) {
-                        dialled(target, wire, mayIntroduce);
+                        begin(new MeshConnection(parts, wire, dial, MeshRouter.this::progressed));
                     }
 
                     @Override
@@ -363,10 +406,6 @@ public final class MeshRouter implements Mesh {
                         attemptFailed(target, "dial tcp4 " + target + ": " + reason);
                     }
                 });
-    }
-
-    private void dialled(String target, Wire wire, boolean mayIntroduce) {
-        begin(new MeshConnection(parts, wire, true, target, mayIntroduce, this::progressed));
     }
 
     private void attemptFailed(String target, String reason) {

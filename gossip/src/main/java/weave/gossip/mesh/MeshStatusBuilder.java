@@ -26,6 +26,7 @@ final class MeshStatusBuilder {
                     .withZone(ZoneOffset.UTC);
 
     private final MeshConfig config;
+    private final boolean encryption;
     private final int port;
     private final Peers peers;
     private final Routes routes;
@@ -35,6 +36,7 @@ final class MeshStatusBuilder {
 
     MeshStatusBuilder(
             MeshConfig config,
+            boolean encryption,
             int port,
             Peers peers,
             Routes routes,
@@ -42,6 +44,7 @@ final class MeshStatusBuilder {
             ConnectionMaker connectionMaker,
             long nowNanos) {
         this.config = config;
+        this.encryption = encryption;
         this.port = port;
         this.peers = peers;
         this.routes = routes;
@@ -77,7 +80,7 @@ final class MeshStatusBuilder {
                 peers.self().uid(),
                 config.protocolMin(),
                 MeshConfig.PROTOCOL_MAX,
-                config.encryption(),
+                encryption,
                 config.discovery(),
                 config.connectionLimit(),
                 told,
@@ -144,10 +147,10 @@ final class MeshStatusBuilder {
 
     private MeshStatus.Connection live(MeshConnection connection) {
         OverlayStatus overlay = connection.overlayStatus();
-        boolean encrypted = config.encryption() && !connection.trusted();
+        boolean encrypted = connection.authentication().isEncrypted() && !connection.trusted();
         String info =
                 String.format(Locale.ROOT, "%-6s %s", overlay.overlay(), connection.remotePeer());
-        if (config.encryption()) {
+        if (encryption) {
             String word = encrypted ? "encrypted" : "unencrypted";
             info = String.format(Locale.ROOT, "%-11s %s", word, info);
         }

@@ -33,6 +33,12 @@ final class ByteQueue {
         return bytes[start + place] & 0xFF;
     }
 
+    /** Copies {@code count} bytes that begin {@code place} bytes ahead, and must be there. */
+    byte[] peek(int place, int count) {
+        assert place + count <= length();
+        return Arrays.copyOfRange(bytes, start + place, start + place + count);
+    }
+
     /** Removes the next {@code count} bytes, which must be there. */
     byte[] take(int count) {
         assert count <= length();

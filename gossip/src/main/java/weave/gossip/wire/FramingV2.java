@@ -29,19 +29,31 @@ final class FramingV2 implements Framing {
 
     @Override
     public byte[] next(ByteQueue queue) throws WireException {
-        if (queue.length() < PREFIX_LENGTH) {
+        int length = completeLength(queue);
+        if (length < 0) {
             return null;
+        }
+        queue.take(PREFIX_LENGTH);
+        return queue.take(length);
+    }
+
+    /** The next message, which stays in the queue; {@code null} while it is incomplete. */
+    static byte[] peek(ByteQueue queue) throws WireException {
+        int length = completeLength(queue);
+        return length < 0 ? null : queue.peek(PREFIX_LENGTH, length);
+    }
+
+    /** The length of the next message; -1 while it is incomplete. */
+    private static int completeLength(ByteQueue queue) throws WireException {
+        if (queue.length() < PREFIX_LENGTH) {
+            return -1;
         }
         long claimed = 0;
         for (int i = 0; i < PREFIX_LENGTH; i++) {
             claimed = claimed << 8 | queue.at(i);
         }
         int length = Framing.checkedLength(claimed);
-        if (queue.length() - PREFIX_LENGTH < length) {
-            return null;
-        }
-        queue.take(PREFIX_LENGTH);
-        return queue.take(length);
+        return queue.length() - PREFIX_LENGTH < length ? -1 : length;
     }
 
     @Override

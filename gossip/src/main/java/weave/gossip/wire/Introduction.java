@@ -7,8 +7,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import weave.gossip.crypto.KeyPair;
-import weave.gossip.crypto.SessionKeys;
 
 /**
  * The introduction at the beginning of a connection, seen from one side. Give the bytes of {@link
@@ -22,6 +23,9 @@ import weave.gossip.crypto.SessionKeys;
  *   FLAG                          00, or 01 and a public key
  *   FEATURES                      features, framed             features, perhaps with the key
  * </pre>
+ *
+ * <p>With a password in version 2 the acceptor speaks last: it seals nothing until the dialler's
+ * features have opened, so a caller gets nothing to test guesses against.
  */
 public final class Introduction {
     private static final byte[] MAGIC = "weave".getBytes(StandardCharsets.US_ASCII);
@@ -31,7 +35,11 @@ public final class Introduction {
 
     private static final String PUBLIC_KEY = "PublicKey";
 
+    /** About the length of sealed features. */
+    private static final int DECOY_LENGTH = 256;
+
     private final IntroductionTerms terms;
+    private final KeyExchangeOptions options;
     private final ByteQueue received = new ByteQueue();
     private final ByteArrayOutputStream answer = new ByteArrayOutputStream();
 
@@ -39,8 +47,9 @@ public final class Introduction {
     private IntroductionResult result = new IntroductionResult.Pending();
 
     private int version;
-    private KeyPair keys;
-    private byte[] sessionKey;
+    private KeyExchange keys;
+    private boolean flagSent;
+    private boolean remoteUnencrypted;
     private MessageEncoder encoder;
     private MessageDecoder decoder;
 
@@ -48,12 +57,20 @@ public final class Introduction {
     private enum State {
         HEADER,
         FLAG,
+        /** The dialler's sealed features, which show an acceptor the password. */
+        PASSWORD,
         FEATURES,
         ENDED
     }
 
+    /** An introduction with one password at most, and without ML-KEM. */
     public Introduction(IntroductionTerms terms) {
+        this(terms, KeyExchangeOptions.NONE);
+    }
+
+    public Introduction(IntroductionTerms terms, KeyExchangeOptions options) {
         this.terms = terms;
+        this.options = options;
     }
 
     /** The first bytes to send; both sides begin at once. */
@@ -80,6 +97,7 @@ public final class Introduction {
                         switch (state) {
                             case HEADER -> onHeader();
                             case FLAG -> onFlag();
+                            case PASSWORD -> onPassword();
                             case FEATURES -> onFeatures();
                             case ENDED -> false;
                         };
@@ -104,7 +122,7 @@ public final class Introduction {
                                             + " octets instead of "
                                             + HEADER_LENGTH
                                             + ")");
-            case FLAG, FEATURES -> fail("unexpected EOF");
+            case FLAG, PASSWORD, FEATURES -> fail("unexpected EOF");
             case ENDED -> {}
         }
     }
@@ -119,7 +137,32 @@ public final class Introduction {
      * said yet that they are.
      */
     public boolean comparesPasswords() {
-        return state == State.FLAG || state == State.FEATURES && keys != null;
+        return state == State.FLAG
+                || state == State.PASSWORD
+                || state == State.FEATURES && keys != null;
+    }
+
+    /** Whether the neighbour has announced that it has no password. */
+    public boolean isRemoteUnencrypted() {
+        return remoteUnencrypted;
+    }
+
+    /**
+     * The password of an encrypted connection: 0 for that of the terms, from 1 on those of the
+     * options.
+     */
+    public int passwordIndex() {
+        return keys.passwordIndex();
+    }
+
+    /**
+     * The key of the features if it is not the session key, because ML-KEM went into that. The
+     * caller wipes it.
+     */
+    public Optional<byte[]> featuresKey() {
+        return keys != null && keys.isHybrid()
+                ? Optional.of(keys.classicalKey())
+                : Optional.empty();
     }
 
     public IntroductionResult result() {
@@ -137,7 +180,7 @@ public final class Introduction {
         }
         version = agreedVersion(header[MAGIC.length] & 0xFF, header[MAGIC.length + 1] & 0xFF);
         if (terms.password() != null) {
-            keys = terms.keyPairs().get();
+            keys = new KeyExchange(terms, options);
         }
         Framing framing = version == 1 ? new FramingV1() : new FramingV2();
         encoder = new MessageEncoder(framing);
@@ -146,7 +189,9 @@ public final class Introduction {
             send(encoder.encodeFeatures(featuresOfVersion1()));
             state = State.FEATURES;
         } else {
-            sendFlag();
+            if (!followsRemoteFlag()) {
+                sendFlag();
+            }
             state = State.FLAG;
         }
         return true;
@@ -164,7 +209,13 @@ public final class Introduction {
         return highest;
     }
 
+    /** Only an acceptor can wait for the other's flag: every dialler sends its own at once. */
+    private boolean followsRemoteFlag() {
+        return !terms.dialler() && options.followsUnencrypted();
+    }
+
     private void sendFlag() {
+        flagSent = true;
         if (keys == null) {
             answer.write(FLAG_PLAIN);
         } else {
@@ -181,17 +232,42 @@ public final class Introduction {
         if (flag != FLAG_PLAIN && flag != FLAG_ENCRYPTED) {
             throw new WireException("Bad encryption flag " + flag);
         }
-        requireSameOpinion(flag == FLAG_ENCRYPTED);
-        if (flag == FLAG_ENCRYPTED) {
-            if (received.length() < 1 + KeyPair.KEY_LENGTH) {
-                return false;
-            }
-            received.take(1);
-            encryptWith(received.take(KeyPair.KEY_LENGTH));
-        } else {
-            received.take(1);
+        if (!flagSent) {
+            keys = flag == FLAG_ENCRYPTED ? keys : null;
+            sendFlag();
         }
-        send(encoder.encodeFeatures(terms.features()));
+        requireSameOpinion(flag == FLAG_ENCRYPTED);
+        if (received.length() < (keys == null ? 1 : 1 + KeyPair.KEY_LENGTH)) {
+            return false;
+        }
+        received.take(1);
+        state = State.FEATURES;
+        if (keys == null) {
+            sendFeatures(Map.of());
+            return true;
+        }
+        keys.agree(received.take(KeyPair.KEY_LENGTH));
+        if (terms.dialler()) {
+            keys.useFirstPassword();
+            encryptWith(keys.classicalKey());
+            sendFeatures(keys.offer());
+        } else {
+            state = State.PASSWORD;
+        }
+        return true;
+    }
+
+    private boolean onPassword() throws WireException {
+        byte[] sealed = FramingV2.peek(received);
+        if (sealed == null) {
+            return false;
+        }
+        if (!keys.findPassword(sealed)) {
+            // The dialler fails to open this, and so reports a wrong password.
+            send(new FramingV2().frame(keys.decoy(DECOY_LENGTH)));
+            throw WireException.passwordMismatch(MessageCipher.CANNOT_DECRYPT);
+        }
+        encryptWith(keys.classicalKey());
         state = State.FEATURES;
         return true;
     }
@@ -201,18 +277,46 @@ public final class Introduction {
         if (values == null) {
             return false;
         }
-        if (version == 1) {
-            String publicKey = values.get(PUBLIC_KEY);
-            requireSameOpinion(publicKey != null);
-            if (publicKey != null) {
-                encryptWith(parsePublicKey(publicKey));
-            }
-            values = Features.cutToVersion1(values);
-        }
-        Features remote = Features.parse(values);
+        Features remote = Features.parse(version == 1 ? endVersion1(values) : endVersion2(values));
+        byte[] sessionKey = keys == null ? null : keys.sessionKey();
         result = new IntroductionResult.Done(version, remote, sessionKey, encoder, decoder);
         state = State.ENDED;
         return false;
+    }
+
+    /** Returns the neighbour's features without those of the key exchange. */
+    private Map<String, String> endVersion1(Map<String, String> values) throws WireException {
+        String publicKey = values.get(PUBLIC_KEY);
+        requireSameOpinion(publicKey != null);
+        if (publicKey != null) {
+            keys.agree(parsePublicKey(publicKey));
+            keys.useFirstPassword();
+            encryptWith(keys.classicalKey());
+        }
+        return Features.cutToVersion1(values);
+    }
+
+    private Map<String, String> endVersion2(Map<String, String> values) throws WireException {
+        if (keys == null) {
+            return values;
+        }
+        if (terms.dialler()) {
+            keys.finish(values);
+        } else {
+            sendFeatures(keys.respond(values));
+        }
+        if (keys.isHybrid()) {
+            encryptWith(keys.sessionKey());
+        }
+        Map<String, String> rest = new TreeMap<>(values);
+        rest.remove(KeyExchange.KEM_FEATURE);
+        return rest;
+    }
+
+    private void sendFeatures(Map<String, String> ofKeyExchange) {
+        Map<String, String> values = new LinkedHashMap<>(terms.features());
+        values.putAll(ofKeyExchange);
+        send(encoder.encodeFeatures(values));
     }
 
     private Map<String, String> featuresOfVersion1() {
@@ -236,6 +340,7 @@ public final class Introduction {
     }
 
     private void requireSameOpinion(boolean remoteEncrypts) throws WireException {
+        remoteUnencrypted = !remoteEncrypts;
         if (remoteEncrypts && keys == null) {
             throw WireException.passwordMismatch(
                     "no password specified, but peer requested an encrypted connection");
@@ -246,11 +351,9 @@ public final class Introduction {
         }
     }
 
-    private void encryptWith(byte[] remotePublicKey) {
-        sessionKey = SessionKeys.derive(keys, remotePublicKey, terms.password());
-        keys.wipe();
-        encoder.encryptWith(sessionKey, terms.dialler());
-        decoder.decryptWith(sessionKey, !terms.dialler());
+    private void encryptWith(byte[] key) {
+        encoder.encryptWith(key, terms.dialler());
+        decoder.decryptWith(key, !terms.dialler());
     }
 
     private void send(byte[] bytes) {

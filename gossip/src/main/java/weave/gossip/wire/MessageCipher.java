@@ -8,6 +8,9 @@ import weave.gossip.crypto.SecretBox;
  * but the numbers are not sent, because both ends count.
  */
 final class MessageCipher {
+    /** Weave Net's words for a wrong password. */
+    static final String CANNOT_DECRYPT = "Unable to decrypt TCP msg";
+
     private static final MessageCipher NONE = new MessageCipher(null);
 
     private final SecretBox box;
@@ -31,6 +34,18 @@ final class MessageCipher {
         return new MessageCipher(new SecretBox(sessionKey, origin));
     }
 
+    /** The cipher that takes over with another key. Message numbers continue. */
+    MessageCipher rekeyed(byte[] sessionKey, boolean dialler) {
+        MessageCipher next = of(sessionKey, dialler);
+        next.number = number;
+        return next;
+    }
+
+    /** Whether {@link #open} would succeed now. Changes nothing. */
+    boolean opens(byte[] message) {
+        return box.open(number, message.clone(), 0, message.length);
+    }
+
     /** How many bytes encryption adds to a message. */
     int overhead() {
         return box == null ? 0 : SecretBox.TAG_LENGTH;
@@ -52,7 +67,7 @@ final class MessageCipher {
             return message;
         }
         if (!box.open(number++, message, 0, message.length)) {
-            throw WireException.passwordMismatch("Unable to decrypt TCP msg");
+            throw WireException.passwordMismatch(CANNOT_DECRYPT);
         }
         return Arrays.copyOfRange(message, SecretBox.TAG_LENGTH, message.length);
     }

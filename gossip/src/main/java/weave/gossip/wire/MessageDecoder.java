@@ -24,7 +24,7 @@ public final class MessageDecoder {
 
     /** Decrypts all that is decoded from now on. */
     void decryptWith(byte[] sessionKey, boolean dialler) {
-        cipher = MessageCipher.of(sessionKey, dialler);
+        cipher = cipher.rekeyed(sessionKey, dialler);
     }
 
     /** The features, or {@code null} until more bytes have come. */

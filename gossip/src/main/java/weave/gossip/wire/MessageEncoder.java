@@ -18,7 +18,7 @@ public final class MessageEncoder {
 
     /** Encrypts all that is encoded from now on. */
     void encryptWith(byte[] sessionKey, boolean dialler) {
-        cipher = MessageCipher.of(sessionKey, dialler);
+        cipher = cipher.rekeyed(sessionKey, dialler);
     }
 
     byte[] encodeFeatures(Map<String, String> features) {

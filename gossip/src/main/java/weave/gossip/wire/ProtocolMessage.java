@@ -27,6 +27,9 @@ public record ProtocolMessage(int tag, byte[] payload) {
     /** An {@link IdentityMessage}, between peers that announce {@link Incarnation#FEATURE}. */
     public static final int IDENTITY = 8;
 
+    /** Proofs of the sender's passwords, between peers that announce {@code WeavedKeyring}. */
+    public static final int KEYRING = 9;
+
     /** Says that a message has no tag. */
     public static final int NO_TAG = -1;
 
