@@ -1,9 +1,11 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
 # Part of tools/check: the parts of --soak. A part is a function soak_NAME; most select tests by tags.
 
-SOAK_PARTS=(seeds long timing sid kernels nics install)
+SOAK_PARTS=(seeds long timing sid released kernels nics install)
 SID_PACKAGES=(containerd containernetworking-plugins docker.io docker-compose)
 WITH_SOAK=-Dexcluded.tests=kernel-lab
+# The release that peers of this version must work with.
+RELEASED=6a4af6f9
 
 run_soak() {
     local part
@@ -19,7 +21,7 @@ run_soak() {
 soak_seeds() { unit_tests -Pprivileged "-Dtest.seed=$SRANDOM" -Dsurefire.reportNameSuffix=seeds; }
 
 soak_long() {
-    local tags='-Dgroups=soak&!alone&!sid'
+    local tags='-Dgroups=soak&!alone&!sid&!released'
     unit_tests -Pprivileged "$WITH_SOAK" "$tags" && parallel_tests "$WITH_SOAK" "$tags"
 }
 
@@ -32,6 +34,12 @@ soak_timing() {
 soak_sid() {
     patiently "downloading from Debian sid" unpack_sid "$work/sid" || return
     WEAVED_SID=$work/sid/root/usr parallel_tests "$WITH_SOAK" -Dgroups=sid -Dsurefire.reportNameSuffix=sid
+}
+
+soak_released() {
+    mkdir "$work/released" && git -C "$top" archive "$RELEASED" | tar -x -C "$work/released" || return
+    (cd "$work/released" && patiently "building $RELEASED" mvn -B -q -DskipTests package) || return
+    WEAVED_RELEASED=$work/released/tools/target/dist parallel_tests "$WITH_SOAK" -Dgroups=released
 }
 
 soak_kernels() {

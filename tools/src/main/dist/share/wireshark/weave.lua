@@ -39,6 +39,7 @@ local m = {
         [6] = "broadcast",
         [7] = "overlay control",
         [8] = "identity",
+        [9] = "keyring",
     }),
     channel = ProtoField.string("weave.channel", "Channel"),
     source = ProtoField.string("weave.source", "Source"),
@@ -408,8 +409,12 @@ local EPOCHS_MAX = 4000
 -- Sessions in the order of the file, and by public key; keys of ESP by SPI; how much has been read.
 local sessions, sessions_by_key, esp_keys, key_log_read = {}, {}, {}, 0
 
+-- By public key: where ML-KEM went into the session key, the features have a key of their own. Its line
+-- precedes the session's.
+local features_keys = {}
+
 local function forget_keys()
-    sessions, sessions_by_key, esp_keys, key_log_read = {}, {}, {}, 0
+    sessions, sessions_by_key, esp_keys, key_log_read, features_keys = {}, {}, {}, 0, {}
 end
 
 local function from_hex(text)
@@ -417,11 +422,16 @@ local function from_hex(text)
 end
 
 local function read_key(line)
+    local of_public, features_key = line:match("^features (%x+) (%x+)%s*$")
+    if of_public and #features_key == 64 then
+        features_keys[of_public] = from_hex(features_key)
+    end
     local public, key, dialler, acceptor = line:match("^session (%x+) (%x+) ([%x:]+) ([%x:]+)%s*$")
     if public and #public == 64 and #key == 64 then
         local names = { from_hex((dialler:gsub(":", ""))), from_hex((acceptor:gsub(":", ""))) }
         local session = { key = from_hex(key), dialler = names[1], acceptor = names[2], secrets = {} }
         sessions[#sessions + 1] = session
+        session.features_key = features_keys[public]
         sessions_by_key[from_hex(public)] = session
         return
     end
@@ -926,9 +936,10 @@ end
 
 local KIND_NAMES = {
     [0] = "heartbeat", "heartbeat received", "fragmentation test received", "MTU probe received",
-    "gossip", "unicast", "broadcast", "overlay control", "identity",
+    "gossip", "unicast", "broadcast", "overlay control", "identity", "keyring",
 }
 local IDENTITY, IDENTITY_KINDS = 8, 6
+local KEYRING, PROOF_LENGTH = 9, 32
 
 local function add_message(tree, range)
     local kind = range(0, 1):uint()
@@ -978,6 +989,9 @@ local function is_message(start, length)
     if kind < GOSSIP then
         return length == (kind == 3 and 3 or 1)
     end
+    if kind == KEYRING then
+        return length > 1 and length % PROOF_LENGTH == 1
+    end
     if kind == IDENTITY then
         return length >= 2 and start:byte(2) >= 1 and start:byte(2) <= IDENTITY_KINDS
     end
@@ -991,11 +1005,11 @@ local function is_features(start)
 end
 
 -- The text in a box with a number, if it begins as it should.
-local function open_numbered(session, origin, number, box, is_readable)
+local function open_numbered(key, origin, number, box, is_readable)
     local nonce = origin .. ("\0"):rep(15) .. Struct.pack(">i4i4", 0, number)
     local text = box:sub(TAG_LENGTH + 1)
-    if is_readable(open_box(session.key, nonce, text:sub(1, START_LENGTH)), #text) then
-        return as_buffer(open_box(session.key, nonce, text), "Decrypted message")()
+    if is_readable(open_box(key, nonce, text:sub(1, START_LENGTH)), #text) then
+        return as_buffer(open_box(key, nonce, text), "Decrypted message")()
     end
     return nil
 end
@@ -1004,7 +1018,7 @@ end
 local function open_features(said, box)
     local session = #box > TAG_LENGTH and #box <= BOX_MAX and session_of(said)
     for _, origin in ipairs(session and { DIALLER, ACCEPTOR } or {}) do
-        local text = open_numbered(session, origin, 0, box, is_features)
+        local text = open_numbered(session.features_key or session.key, origin, 0, box, is_features)
         if text then
             said.origin, said.number = origin, 1
             return text
@@ -1023,7 +1037,7 @@ local function open_message(said, box)
         said.origin = said.name == session.dialler and DIALLER or ACCEPTOR
     end
     for number = first, session and said.origin and first + MESSAGES_LOST_MAX or -1 do
-        local text = open_numbered(session, said.origin, number, box, is_message)
+        local text = open_numbered(session.key, said.origin, number, box, is_message)
         if text then
             said.number = number + 1
             return text

@@ -65,7 +65,8 @@ public final class PlainText {
         return stripped;
     }
 
-    private static String strip(String text) {
+    /** A text without the blanks and unseen characters around it. */
+    public static String strip(String text) {
         int start = 0;
         int end = text.length();
         while (start < end && isUnseen(text.charAt(start))) {

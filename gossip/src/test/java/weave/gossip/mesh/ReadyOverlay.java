@@ -9,6 +9,7 @@ import weave.core.overlay.OverlayListener;
 import weave.core.overlay.OverlayRequest;
 import weave.core.overlay.OverlayStatus;
 import weave.core.overlay.OverlayTraffic;
+import weave.core.peer.PeerName;
 
 /** An overlay without frames: established as soon as both ends have confirmed. */
 public final class ReadyOverlay implements Overlay {
@@ -17,6 +18,7 @@ public final class ReadyOverlay implements Overlay {
     private final String name;
     private final List<OverlayRequest> requests = new ArrayList<>();
     private final List<byte[]> lentKeys = new ArrayList<>();
+    private final List<PeerName> unexpected = new ArrayList<>();
     private Map<String, String> features = Map.of();
     private boolean stops = true;
     private final List<OverlayListener> listeners = new ArrayList<>();
@@ -47,6 +49,19 @@ public final class ReadyOverlay implements Overlay {
     @Override
     public Map<String, String> features() {
         return features;
+    }
+
+    /** The peers to which it must not forward once their connections end. */
+    public List<PeerName> unexpected() {
+        return unexpected;
+    }
+
+    @Override
+    public void expect(PeerName peer, boolean isBack) {
+        unexpected.remove(peer);
+        if (!isBack) {
+            unexpected.add(peer);
+        }
     }
 
     /** One for each request. */

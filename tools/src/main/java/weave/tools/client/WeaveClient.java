@@ -91,6 +91,11 @@ public final class WeaveClient {
         return exchange("GET", path, "");
     }
 
+    /** Which peer depends on which password. */
+    public Reply passwords() throws IOException {
+        return exchange("GET", "/password", "");
+    }
+
     /** Who may talk to whom on this host. */
     public Reply policies() throws IOException {
         return exchange("GET", "/policy", "");

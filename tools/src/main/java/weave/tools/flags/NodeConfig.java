@@ -142,6 +142,7 @@ public record NodeConfig(
                     "--resume: you must not specify an initial peer list in conjunction with it");
         }
         String bridge = arguments.bridge(options.bridge);
+        byte[] password = arguments.password(options.password);
         return new NodeConfig(
                 bridge,
                 arguments.mtu(options.mtu),
@@ -149,8 +150,8 @@ public record NodeConfig(
                 arguments.port(options.port),
                 arguments.name(options.name),
                 arguments.nickname(options.nickname),
-                arguments.password(options.password),
-                options.passwords.settings(),
+                password,
+                options.passwords.settings(password != null),
                 arguments.frameCipher(options.frameCipher),
                 arguments.keyLog(options.keyLog),
                 arguments.trustedSubnets(options.trustedSubnets),

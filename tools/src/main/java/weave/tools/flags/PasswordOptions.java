@@ -24,7 +24,18 @@ final class PasswordOptions {
                             + " being enabled in a running mesh.")
     boolean isTransition;
 
-    PasswordSettings settings() {
+    /**
+     * @param hasPassword whether {@code --password} or its variable gives one
+     */
+    PasswordSettings settings(boolean hasPassword) {
+        if (file != null && hasPassword) {
+            throw new UsageException(
+                    "--password-file: remove --password and WEAVE_PASSWORD, and put that password"
+                            + " into the file");
+        }
+        if (isTransition && file == null && !hasPassword) {
+            throw new UsageException("--encryption-transition: want --password-file, too");
+        }
         if (file != null && (file.isBlank() || file.indexOf('\0') >= 0)) {
             throw Arguments.wrong("--password-file", file, "the path of a file or directory");
         }

@@ -23,11 +23,12 @@ import weave.tools.host.HostException;
  * Appends a line to a file for each key that a capture of this host's traffic needs:
  *
  * <pre>
+ *   features PUBLIC-KEY FEATURES-KEY
  *   session PUBLIC-KEY SESSION-KEY DIALLER ACCEPTOR
  *   "IPv4","FROM","TO","0xSPI","AES-GCM with 16 octet ICV [RFC4106]","0xKEY","NULL",""
  * </pre>
  *
- * The second form is that of Wireshark's own file {@code esp_sa}. Whatever happens to the file
+ * The last form is that of Wireshark's own file {@code esp_sa}. Whatever happens to the file
  * later, connections do not notice.
  */
 public final class KeyLog implements SessionListener, AutoCloseable {
@@ -98,6 +99,11 @@ public final class KeyLog implements SessionListener, AutoCloseable {
                                 HEX.formatHex(sessionKey),
                                 dialler,
                                 acceptor));
+    }
+
+    @Override
+    public void featuresSealed(byte[] publicKey, byte[] featuresKey) {
+        append("features %s %s\n".formatted(HEX.formatHex(publicKey), HEX.formatHex(featuresKey)));
     }
 
     /**

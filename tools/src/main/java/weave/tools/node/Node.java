@@ -73,6 +73,7 @@ public final class Node implements AutoCloseable {
     private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final NodeConfig config;
+    private final NodePasswords passwords;
     private final Closer closer = new Closer();
     private final Services services = new Services();
     private final PodNames pods = new PodNames();
@@ -92,6 +93,7 @@ public final class Node implements AutoCloseable {
 
     private Node(NodeConfig config) {
         this.config = config;
+        this.passwords = new NodePasswords(config);
     }
 
     /**
@@ -224,6 +226,7 @@ public final class Node implements AutoCloseable {
                         overlays(ciphers),
                         routes,
                         new SecureRandom());
+        passwords.protect(mesh, loop);
         mesh.onShortIdsInvalidated(() -> shortId.change(mesh.shortId()));
         closer.add(this::stopMesh);
         host.datapath()
@@ -257,6 +260,7 @@ public final class Node implements AutoCloseable {
     /** Each begins when the mesh listens; containers need addresses and names. */
     private void addServices() {
         closer.add(services);
+        services.add("passwords", () -> Optional.of(passwords));
         services.add("key log", () -> keyLog);
         host.uplink().addTo(services, config);
         services.add("state", () -> Optional.of(new NodeDisk(store)));

@@ -66,6 +66,7 @@ import weave.tools.http.HttpAddress;
             RmpeerCommand.class,
             IpamCommand.class,
             PolicyCommand.class,
+            PasswordCommand.class,
             CheckCommand.class,
             PingCommand.class,
             TraceCommand.class,

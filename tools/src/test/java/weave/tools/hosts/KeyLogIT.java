@@ -51,6 +51,8 @@ class KeyLogIT {
         String said = read(capture, keys, "weave");
         assertTrue(said.contains("features of two"), said);
         assertTrue(said.contains("gossip topology from one"), said);
+        assertTrue(said.contains("keyring"), said);
+        assertTrue(Files.readString(keys).contains("\nfeatures "));
         assertEquals("", read(capture, keys, "_ws.lua.error || weave.unreadable"));
         assertSecret(one, keys);
         assertNothingIsShownWithout(Tshark.snapshot(capture), keys);
@@ -76,8 +78,7 @@ class KeyLogIT {
         for (String wrong :
                 List.of(
                         KEY.matcher(text).replaceAll("ab".repeat(32)),
-                        text.replaceAll(
-                                "(session [0-9a-f]{64} )[0-9a-f]{64}", "$1" + "0".repeat(64)),
+                        text.replaceAll("( [0-9a-f]{64} )[0-9a-f]{64}", "$1" + "0".repeat(64)),
                         text.substring(0, text.length() - 20),
                         "\"IPv4\",\"\n\0session \nsession x y z\n")) {
             Files.writeString(others, wrong);

@@ -1,0 +1,79 @@
+package weave.tools.hosts;
+
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static weave.tools.hosts.PasswordFiles.awaitStatus;
+import static weave.tools.hosts.PasswordFiles.change;
+import static weave.tools.hosts.PasswordFiles.write;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import weave.testkit.Privileged;
+import weave.testkit.Soak;
+
+/** This daemon with the released one, whose distribution is in {@code $WEAVED_RELEASED}. */
+@Privileged
+@Soak
+@Tag("released")
+class ReleasedPeerIT {
+    @RegisterExtension final Lab lab = Lab.sleeve();
+
+    private Host current;
+    private Host released;
+    private Container left;
+    private Container right;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldConnectUntilItsPasswordIsRemovedWhenEitherEndDials(boolean releasedDials) {
+        makeHosts();
+        start(current, !releasedDials, write(current, "new", "old"), "--min-protocol-version=2");
+        start(released, releasedDials, "--password=old");
+        awaitTraffic();
+        awaitStatus(current, ".*\\(released\\) +x25519 +line 2 \\(changes by restart only\\)");
+
+        change(current, "new");
+        right.awaitCutOffFrom(left, Host.SOON);
+        released.terminate();
+        start(released, true, "--password=new");
+        awaitTraffic();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldConnectUnencryptedWhenInTransition(boolean releasedDials) {
+        makeHosts();
+        start(current, !releasedDials, write(current, "new"), "--encryption-transition");
+        start(released, releasedDials);
+
+        awaitTraffic();
+        awaitStatus(current, ".*\\(released\\) +unencrypted +-");
+    }
+
+    private void makeHosts() {
+        String distribution = System.getenv("WEAVED_RELEASED");
+        assertNotNull(distribution, "run this with tools/check --soak released");
+        current = lab.host("current");
+        released = lab.host("released").by(distribution + "/bin/weaved");
+        lab.cable(current, released);
+    }
+
+    private void start(Host host, boolean dials, String... flags) {
+        List<String> all = new ArrayList<>(List.of(flags));
+        if (dials) {
+            all.add((host == current ? released : current).address());
+        }
+        host.start(all.toArray(String[]::new));
+    }
+
+    private void awaitTraffic() {
+        if (left == null) {
+            left = lab.container(current);
+            right = lab.container(released);
+        }
+        left.awaitReaches(right, Host.SOON);
+    }
+}
