@@ -8,12 +8,13 @@ import java.util.BitSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.testkit.Await;
+import weave.testkit.NetworkNamespace;
 
 /**
  * Echo requests that leave a container at a steady pace until this is closed. Each must be answered
  * once, however late: ping(8) itself counts as lost what has not come when it ends.
  */
-final class Pings implements AutoCloseable {
+public final class Pings implements AutoCloseable {
     private static final Duration LATE_MAX = Duration.ofSeconds(20);
     private static final Pattern ANSWER = Pattern.compile("icmp_seq=(\\d+) ttl=");
 
@@ -35,7 +36,12 @@ final class Pings implements AutoCloseable {
      * @param pauseSeconds between two, as ping(8) takes it
      */
     static Pings between(Container from, Container to, String pauseSeconds) {
-        return new Pings(from.namespace().start("ping", "-n", "-i", pauseSeconds, to.ip()));
+        return between(from.namespace(), to.ip(), pauseSeconds);
+    }
+
+    /** The same from any namespace to an address. */
+    public static Pings between(NetworkNamespace from, String to, String pauseSeconds) {
+        return new Pings(from.start("ping", "-n", "-i", pauseSeconds, to));
     }
 
     private void read() {
@@ -64,12 +70,12 @@ final class Pings implements AutoCloseable {
     }
 
     /** Waits until all are answered that were sent so far, and some more, to be sure. */
-    void awaitAllAnd(int more) {
+    public void awaitAllAnd(int more) {
         awaitAnswered(last() + more);
     }
 
     /** Waits until so many more are answered; returns how many never were, or not yet. */
-    int awaitMore(int count) {
+    public int awaitMore(int count) {
         int number = last() + count;
         Await.until(
                 () -> "echo request " + number + " or a later one is answered; " + this,

@@ -10,12 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import weave.testkit.Await;
+import weave.testkit.NetworkNamespace;
 
 /**
  * One TCP connection from container to container on which numbered blocks go until it is closed,
  * with a pause after each, so that they load the machine no more than it bears.
  */
-final class SteadyStream implements AutoCloseable {
+public final class SteadyStream implements AutoCloseable {
     private static final int BLOCK_BYTES = 4096;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -33,8 +34,14 @@ final class SteadyStream implements AutoCloseable {
 
     /** Begins one. */
     static SteadyStream between(Container left, Container right) throws Exception {
+        return between(left.namespace(), right.namespace(), right.ip());
+    }
+
+    /** The same between any namespaces; {@code address} is in the second. */
+    public static SteadyStream between(
+            NetworkNamespace left, NetworkNamespace right, String address) throws Exception {
         try (ServerSocketChannel server = right.call(ServerSocketChannel::open)) {
-            server.bind(new InetSocketAddress(right.ip(), 0));
+            server.bind(new InetSocketAddress(address, 0));
             SocketChannel from = left.call(() -> SocketChannel.open(server.getLocalAddress()));
             SteadyStream stream = new SteadyStream(from, server.accept());
             stream.inBackground(stream::send);
@@ -44,7 +51,7 @@ final class SteadyStream implements AutoCloseable {
     }
 
     /** Waits until so many more blocks have arrived; fails if one came out of its turn. */
-    void awaitMore(int blocks, Duration atMost) {
+    public void awaitMore(int blocks, Duration atMost) {
         long wanted = arrived.get() + blocks;
         Await.until(
                 () -> arrived + " of " + wanted + " blocks arrived",
