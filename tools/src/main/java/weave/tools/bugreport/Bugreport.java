@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 import weave.tools.check.HostCheckup;
 import weave.tools.client.WeaveClient;
+import weave.tools.flags.Installation;
 import weave.tools.http.BareHttp.Reply;
 import weave.tools.report.Version;
 
@@ -37,11 +38,13 @@ public final class Bugreport {
 
     /**
      * @param client of the daemon of this host, which need not run
+     * @param installation whose passwords are redacted
      * @param log what the daemon has written, which need not exist
      * @param progress takes a line for each part
      */
-    public Bugreport(WeaveClient client, Path log, Consumer<String> progress) {
-        this(client, log, progress, Scrubber.ofHost());
+    public Bugreport(
+            WeaveClient client, Installation installation, Path log, Consumer<String> progress) {
+        this(client, log, progress, Scrubber.ofHost(installation));
     }
 
     Bugreport(WeaveClient client, Path log, Consumer<String> progress, Scrubber scrubber) {

@@ -1,7 +1,10 @@
 package weave.tools.bugreport;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -10,6 +13,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import weave.gossip.text.PlainText;
+import weave.tools.flags.Installation;
 
 /**
  * Takes the mesh's password out of texts: where a flag, a variable or a field says that there is
@@ -22,11 +28,13 @@ final class Scrubber {
     /** Shorter ones occur everywhere by chance; flags and variables are recognised all the same. */
     private static final int KNOWN_LENGTH_MIN = 4;
 
+    private static final int FILE_LENGTH_MAX = 1 << 16;
     private static final String VALUE = "(\"(?:\\\\.|[^\"\\\\])*\"|'[^']*'|[^\\s'\"]+)";
 
-    /** {@code --password=x}, {@code -password x}, {@code "--password", "x"}. */
+    /** {@code --password=x}, {@code -pasword x}, {@code "--password", "x"}. */
     private static final Pattern FLAG =
-            Pattern.compile("(?i)(?<![\\w-])(--?password)(=|[\"']?\\s*,\\s*|\\s+)" + VALUE);
+            Pattern.compile(
+                    "(?i)(?<![\\w-])(--?pas+wo?r?d)(\\s*=\\s*|[\"']?\\s*,\\s*|\\s+)" + VALUE);
 
     /** {@code WEAVE_PASSWORD=x}, {@code "WEAVE_PASSWORD": "x"}. */
     private static final Pattern ASSIGNMENT =
@@ -46,9 +54,12 @@ final class Scrubber {
                         .toList();
     }
 
-    /** Knows the passwords of all processes that we may look into, ourselves first. */
-    static Scrubber ofHost() {
-        Set<String> passwords = new TreeSet<>();
+    /** Knows the passwords of the installed configuration and of every process we can inspect. */
+    static Scrubber ofHost(Installation installation) {
+        Set<String> passwords = new TreeSet<>(installation.secrets());
+        installation
+                .value("--password-file")
+                .ifPresent(path -> collectFromFiles(Path.of(path), passwords));
         String own = System.getenv(VARIABLE);
         if (own != null) {
             passwords.add(own);
@@ -68,6 +79,21 @@ final class Scrubber {
             scrubbed = scrubbed.replace(password, HIDDEN);
         }
         return scrubbed;
+    }
+
+    /** A password file, or a directory of them. */
+    private static void collectFromFiles(Path source, Set<String> into) {
+        try (Stream<Path> files = Files.walk(source, 1, FileVisitOption.FOLLOW_LINKS)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                try (InputStream in = Files.newInputStream(file)) {
+                    PlainText.ofFile(in.readNBytes(FILE_LENGTH_MAX))
+                            .lines()
+                            .forEach(line -> into.add(line.strip()));
+                }
+            }
+        } catch (IOException | UncheckedIOException _) {
+            // Not readable by this user.
+        }
     }
 
     private static void collect(Path environment, Set<String> into) {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
-import weave.tools.http.BareHttp;
 import weave.tools.http.BareHttp.Reply;
 import weave.tools.http.HttpAddress;
 
@@ -19,10 +18,10 @@ public final class NameClient {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final BareHttp http;
+    private final DaemonHttp http;
 
     public NameClient(HttpAddress address) {
-        http = new BareHttp(address, TIMEOUT);
+        http = new DaemonHttp(address, TIMEOUT);
     }
 
     /** Where the daemon answers questions about names: its address alone. */

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
-import weave.tools.http.BareHttp;
 import weave.tools.http.BareHttp.Reply;
 import weave.tools.http.HttpAddress;
 
@@ -21,7 +20,7 @@ public final class WeaveClient {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final BareHttp http;
+    private final DaemonHttp http;
 
     public WeaveClient(HttpAddress address) {
         this(address, TIMEOUT);
@@ -31,7 +30,7 @@ public final class WeaveClient {
      * @param timeout for an answer
      */
     public WeaveClient(HttpAddress address, Duration timeout) {
-        http = new BareHttp(address, timeout);
+        http = new DaemonHttp(address, timeout);
     }
 
     /**
@@ -117,7 +116,7 @@ public final class WeaveClient {
      * @return the status of its answer
      */
     public int followPolicyLog(Consumer<String> lines) throws IOException {
-        return http.follow("/policy/log", () -> {}, lines);
+        return http.follow("/policy/log", lines);
     }
 
     /** Where the proxy in front of Docker listens, an address a line. */

@@ -11,13 +11,16 @@ final class AbsentOptions {
                 "--bufsz",
                 "--advertise-address",
                 "--peer-discovery-url",
-                "--token",
                 "--host-root",
                 "--proc-path",
                 "--profile"
             },
             hidden = true)
     List<String> values = new ArrayList<>();
+
+    /** A secret: an option of its own, so that the log can redact it. */
+    @Option(names = "--token", hidden = true)
+    String token;
 
     @Option(
             names = {"--pkt-debug"},

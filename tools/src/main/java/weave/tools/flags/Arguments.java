@@ -43,6 +43,9 @@ final class Arguments {
     private static final Pattern PEER =
             Pattern.compile("(?:\\[[0-9a-fA-F:.]+\\]|[A-Za-z0-9._-]+)(?::([0-9]{1,5}))?");
 
+    /** A malformed peer is quoted in the error only if it resembles an address or a URL. */
+    private static final Pattern ADDRESS_CHARACTERS = Pattern.compile("[\\w.:/\\[\\]-]+");
+
     private final Environment environment;
 
     Arguments(Environment environment) {
@@ -127,6 +130,12 @@ final class Arguments {
     byte[] password(String given) {
         String password = isEmpty(given) ? environment.exact("WEAVE_PASSWORD") : given;
         return password == null ? null : password.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Whether the flag or the variable is present, yet neither supplies a password. */
+    boolean isPasswordEmpty(String given) {
+        boolean isPresent = given != null || environment.variables().containsKey("WEAVE_PASSWORD");
+        return isPresent && password(given) == null;
     }
 
     CipherChoice frameCipher(String given) {
@@ -242,6 +251,12 @@ final class Arguments {
             boolean isPeer =
                     matcher.matches() && (matcher.group(1) == null || isPort(matcher.group(1)));
             if (!isPeer) {
+                if (!ADDRESS_CHARACTERS.matcher(peer).matches()) {
+                    throw new UsageException(
+                            "--peers: a peer has characters that no host has (not shown, as it may"
+                                    + " be a password): want host[:port], several separated by"
+                                    + " commas");
+                }
                 throw wrong("--peers", peer, "host[:port], several separated by commas");
             }
             if (peer.startsWith("[")) {

@@ -1,6 +1,9 @@
 package weave.tools.flags;
 
+import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Option;
+import weave.tools.http.HttpAddress;
 
 /** The flags that restrict the control API, as they were given. */
 final class ControlOptions {
@@ -14,7 +17,35 @@ final class ControlOptions {
                             + " control socket.")
     boolean isHttpReadOnly;
 
+    @Option(
+            names = "--control-socket",
+            paramLabel = "<path>",
+            description =
+                    "The unix socket for root and the group weave. [with --http-read-only:"
+                            + " /run/weave/control.sock]")
+    String socket;
+
+    /** Not a flag: {@link Flags} derives it from the whole command line. */
+    boolean isInstalledService;
+
+    /** Not a flag: {@link Flags} derives it from the command line and the environment. */
+    boolean hasEmptyPassword;
+
     ControlSettings settings() {
-        return new ControlSettings(isHttpReadOnly);
+        return new ControlSettings(
+                isHttpReadOnly, socketPath(), isInstalledService, hasEmptyPassword);
+    }
+
+    private Optional<Path> socketPath() {
+        if (Arguments.isEmpty(socket)) {
+            return Optional.empty();
+        }
+        // The path is sent in an HTTP header.
+        if (!socket.matches("/[ -~]*[!-.0-~]")
+                || socket.length() > HttpAddress.UNIX_PATH_LENGTH_MAX) {
+            throw Arguments.wrong(
+                    "--control-socket", socket, "an absolute path of at most 107 ASCII characters");
+        }
+        return Optional.of(Path.of(socket));
     }
 }

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,27 +14,45 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The command line of weaved, parsed: the options, and which flags were given. */
 public final class Flags {
     private static final String PASSWORD = "--password";
+    private static final String REDACTED = "<redacted>";
 
     private final WeavedOptions options;
     private final ParseResult result;
+    private final List<String> warnings;
 
-    private Flags(WeavedOptions options, ParseResult result) {
+    private Flags(WeavedOptions options, ParseResult result, List<String> warnings) {
         this.options = options;
         this.result = result;
+        this.warnings = warnings;
     }
 
     /**
      * @throws UsageException if a flag is unknown or has no value
      */
     public static Flags parse(String... arguments) {
+        return parse(SecretSyntax::resolves, arguments);
+    }
+
+    /**
+     * @param resolves whether a word is the name of a host
+     */
+    static Flags parse(Predicate<String> resolves, String... arguments) {
         WeavedOptions options = new WeavedOptions();
+        CommandLine line = commandLine(options);
+        WrittenArguments written = WrittenArguments.read(arguments);
+        List<String> warnings = SecretSyntax.check(written, line.getCommandSpec(), resolves);
         try {
-            return new Flags(
-                    options, commandLine(options).parseArgs(WrittenArguments.of(arguments)));
+            ParseResult result = line.parseArgs(written.texts().toArray(String[]::new));
+            options.control.isInstalledService = written.includes(Installation.FILE);
+            return new Flags(options, result, warnings);
+        } catch (UnmatchedArgumentException e) {
+            String name = SecretSyntax.optionName(e.getUnmatched().getFirst());
+            throw new UsageException("Unknown option: '" + name + "'; see weaved --help");
         } catch (MissingParameterException e) {
             throw new UsageException(valueMissing(e) + "; see weaved --help");
         } catch (ParameterException e) {
@@ -109,10 +129,16 @@ public final class Flags {
      * @throws UsageException if one is wrong
      */
     public NodeConfig config(Environment environment) {
+        options.control.hasEmptyPassword =
+                new Arguments(environment).isPasswordEmpty(options.password);
         return NodeConfig.of(options, environment);
     }
 
-    /** What was given, for the log: sorted by flag, the password left out. */
+    /**
+     * What was given, for the log: sorted by flag, with secrets redacted.
+     *
+     * @param encrypted whether there is a password; one from the environment is listed as the flag
+     */
     public String text(boolean encrypted) {
         TreeMap<String, String> given = new TreeMap<>();
         for (OptionSpec option : result.matchedOptions()) {
@@ -122,16 +148,22 @@ public final class Flags {
             given.merge(
                     "--peers", String.join(",", options.positionalPeers), (a, b) -> a + "," + b);
         }
-        if (encrypted) {
-            given.put(PASSWORD, "<redacted>");
+        boolean isGiven = !Arguments.isEmpty(options.password);
+        if (isGiven || (encrypted && !given.containsKey("--password-file"))) {
+            given.put(PASSWORD, REDACTED);
+        } else {
+            given.replace(PASSWORD, "");
         }
+        given.replace("--token", REDACTED);
         StringJoiner text = new StringJoiner(" ", "map[", "]");
         given.forEach((name, value) -> text.add(name.substring(2) + ":" + value));
         return text.toString();
     }
 
-    /** A line for each of Weave Net's services that was asked for and is not here. */
+    /** Warnings for the log: flags of Weave Net without effect, and an ambiguous password. */
     public List<String> ignored() {
-        return AbsentServices.named(result.originalArgs());
+        return Stream.concat(
+                        AbsentServices.named(result.originalArgs()).stream(), warnings.stream())
+                .toList();
     }
 }

@@ -10,6 +10,24 @@ import java.util.List;
 final class Words {
     private final String text;
     private int at;
+    private int line = 1;
+    private int linesCountedTo;
+    private boolean continuesLine;
+
+    /**
+     * A word and how it was written.
+     *
+     * @param line where it begins, from 1
+     * @param isQuoted whether it ends in a quoted part
+     * @param continuesLine whether another word precedes it on its logical line
+     * @param isBeforeComment whether a comment follows it on its line
+     */
+    record Word(
+            String text,
+            int line,
+            boolean isQuoted,
+            boolean continuesLine,
+            boolean isBeforeComment) {}
 
     private Words(String text) {
         this.text = text;
@@ -19,9 +37,9 @@ final class Words {
      * @param text with {@code \n} at the ends of its lines
      * @throws IllegalArgumentException if a quote is not closed; the message says where
      */
-    static List<String> of(String text) {
+    static List<Word> of(String text) {
         Words rest = new Words(text);
-        List<String> words = new ArrayList<>();
+        List<Word> words = new ArrayList<>();
         while (rest.hasNext()) {
             words.add(rest.next());
         }
@@ -33,7 +51,10 @@ final class Words {
             if (text.charAt(at) == '#') {
                 int end = text.indexOf('\n', at);
                 at = end < 0 ? text.length() : end;
+            } else if (isContinued()) {
+                at += 2;
             } else if (isBetween()) {
+                continuesLine &= text.charAt(at) != '\n';
                 at++;
             } else {
                 return true;
@@ -51,18 +72,33 @@ final class Words {
         return text.startsWith("\\\n", at);
     }
 
-    private String next() {
+    private Word next() {
+        for (; linesCountedTo < at; linesCountedTo++) {
+            line += text.charAt(linesCountedTo) == '\n' ? 1 : 0;
+        }
         StringBuilder word = new StringBuilder();
+        boolean isQuoted = false;
         while (at < text.length() && !isBetween()) {
             char c = text.charAt(at);
             at++;
-            if (c == '"' || c == '\'') {
+            isQuoted = c == '"' || c == '\'';
+            if (isQuoted) {
                 addQuoted(c, word);
             } else {
                 word.append(c);
             }
         }
-        return word.toString();
+        Word found = new Word(word.toString(), line, isQuoted, continuesLine, isBeforeComment());
+        continuesLine = true;
+        return found;
+    }
+
+    private boolean isBeforeComment() {
+        int next = at;
+        while (text.startsWith(" ", next) || text.startsWith("\t", next)) {
+            next++;
+        }
+        return text.startsWith("#", next);
     }
 
     private void addQuoted(char quote, StringBuilder word) {

@@ -26,8 +26,9 @@ public final class WrittenArguments {
     private static final Pattern DASHES =
             Pattern.compile("^[-\u2010-\u2015\u2212]*[\u2010-\u2015\u2212]-*(?=[A-Za-z])");
 
-    private final List<String> arguments = new ArrayList<>();
+    private final List<Argument> arguments = new ArrayList<>();
     private final Set<Path> files = new HashSet<>();
+    private final Set<Path> filesRead = new HashSet<>();
     private boolean isExact;
 
     private WrittenArguments() {}
@@ -35,35 +36,59 @@ public final class WrittenArguments {
     /**
      * @throws UsageException if a file cannot be read
      */
-    public static String[] of(String... given) {
+    public static WrittenArguments read(String... given) {
         WrittenArguments written = new WrittenArguments();
         for (String argument : given) {
-            written.add(argument);
+            written.add(argument, "", null);
         }
-        return written.arguments.toArray(String[]::new);
+        return written;
     }
 
-    private void add(String given) {
-        if (isExact) {
-            arguments.add(given);
-            isExact = false;
-            return;
+    /** The arguments, for a parser. */
+    public List<String> texts() {
+        return arguments.stream().map(Argument::text).toList();
+    }
+
+    List<Argument> arguments() {
+        return arguments;
+    }
+
+    /** Whether this file was expanded, under any of its names. */
+    public boolean includes(Path file) {
+        for (Path read : filesRead) {
+            try {
+                if (Files.isSameFile(read, file)) {
+                    return true;
+                }
+            } catch (IOException _) {
+                // One of the two does not exist.
+            }
         }
+        return false;
+    }
+
+    private void add(String given, String location, Words.Word word) {
         String argument = DASHES.matcher(PlainText.value(given)).replaceFirst("--");
         int equals = argument.indexOf('=');
-        if (argument.startsWith("@@")) {
-            arguments.add(argument.substring(1));
+        String text;
+        if (isExact) {
+            text = given;
+            isExact = false;
+        } else if (argument.startsWith("@@")) {
+            text = argument.substring(1);
         } else if (argument.startsWith("@") && isFile(argument.substring(1))) {
             addAll(Path.of(argument.substring(1)));
+            return;
         } else if (!argument.startsWith("-") || equals < 0) {
-            arguments.add(argument);
+            text = argument;
             isExact = EXACT.contains(argument);
         } else if (EXACT.contains(argument.substring(0, equals))) {
-            arguments.add(argument.substring(0, equals) + given.substring(given.indexOf('=')));
+            text = argument.substring(0, equals) + given.substring(given.indexOf('='));
         } else {
             String value = PlainText.value(argument.substring(equals + 1));
-            arguments.add(argument.substring(0, equals + 1) + value);
+            text = argument.substring(0, equals + 1) + value;
         }
+        arguments.add(new Argument(text, location, word));
     }
 
     private static boolean isFile(String path) {
@@ -84,7 +109,10 @@ public final class WrittenArguments {
             if (bytes.length > FILE_LENGTH_MAX) {
                 throw new UsageException("@" + file + ": no flags: more than a megabyte");
             }
-            Words.of(PlainText.ofFile(bytes)).forEach(this::add);
+            for (Words.Word word : Words.of(PlainText.ofFile(bytes))) {
+                add(word.text(), "@" + file + ": line " + word.line(), word);
+            }
+            filesRead.add(file);
         } catch (IOException | IllegalArgumentException e) {
             throw new UsageException("@" + file + ": " + e.getMessage());
         }

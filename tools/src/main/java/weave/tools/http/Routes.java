@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
 
 /**
  * Which handler answers which method and path. A part of a path in braces, as in {@code
@@ -34,6 +35,25 @@ public final class Routes {
         routes.computeIfAbsent(path, _ -> new LinkedHashMap<>())
                 .put(method, new Route(body, handler));
         return this;
+    }
+
+    /** Whether there is a route for this method and pattern. */
+    public boolean has(String method, String path) {
+        return routes.getOrDefault(path, Map.of()).containsKey(method);
+    }
+
+    /**
+     * A copy in which routes that are not allowed respond with {@code refusal}.
+     *
+     * @param isAllowed takes the method and the pattern of a route
+     */
+    public Routes restricted(BiPredicate<String, String> isAllowed, Response refusal) {
+        Route refused = new Route(Body.UNREAD, _ -> CompletableFuture.completedStage(refusal));
+        Routes copy = new Routes(this);
+        copy.routes.forEach((path, methods) ->
+                methods.replaceAll(
+                        (method, route) -> isAllowed.test(method, path) ? route : refused));
+        return copy;
     }
 
     /** What may come with a request; anything where there is no route, as nobody reads it. */

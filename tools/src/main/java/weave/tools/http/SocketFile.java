@@ -113,15 +113,23 @@ public final class SocketFile {
         if (!isSocket) {
             throw new IOException("a file that is no socket");
         }
+        if (isInUse(path)) {
+            throw new IOException("another daemon answers on it");
+        }
+    }
+
+    /** Whether a process listens at this path. */
+    public static boolean isInUse(Path path) {
         try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             probe.configureBlocking(false);
             probe.connect(UnixDomainSocketAddress.of(path));
+            return true;
         } catch (ConnectException _) {
-            return;
+            return false;
         } catch (IOException _) {
             // One that is too busy to take us is alive, too.
+            return Files.exists(path, LinkOption.NOFOLLOW_LINKS);
         }
-        throw new IOException("another daemon answers on it");
     }
 
     private static Object key(Path path) throws IOException {

@@ -3,14 +3,18 @@ package weave.tools.node;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.tools.api.MetricsRoutes;
+import weave.tools.api.ReadOnlyApi;
 import weave.tools.api.ReportRoutes;
 import weave.tools.api.StopRoutes;
 import weave.tools.flags.NodeConfig;
+import weave.tools.http.Access;
 import weave.tools.http.HttpAddress;
 import weave.tools.http.HttpServer;
 import weave.tools.http.Routes;
@@ -51,11 +55,7 @@ final class NodeHttp {
         Routes control = new Routes(pages);
         StopRoutes.addTo(control, HostReset.leftFile(config), stop::accept);
         services.addRoutes(control);
-        listen(
-                config.httpAddress(),
-                withPage(config.httpAddress(), findings.observing(control)),
-                "--http-addr",
-                "HTTP");
+        serveApi(findings.observing(control), pages);
         if (!config.statusAddress().equals(config.httpAddress())) {
             Routes status = withPage(config.statusAddress(), pages);
             listen(config.statusAddress(), status, "--status-addr", "status");
@@ -63,6 +63,47 @@ final class NodeHttp {
             LOG.log(Level.INFO, "--status-addr is --http-addr: the one serves both");
         }
         listen(config.metricsAddress(), numbers, "--metrics-addr", "metrics");
+    }
+
+    /** The control socket opens first, so that it is ready when TCP refers a client to it. */
+    private void serveApi(Routes all, Routes status) {
+        HttpAddress address = config.httpAddress();
+        Routes served = withPage(address, all);
+        Optional<Path> socket = ControlSocket.path(config);
+        HttpAddress published = address;
+        boolean isControlSocket = false;
+        if (socket.isPresent()) {
+            ReadOnlyApi api = new ReadOnlyApi();
+            HttpAddress unix = new HttpAddress.Unix(socket.get());
+            isControlSocket = unix.equals(address);
+            listenForControl(
+                    socket.get(),
+                    api.forSocket(withPage(unix, all)),
+                    isControlSocket ? "--http-addr" : "--control-socket");
+            if (!(address instanceof HttpAddress.Tcp)) {
+                published = unix;
+            } else if (config.control().isHttpReadOnly()) {
+                served = api.forTcp(served, withPage(address, status), socket.get());
+            }
+        }
+        if (!isControlSocket) {
+            listen(address, served, "--http-addr", "HTTP");
+        }
+        if (config.control().isInstalledService() && !(published instanceof HttpAddress.Off)) {
+            closer.add(ControlSocket.publish(published));
+        }
+    }
+
+    private void listenForControl(Path socket, Routes served, String flag) {
+        HttpAddress address = new HttpAddress.Unix(socket);
+        Access access = ControlSocket.access(socket);
+        try {
+            closer.add(HttpServer.listen(loop.eventLoop(), address, access, served));
+        } catch (IOException refused) {
+            throw StartTrouble.explained(flag, refused);
+        }
+        String users = access.group().map(group -> " and the group " + group).orElse(" only");
+        LOG.log(Level.INFO, "Listening for control at " + socket + ", for root" + users);
     }
 
     private Routes withPage(HttpAddress address, Routes others) {

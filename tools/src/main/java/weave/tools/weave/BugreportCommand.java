@@ -61,7 +61,10 @@ final class BugreportCommand implements Callable<Integer> {
                         : file;
         Bugreport report =
                 new Bugreport(
-                        weave.client(), log, line -> spec.commandLine().getErr().println(line));
+                        weave.client(),
+                        weave.installation(),
+                        log,
+                        line -> spec.commandLine().getErr().println(line));
         try {
             report.write(into);
         } catch (IOException e) {

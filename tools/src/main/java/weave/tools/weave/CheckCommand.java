@@ -26,6 +26,7 @@ import weave.tools.check.HostCheckup;
             "  weave check host2 host3:6783"
         })
 final class CheckCommand implements Callable<Integer> {
+    private static final int PORT_DEFAULT = 6783;
     private static final int PORT_MAX = 65_535;
 
     @ParentCommand private Weave weave;
@@ -34,20 +35,31 @@ final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--port",
             paramLabel = "<port>",
-            description = "Of the mesh, as given to weaved. [6783]")
-    private int port = 6783;
+            description = "Of the mesh, as given to weaved. [as installed, or 6783]")
+    private Integer port;
 
     @Option(
             names = {"--interface", "--weave-bridge"},
             paramLabel = "<name>",
-            description = "Where no daemon runs that could tell: its bridge. [weave]")
-    private String bridge = HostCheckup.BRIDGE_DEFAULT;
+            description =
+                    "Where no daemon runs that could tell: its bridge. [as installed, or weave]")
+    private String bridge;
 
     @Parameters(paramLabel = "<peer>", description = "Hosts that should answer, host[:port].")
     private List<String> peers = new ArrayList<>();
 
     @Override
     public Integer call() throws IOException {
+        if (port == null) {
+            port =
+                    weave.configured("--port", "-port")
+                            .filter(text -> text.matches("[0-9]{1,5}"))
+                            .map(Integer::valueOf)
+                            .orElse(PORT_DEFAULT);
+        }
+        if (bridge == null) {
+            bridge = weave.configuredBridge();
+        }
         if (port < 1 || port > PORT_MAX) {
             throw new ParameterException(spec.commandLine(), "--port: want 1 to 65535");
         }

@@ -27,8 +27,8 @@ final class FormerCommand implements Callable<Integer> {
                     "run", FormerCommand::run,
                     "start", arguments -> again("start", arguments),
                     "restart", arguments -> again("restart", arguments),
-                    "launch-router", arguments -> line("weave launch", arguments),
-                    "launch-proxy", arguments -> line("weave launch --proxy", arguments),
+                    "launch-router", arguments -> line("weave launch", redacted(arguments)),
+                    "launch-proxy", arguments -> line("weave launch --proxy", redacted(arguments)),
                     "launch-plugin", _ -> "weave launch --plugin",
                     "stop-router", _ -> "weave stop",
                     "stop-proxy", _ -> "weave stop && weave launch --proxy=false",
@@ -100,6 +100,17 @@ final class FormerCommand implements Callable<Integer> {
         String container = containers.isEmpty() ? "CONTAINER" : quoted(containers.getLast());
         return "docker %s %s && %s %s"
                 .formatted(verb, container, line("weave attach", addresses), container);
+    }
+
+    /** The advice goes to stderr, which scripts often log. */
+    private static List<String> redacted(List<String> arguments) {
+        List<String> shown = new ArrayList<>();
+        boolean isSecret = false;
+        for (String argument : arguments) {
+            shown.add(isSecret ? "..." : argument.replaceFirst("(?s)^(--?password=).*", "$1..."));
+            isSecret = !isSecret && argument.matches("--?password");
+        }
+        return shown;
     }
 
     private static String line(String command, List<String> arguments) {

@@ -19,11 +19,15 @@ import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 import weave.gossip.ipam.Cidr;
+import weave.tools.client.ControlDeniedException;
 import weave.tools.client.WeaveClient;
 import weave.tools.docker.DockerClient;
 import weave.tools.flags.AbsentServices;
+import weave.tools.flags.Installation;
 import weave.tools.flags.IpamSettings;
 import weave.tools.flags.NodeConfig;
+import weave.tools.flags.SecretSyntax;
+import weave.tools.flags.UsageException;
 import weave.tools.host.DockerBridge;
 import weave.tools.host.FileTrouble;
 import weave.tools.host.RangeCheck;
@@ -37,6 +41,9 @@ import weave.tools.http.HttpAddress;
         description = {
             "Starts the daemon in the background, waits until it is ready, and prints the id of the"
                     + " process that looks after it. See weaved --help for its flags.",
+            "",
+            "Where the service is installed, the flags of /etc/weave/weaved.conf come first;"
+                    + " WEAVE_CONFIG names another file, or none if it is empty.",
             ""
         },
         footer = {
@@ -52,7 +59,11 @@ final class LaunchCommand implements Callable<Integer> {
     private static final String DNS_ADDRESS = "--dns-listen-address";
     private static final String DOCKER_BRIDGE = "--docker-bridge";
     private static final String PASSWORD = "--password";
+    private static final String PASSWORD_VARIABLE = "WEAVE_PASSWORD";
+    private static final String DATABASE_PREFIX = "--db-prefix";
+    private static final String[] BRIDGE = {"--interface", "--weave-bridge"};
     private static final List<String> RANGE = List.of("--ipalloc-range", "--iprange", "-iprange");
+    private static final String CONTROL_SOCKET_DEFAULT = "/run/weave/control.sock";
     static final String LOG_DEFAULT = "/var/log/weaved.log";
     private static final Path LOG_FALLBACK = Path.of("/run/weave/weaved.log");
 
@@ -72,12 +83,32 @@ final class LaunchCommand implements Callable<Integer> {
 
     @Unmatched private List<String> flags = new ArrayList<>();
 
+    /** The installed configuration file, if it has to be passed to the daemon. */
+    private Optional<Path> configuration = Optional.empty();
+
+    /** The arguments of that file. */
+    private List<String> configured = List.of();
+
     @Override
     public Integer call() throws IOException {
+        try {
+            SecretSyntax.check(weave.written()).forEach(weave::complain);
+        } catch (UsageException e) {
+            weave.complain(e.getMessage());
+            return Weave.WRONG_USAGE;
+        }
+        Optional<Path> installed = weave.installation().file().filter(_ -> !isSecondDaemon());
+        configuration = installed.filter(file -> !weave.written().includes(file));
+        if (configuration.isPresent()) {
+            configured = weave.installation().arguments();
+        }
         HttpAddress address = address();
         WeaveClient client = new WeaveClient(address);
-        if (answers(client)) {
+        if (answers(client) || (installed.isPresent() && isServiceRunning())) {
             weave.complain("weaved is already running; you can stop it with 'weave stop'");
+            return Weave.FAILED;
+        }
+        if (installed.isPresent() && !canHonour(installed.get())) {
             return Weave.FAILED;
         }
         AbsentServices.named(flags).forEach(weave::complain);
@@ -115,6 +146,47 @@ final class LaunchCommand implements Callable<Integer> {
         return Weave.FAILED;
     }
 
+    /** A daemon with its own bridge and its own state serves another network. */
+    private boolean isSecondDaemon() {
+        return differs(NodeConfig.BRIDGE_DEFAULT, BRIDGE)
+                && differs(NodeConfig.DATABASE_PREFIX_DEFAULT, DATABASE_PREFIX);
+    }
+
+    private boolean differs(String byDefault, String... names) {
+        String installed = weave.installation().value(names).orElse(byDefault);
+        return Installation.lastValue(flags, names)
+                .filter(value -> !value.isBlank() && !value.equals(installed))
+                .isPresent();
+    }
+
+    /** The service may still listen at an address that its file no longer has. */
+    private boolean isServiceRunning() {
+        return weave.chosenAddress().isEmpty() && !isGiven(HTTP_ADDRESS) && answers(weave.client());
+    }
+
+    /** Refuses a start that could lack the service's password or policy. */
+    private boolean canHonour(Path file) {
+        Installation installation = weave.installation();
+        Optional<String> obstacle =
+                Files.isReadable(file)
+                        ? installation
+                                .unitOverride()
+                                .map(unit -> "the service has further settings in " + unit)
+                        : Optional.of("cannot read " + file + ", which configures this host");
+        if (obstacle.isPresent()) {
+            String remedy =
+                    weave.variable(Installation.VARIABLE).isEmpty()
+                            ? "start weaved with: " + installation.startCommand()
+                            : "check " + Installation.VARIABLE;
+            weave.complain(obstacle.get() + "; " + remedy);
+            return false;
+        }
+        if (!configured.isEmpty()) {
+            weave.complain("using the flags of " + file);
+        }
+        return true;
+    }
+
     /** The daemon looks, too; here it is said in Weave Net's words, which scripts know. */
     private boolean isRangeFree() {
         Optional<String> given =
@@ -124,11 +196,9 @@ final class LaunchCommand implements Callable<Integer> {
             overlap =
                     RangeCheck.of(
                             Cidr.parseIpv4(given.orElse(IpamSettings.RANGE_DEFAULT)),
-                            given("--interface")
-                                    .or(() -> given("--weave-bridge"))
-                                    .orElse(NodeConfig.BRIDGE_DEFAULT),
+                            given(BRIDGE).orElse(NodeConfig.BRIDGE_DEFAULT),
                             given.isPresent(),
-                            given("--db-prefix").orElse(NodeConfig.DATABASE_PREFIX_DEFAULT));
+                            given(DATABASE_PREFIX).orElse(NodeConfig.DATABASE_PREFIX_DEFAULT));
         } catch (IllegalArgumentException _) {
             // None at all, or one that the daemon refuses.
             return true;
@@ -190,15 +260,16 @@ final class LaunchCommand implements Callable<Integer> {
             command.add(home.resolve("libexec/supervise.sh").toString());
         }
         command.add(home.resolve("bin/weaved").toString());
-        if (!isGiven(HTTP_ADDRESS)) {
-            command.add(HTTP_ADDRESS + "=" + address);
-        }
-        if (!isGiven(DNS_ADDRESS)) {
+        if (given(DNS_ADDRESS).isEmpty()) {
             dockerAddress().ifPresent(ip -> command.add(DNS_ADDRESS + "=" + ip + ":53"));
         }
         if (isDockerThere()) {
             // Flags that were given come behind, and count.
             command.addAll(List.of("--plugin", "--proxy"));
+        }
+        configuration.ifPresent(file -> command.add("@" + file));
+        if (!isGiven(HTTP_ADDRESS)) {
+            command.add(HTTP_ADDRESS + "=" + address);
         }
         ProcessBuilder builder = new ProcessBuilder(command);
         addFlags(builder, command);
@@ -225,13 +296,26 @@ final class LaunchCommand implements Callable<Integer> {
         for (int i = 0; i < flags.size(); i++) {
             String flag = flags.get(i).startsWith("-password") ? "-" + flags.get(i) : flags.get(i);
             if (flag.startsWith(PASSWORD + "=")) {
-                builder.environment().put("WEAVE_PASSWORD", flag.substring(PASSWORD.length() + 1));
+                setPassword(builder, command, flag.substring(PASSWORD.length() + 1));
             } else if (flag.equals(PASSWORD) && i + 1 < flags.size()) {
                 i++;
-                builder.environment().put("WEAVE_PASSWORD", flags.get(i));
+                setPassword(builder, command, flags.get(i));
             } else {
                 command.add(flags.get(i));
             }
+        }
+    }
+
+    private void setPassword(ProcessBuilder builder, List<String> command, String password) {
+        if (password.isBlank()) {
+            // Counts as none, but the daemon reports it if there is no other.
+            builder.environment().putIfAbsent(PASSWORD_VARIABLE, "");
+            return;
+        }
+        builder.environment().put(PASSWORD_VARIABLE, password);
+        if (configuration.isPresent()) {
+            // Resets the file's flag, which would win over the variable.
+            command.add(command.indexOf("@" + configuration.get()) + 1, PASSWORD + "=");
         }
     }
 
@@ -255,9 +339,13 @@ final class LaunchCommand implements Callable<Integer> {
 
     /** Where the daemon will listen: as its own flag says, else as for every command. */
     private HttpAddress address() {
-        String given = given(HTTP_ADDRESS).orElse(null);
+        String given = Installation.lastValue(flags, HTTP_ADDRESS).orElse(null);
         if (given == null) {
-            return weave.address();
+            return weave.address(
+                    weave.chosenAddress()
+                            .or(() -> given(HTTP_ADDRESS).filter(text -> !text.isBlank()))
+                            .or(() -> given(HTTP_ADDRESS).flatMap(_ -> controlSocket()))
+                            .orElse(WeaveClient.ADDRESS_DEFAULT));
         }
         try {
             HttpAddress address = HttpAddress.parse(given);
@@ -272,6 +360,11 @@ final class LaunchCommand implements Callable<Integer> {
                 spec.commandLine(), "launch: " + HTTP_ADDRESS + ": weave has to find the daemon");
     }
 
+    /** For a configuration that turns TCP off, which launch must not turn on. */
+    private Optional<String> controlSocket() {
+        return given("--control-socket").or(() -> Optional.of(CONTROL_SOCKET_DEFAULT));
+    }
+
     /** By it, containers of Docker reach the host, and so ask it for names. */
     private Optional<String> dockerAddress() throws IOException {
         String name = given(DOCKER_BRIDGE).filter(text -> !text.isEmpty()).orElse("docker0");
@@ -282,23 +375,17 @@ final class LaunchCommand implements Callable<Integer> {
         return flags.stream().anyMatch(flag -> flag.equals(name) || flag.startsWith(name + "="));
     }
 
-    /** The value of a flag; the last one counts. */
-    private Optional<String> given(String name) {
-        String given = null;
-        for (int i = 0; i < flags.size(); i++) {
-            String flag = flags.get(i);
-            if (flag.startsWith(name + "=")) {
-                given = flag.substring(name.length() + 1);
-            } else if (flag.equals(name) && i + 1 < flags.size()) {
-                given = flags.get(i + 1);
-            }
-        }
-        return Optional.ofNullable(given);
+    /** The value of a flag: the last one of the command line, else of the configuration. */
+    private Optional<String> given(String... names) {
+        return Installation.lastValue(flags, names)
+                .or(() -> Installation.lastValue(configured, names));
     }
 
     private static boolean answers(WeaveClient client) {
         try {
             client.status("");
+            return true;
+        } catch (ControlDeniedException running) {
             return true;
         } catch (IOException nobody) {
             return false;

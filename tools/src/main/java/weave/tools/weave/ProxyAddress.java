@@ -27,7 +27,12 @@ final class ProxyAddress {
         BareHttp.Reply reply = weave.client().proxyAddresses();
         if (reply.status() == NOT_FOUND || reply.isSuccess() && reply.body().isBlank()) {
             weave.complain(
-                    "the daemon has no proxy in front of Docker: launch it with --proxy, or see"
+                    "the daemon has no proxy in front of Docker: "
+                            + weave.installation()
+                                    .file()
+                                    .map(file -> "add --proxy to " + file + " and restart it")
+                                    .orElse("launch it with --proxy")
+                            + ", or see"
                             + " weave status why it does not serve");
             return Optional.empty();
         }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 import weave.kernel.link.Links;
-import weave.tools.flags.NodeConfig;
+import weave.tools.client.ControlDeniedException;
 import weave.tools.host.WeaveBridge;
 import weave.tools.http.BareHttp;
 
@@ -36,7 +36,7 @@ final class ResetCommand implements Callable<Integer> {
     @Option(
             names = {"--interface", "--weave-bridge"},
             paramLabel = "<name>",
-            description = "Where no daemon runs: the bridge it had. [weave]")
+            description = "Where no daemon runs: the bridge it had. [as installed, or weave]")
     private String bridge;
 
     @Option(
@@ -53,6 +53,8 @@ final class ResetCommand implements Callable<Integer> {
             if (!left.isSuccess() && left.status() != NOT_FOUND && !force) {
                 return weave.print(left);
             }
+        } catch (ControlDeniedException denied) {
+            throw denied;
         } catch (IOException absent) {
             if (force) {
                 return cleanUp();
@@ -63,7 +65,11 @@ final class ResetCommand implements Callable<Integer> {
             }
             weave.complain(
                     "weaved is not running; unable to remove this host from the network."
-                            + " Re-launch weaved before reset, or use --force to override.");
+                            + " Re-launch weaved before reset"
+                            + (weave.installation().file().isPresent()
+                                    ? " (" + weave.installation().startCommand() + ")"
+                                    : "")
+                            + ", or use --force to override.");
             return Weave.FAILED;
         }
         BareHttp.Reply reply = weave.client().stop(true);
@@ -77,30 +83,34 @@ final class ResetCommand implements Callable<Integer> {
             return status;
         }
         Files.readAllLines(left).forEach(weave::complain);
-        Files.deleteIfExists(left);
+        if (Files.isWritable(left)) {
+            Files.deleteIfExists(left);
+        }
         return Weave.FAILED;
     }
 
     /** Whether no daemon has ever run here, or a reset was the last that it did. */
     private boolean isFresh() {
-        String prefix =
-                databasePrefix == null ? NodeConfig.DATABASE_PREFIX_DEFAULT : databasePrefix;
-        String name = bridge == null ? NodeConfig.BRIDGE_DEFAULT : bridge;
-        return Files.notExists(Path.of(prefix + "state.db"))
+        String name = bridge();
+        return Files.notExists(Path.of(databasePrefix() + "state.db"))
                 && !Links.isThere(name)
                 && !WeaveBridge.isAtWork(name);
+    }
+
+    private String bridge() {
+        return bridge == null ? weave.configuredBridge() : bridge;
+    }
+
+    private String databasePrefix() {
+        return databasePrefix == null ? weave.configuredDatabasePrefix() : databasePrefix;
     }
 
     private int cleanUp() throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Daemon.home().resolve("bin/weaved").toString());
         command.add("--reset");
-        if (bridge != null) {
-            command.add("--interface=" + bridge);
-        }
-        if (databasePrefix != null) {
-            command.add("--db-prefix=" + databasePrefix);
-        }
+        command.add("--interface=" + bridge());
+        command.add("--db-prefix=" + databasePrefix());
         Process process = new ProcessBuilder(command).inheritIO().start();
         try {
             return process.waitFor() == 0 ? Weave.OK : Weave.FAILED;

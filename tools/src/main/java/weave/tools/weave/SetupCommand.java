@@ -3,6 +3,7 @@ package weave.tools.weave;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** {@code weave setup}: Weave Net fetches its images by it, and scripts begin with it. */
@@ -12,13 +13,13 @@ import picocli.CommandLine.Spec;
         description = "Does nothing: there is nothing to be set up.",
         footer = {"", "Examples:", "  weave setup && weave launch host2"})
 final class SetupCommand implements Callable<Integer> {
+    @ParentCommand private Weave weave;
     @Spec private CommandSpec spec;
 
     @Override
     public Integer call() {
-        spec.commandLine()
-                .getOut()
-                .println("nothing to set up: start the daemon with weave launch <peer>...");
+        String start = weave.installation().startCommand();
+        spec.commandLine().getOut().println("nothing to set up: start the daemon with " + start);
         return Weave.OK;
     }
 }

@@ -5,7 +5,6 @@ import java.net.SocketException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
-import weave.tools.flags.NodeConfig;
 import weave.tools.host.WeaveBridge;
 import weave.tools.http.BareHttp;
 
@@ -14,7 +13,7 @@ import weave.tools.http.BareHttp;
         name = "stop",
         description =
                 "Ends the daemon. Containers stay attached and talk to those of their host; the"
-                        + " next weave launch takes them over. Where none runs, nothing is to do.",
+                        + " next start takes them over. Where none runs, nothing is to do.",
         footer = {"", "Examples:", "  weave stop", "  weave --http-addr=/run/weaved.sock stop"})
 final class StopCommand implements Callable<Integer> {
     @ParentCommand private Weave weave;
@@ -25,7 +24,7 @@ final class StopCommand implements Callable<Integer> {
         try {
             reply = weave.client().stop(false);
         } catch (SocketException nobody) {
-            return WeaveBridge.isAtWork(NodeConfig.BRIDGE_DEFAULT) ? refuse(nobody) : alreadyDone();
+            return WeaveBridge.isAtWork(weave.configuredBridge()) ? refuse(nobody) : alreadyDone();
         }
         return reply.isSuccess() ? Daemon.awaitEnd(weave, reply.body()) : weave.print(reply);
     }

@@ -55,8 +55,8 @@ final class TopCommand implements Callable<Integer> {
     @Option(
             names = "--db-prefix",
             paramLabel = "<prefix>",
-            description = "As given to weaved. [/var/lib/weave/weave]")
-    private String databasePrefix = "/var/lib/weave/weave";
+            description = "As given to weaved. [as installed, or /var/lib/weave/weave]")
+    private String databasePrefix;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -68,7 +68,8 @@ final class TopCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--count: want 0 or more");
         }
         Duration pause = Duration.ofMillis(Math.max(1, Math.round(interval * MILLIS)));
-        Path counters = Path.of(databasePrefix + "counters");
+        String prefix = databasePrefix == null ? weave.configuredDatabasePrefix() : databasePrefix;
+        Path counters = Path.of(prefix + "counters");
         boolean clears = count == 0 && System.console() != null && System.console().isTerminal();
         try {
             if (containers) {

@@ -3,6 +3,7 @@ package weave.tools.weave;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -14,9 +15,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 import weave.gossip.text.PlainText;
+import weave.tools.client.ControlDeniedException;
 import weave.tools.client.NameClient;
 import weave.tools.client.ReportClient;
 import weave.tools.client.WeaveClient;
+import weave.tools.flags.Installation;
+import weave.tools.flags.NodeConfig;
+import weave.tools.flags.SecretSyntax;
 import weave.tools.flags.UsageException;
 import weave.tools.flags.WholeWords;
 import weave.tools.flags.WrittenArguments;
@@ -93,6 +98,8 @@ public final class Weave implements Callable<Integer> {
     private static final String NOT_RESOLVED = "cannot resolve";
 
     private final Map<String, String> environment;
+    private final Installation installation;
+    private WrittenArguments written = WrittenArguments.read();
 
     @Spec private CommandSpec spec;
 
@@ -101,7 +108,8 @@ public final class Weave implements Callable<Integer> {
             paramLabel = "<address>",
             description =
                     "Where the daemon listens: host:port or the path of a unix socket."
-                            + " [WEAVE_HTTP_ADDR or 127.0.0.1:6784]")
+                            + " [WEAVE_HTTP_ADDR, that of /etc/weave/weaved.conf, or"
+                            + " 127.0.0.1:6784]")
     private String httpAddress;
 
     @Option(
@@ -125,6 +133,7 @@ public final class Weave implements Callable<Integer> {
 
     Weave(Map<String, String> environment) {
         this.environment = environment;
+        this.installation = Installation.of(environment);
     }
 
     public static void main(String[] arguments) {
@@ -136,9 +145,9 @@ public final class Weave implements Callable<Integer> {
     static int run(
             String[] arguments, Map<String, String> environment, PrintWriter out, PrintWriter err) {
         CommandLine line = commandLine(environment).setExpandAtFiles(false);
-        String[] written;
+        Weave weave = line.getCommand();
         try {
-            written = WrittenArguments.of(arguments);
+            weave.written = WrittenArguments.read(arguments);
         } catch (UsageException e) {
             err.println("weave: " + e.getMessage());
             return WRONG_USAGE;
@@ -146,7 +155,7 @@ public final class Weave implements Callable<Integer> {
         line.setOut(out).setErr(err).setUsageHelpWidth(HELP_WIDTH);
         line.setParameterExceptionHandler((e, _) -> refuse(e));
         line.setExecutionExceptionHandler((e, command, _) -> fail(e, command));
-        int status = line.execute(written);
+        int status = line.execute(weave.written.texts().toArray(String[]::new));
         if (out.checkError()) {
             err.println("weave: cannot write to stdout");
             return FAILED;
@@ -242,16 +251,54 @@ public final class Weave implements Callable<Integer> {
                 + address()
                 + " ("
                 + oneLine(reason)
-                + "); start it with: weave launch <peer>..., or say where it listens with"
-                + " --http-addr or WEAVE_HTTP_ADDR";
+                + "); start it with: "
+                + installation.startCommand()
+                + ", or say where it listens with --http-addr or WEAVE_HTTP_ADDR";
+    }
+
+    Installation installation() {
+        return installation;
+    }
+
+    /** The command line, with the origin of each argument. */
+    WrittenArguments written() {
+        return written;
+    }
+
+    /** The value of a flag in the installed configuration, unless another daemon is addressed. */
+    Optional<String> configured(String... names) {
+        boolean isInstalledDaemon = chosenAddress().map(installedAddress()::equals).orElse(true);
+        return isInstalledDaemon ? installation.value(names) : Optional.empty();
+    }
+
+    /** The bridge of the addressed daemon, for commands that work while it is stopped. */
+    String configuredBridge() {
+        return configured("--interface", "--weave-bridge").orElse(NodeConfig.BRIDGE_DEFAULT);
+    }
+
+    /** The addressed daemon's {@code --db-prefix}. */
+    String configuredDatabasePrefix() {
+        return configured("--db-prefix").orElse(NodeConfig.DATABASE_PREFIX_DEFAULT);
+    }
+
+    /** The address given by flag or variable. */
+    Optional<String> chosenAddress() {
+        String variable = PlainText.value(variable("WEAVE_HTTP_ADDR"));
+        return Optional.ofNullable(httpAddress)
+                .or(() -> Optional.of(variable).filter(text -> !text.isBlank()));
+    }
+
+    private String installedAddress() {
+        return installation.address().orElse(WeaveClient.ADDRESS_DEFAULT);
     }
 
     HttpAddress address() {
-        String fromEnvironment = PlainText.value(environment.getOrDefault("WEAVE_HTTP_ADDR", ""));
-        String byDefault =
-                fromEnvironment.isBlank() ? WeaveClient.ADDRESS_DEFAULT : fromEnvironment;
+        return address(chosenAddress().orElseGet(this::installedAddress));
+    }
+
+    HttpAddress address(String text) {
         try {
-            HttpAddress address = HttpAddress.parse(httpAddress == null ? byDefault : httpAddress);
+            HttpAddress address = HttpAddress.parse(text);
             if (!(address instanceof HttpAddress.Off)) {
                 return address;
             }
@@ -300,7 +347,7 @@ public final class Weave implements Callable<Integer> {
                         + HTTP_ADDRESS
                         + "=<address> "
                         + e.getCommandLine().getCommandName()
-                : e.getMessage();
+                : "Unknown option: '" + SecretSyntax.optionName(argument) + "'";
     }
 
     private static String surplus(CommandLine command, String argument) {
@@ -325,7 +372,8 @@ public final class Weave implements Callable<Integer> {
             throw e;
         }
         Weave weave = root(command);
-        weave.complain(weave.absence(e.getMessage()));
+        boolean isDenied = e instanceof ControlDeniedException;
+        weave.complain(isDenied ? e.getMessage() : weave.absence(e.getMessage()));
         return FAILED;
     }
 

@@ -16,6 +16,8 @@ class ScrubberTest {
                 "weaved --password=S3cret host2",
                 "weaved --password S3cret host2",
                 "weaved -password S3cret",
+                "weaved --password = S3cret",
+                "weaved: Unknown option: '--pasword=S3cret'",
                 "weaved -password=S3cret",
                 "weaved --password='S3cret' --port 1",
                 "weaved --password \"S3cret and more\"",

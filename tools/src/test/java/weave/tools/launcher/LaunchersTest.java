@@ -154,6 +154,25 @@ class LaunchersTest {
     }
 
     @Test
+    void shouldKeepThePasswordOutOfTheArgumentsWhenItIsMistyped() throws Exception {
+        jdk("jvm/java-25", "25.0.3");
+        Outcome blanks = run("weaved", "--password", "=", "s3cret");
+        assertEquals(2, blanks.status);
+        assertFalse((blanks.out + blanks.err).contains("s3cret"), blanks.err);
+        String pasted = run("weaved", " --password=s3cret", "@password", "./password").out;
+        assertTrue(pasted.contains("password: s3cret\n"), pasted);
+        assertTrue(pasted.endsWith("Weaved\nargument: @password\nargument: ./password\n"), pasted);
+    }
+
+    @Test
+    void shouldOverrideAFilesPasswordOnlyWhenTheFlagHasOne() throws Exception {
+        jdk("jvm/java-25", "25.0.3");
+        String out = run("weaved", "@flags", "--password=s3cret").out;
+        assertTrue(out.endsWith("argument: @flags\nargument: --password=\n"), out);
+        assertTrue(run("weaved", "@flags", "--password= ").out.endsWith("argument: @flags\n"));
+    }
+
+    @Test
     void shouldAddTheOperatorsOptions() throws Exception {
         jdk("jvm/java-25", "25.0.3");
         environment.put("WEAVED_JAVA_OPTS", "-Xmx1g -Dx=*");
