@@ -83,6 +83,39 @@ class PackageIT {
     }
 
     @Test
+    void shouldRestrictOnlyANewInstallationAndSurviveADowngrade() {
+        String active = "grep '^--' /etc/weave/weaved.conf || true";
+        String restrictions =
+                "--http-read-only\n--refuse-container-peers\n--min-protocol-version=2\n";
+        String nobody = "setpriv --reuid=65534 --regid=65534 ";
+        machine.run(INSTALL);
+        assertEquals(restrictions, machine.run(active));
+        assertEquals("660 weave\n", machine.run("stat -c '%a %G' /run/weave/control.sock"));
+        String refused = machine.run("! " + nobody + "--clear-groups weave reset");
+        assertTrue(refused.contains("member of the group weave"), refused);
+        machine.run(nobody + "--groups=weave weave stop");
+        String advice = machine.run("! weave status");
+        assertTrue(advice.contains("systemctl start weaved"), advice);
+
+        // What dpkg does after it has unpacked a version whose template lacks the flags.
+        String warnings =
+                machine.run(
+                        ": >/usr/share/weaved/weaved.conf;"
+                                + " /var/lib/dpkg/info/weaved.postrm upgrade 0.1.0");
+        assertTrue(warnings.contains("0.1.0 lacks --http-read-only"), warnings);
+        assertEquals("--min-protocol-version=2\n", machine.run(active));
+        machine.run(INSTALL);
+        assertEquals(restrictions, machine.run(active));
+
+        String configure =
+                "rm /etc/weave/weaved.conf; /var/lib/dpkg/info/weaved.postinst configure";
+        machine.run("rm /var/lib/weave/weavestate.db; " + configure + " ''");
+        assertEquals("", machine.run(active), "a takeover of the bridge is restricted");
+        machine.run("weave reset --force; " + configure + " 0.1.0");
+        assertEquals("", machine.run(active), "an upgrade is restricted");
+    }
+
+    @Test
     void shouldNameTheDevicePolicyWhenItDeniesTheTap() {
         machine.run(
                 """
