@@ -52,7 +52,7 @@ mmdebstrap                      mmdebstrap          releases
 lintian                         lintian             releases
 qemu-system-x86_64              qemu-system-x86     lab
 depmod                          kmod                hosts lab
-setpriv                         util-linux          lab
+setpriv                         util-linux          hosts lab
 xz                              xz-utils            lab
 zstd                            zstd                lab
 '

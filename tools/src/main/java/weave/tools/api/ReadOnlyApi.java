@@ -29,6 +29,7 @@ public final class ReadOnlyApi {
                     "/ipinfo/defaultsubnet",
                     "/ipinfo/tracker",
                     "/name",
+                    "/password",
                     "/policy",
                     "/policy/explain",
                     "/proxyaddrs",

@@ -122,8 +122,25 @@ public final class ContainerFinder {
                 container.id(), asked, container.pid(), opened(asked, path), container);
     }
 
+    /**
+     * Any local user can name a path, in {@code /trace}, and opening a device or a pipe has side
+     * effects. So only files of the kernel's namespace file system are opened.
+     */
+    private static boolean isOtherFile(Path path) {
+        try {
+            Object namespaces = Files.getAttribute(Path.of("/proc/self/ns/net"), "unix:dev");
+            return !Files.getAttribute(path, "unix:dev").equals(namespaces);
+        } catch (IOException _) {
+            // Opening it fails too, with the reason.
+            return false;
+        }
+    }
+
     private static Namespace opened(String asked, Path path) {
         try {
+            if (isOtherFile(path)) {
+                throw new LinuxException("open " + path, Errno.EINVAL, "not a namespace");
+            }
             return Namespace.ofPath(path);
         } catch (LinuxException refused) {
             String reason =

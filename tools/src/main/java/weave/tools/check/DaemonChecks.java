@@ -9,6 +9,7 @@ import java.util.Set;
 import weave.core.fastdp.VxlanLayout;
 import weave.tools.client.ReportClient;
 import weave.tools.client.WeaveClient;
+import weave.tools.flags.Installation;
 import weave.tools.report.FindingReport;
 import weave.tools.report.Report;
 import weave.tools.report.ServiceReport;
@@ -56,7 +57,9 @@ final class DaemonChecks {
         } catch (IOException e) {
             checks.lines.add(
                     CheckLine.warn(
-                            "daemon", "does not answer", "start it: weave launch <peer>..."));
+                            "daemon",
+                            "does not answer",
+                            "start it: " + Installation.of(System.getenv()).startCommand()));
         }
         return checks;
     }

@@ -117,6 +117,11 @@ public record NodeConfig(
         return password != null || passwords.file().isPresent();
     }
 
+    /** Whether the daemon runs unencrypted although an empty password was given explicitly. */
+    public boolean isPasswordEmpty() {
+        return control.hasEmptyPassword() && !isEncrypted();
+    }
+
     /** Whether the password has blanks or quotes around it, which may have got there by mistake. */
     public boolean isPasswordDoubtful() {
         String text = password == null ? "" : new String(password, StandardCharsets.UTF_8);

@@ -159,7 +159,9 @@ public final class SecretSyntax {
 
     /**
      * In a file, a word after an unquoted password is either a peer, as on a command line, or the
-     * rest of a password that contains a blank.
+     * rest of a password that contains a blank. A host name stays a peer even if it does not
+     * resolve, because a host may boot before its name server. After an empty password that would
+     * run unencrypted, so there it must be known.
      */
     private int checkAfterValue(int at, String password) {
         Argument value = arguments.get(at);
@@ -172,12 +174,12 @@ public final class SecretSyntax {
         if (next.equals("--") || spec.optionsMap().containsKey(next.split("=", 2)[0])) {
             return at;
         }
-        if (!isPeer(next)) {
+        if (!isHostName(next) || (password.isEmpty() && !isKnownHost(next))) {
             throw mistake(
                     value,
                     password.isEmpty()
                             ? "--password: no blank may follow the ="
-                            : "--password: the next word is neither a flag nor a known host, and"
+                            : "--password: the next word is neither a flag nor a host, and"
                                     + " a password with blanks needs quotes");
         }
         warnings.add(
@@ -186,10 +188,11 @@ public final class SecretSyntax {
         return at;
     }
 
-    private boolean isPeer(String word) {
-        if (word.startsWith("-") || word.startsWith(",") || !HOSTS.matcher(word).matches()) {
-            return false;
-        }
+    private static boolean isHostName(String word) {
+        return !word.startsWith("-") && !word.startsWith(",") && HOSTS.matcher(word).matches();
+    }
+
+    private boolean isKnownHost(String word) {
         String first = word.split(",", 2)[0];
         return ADDRESS.matcher(first).matches() || resolves.test(first);
     }

@@ -28,12 +28,11 @@ class SecretSyntaxTest {
                 "--password = S3cret",
                 "--password =S3cret",
                 "--password= S3cret",
-                "--password=two S3cret",
-                "--password two S3cret",
+                "--password=two S3cret!",
                 "--password=two -S3cret",
                 "--password=two --S3cret",
                 "--password=two @S3cret",
-                "--password=two \\\n S3cret",
+                "--password=two \\\n S3cret!",
                 "--password=\u201Ctwo S3cret\u201D",
                 "--password #S3cret\nhost2",
                 "--password='S3cret",
@@ -104,6 +103,7 @@ class SecretSyntaxTest {
     @ValueSource(
             strings = {
                 "--password=S3cret host2 other",
+                "--password=S3cret unresolved",
                 "--password S3cret 192.0.2.1",
                 "--password=S3cret other:6783",
                 "--password=S3cret other.example.org,more",
