@@ -62,6 +62,8 @@ declare namespace Wire {
         advice?: string;
         since: number;
         hosts?: number[];
+        /** An open security setting; nothing is degraded. */
+        advisory?: boolean;
     }
 
     interface News {

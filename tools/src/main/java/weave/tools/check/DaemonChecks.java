@@ -22,6 +22,7 @@ import weave.tools.report.StatusPage;
  */
 final class DaemonChecks {
     private final List<CheckLine> lines = new ArrayList<>();
+    private final List<CheckLine> advisories = new ArrayList<>();
     private boolean answers;
     private Optional<String> bridge = Optional.empty();
 
@@ -38,7 +39,14 @@ final class DaemonChecks {
             checks.bridge = report.bridge();
             List<Report.Connection> connections = report.connections();
             List<ServiceReport> troubles = report.troubles();
-            List<FindingReport> findings = report.findings();
+            List<FindingReport> findings = new ArrayList<>();
+            for (FindingReport finding : report.findings()) {
+                if (finding.advises()) {
+                    checks.advisories.add(CheckLine.of(finding));
+                } else {
+                    findings.add(finding);
+                }
+            }
             checks.answers = true;
             if (isReady) {
                 checks.lines.add(CheckLine.ok("daemon", "answers"));
@@ -110,5 +118,10 @@ final class DaemonChecks {
 
     List<CheckLine> lines() {
         return lines;
+    }
+
+    /** The warnings about open security settings, which are not among the {@link #lines}. */
+    List<CheckLine> advisories() {
+        return advisories;
     }
 }

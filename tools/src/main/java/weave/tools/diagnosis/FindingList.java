@@ -15,10 +15,15 @@ import weave.tools.report.FindingReport;
 
 /** Merges the findings of all sources into one list, in which each problem appears once. */
 public final class FindingList {
+    private static final Comparator<FindingReport> BY_URGENCY =
+            Comparator.comparing((FindingReport finding) -> !finding.fails())
+                    .thenComparing(FindingReport::advises);
+
     private FindingList() {}
 
     /**
-     * Builds the list: failures first, and then in the order services, hosts, connections.
+     * Builds the list: failures, warnings, advisories; each in the order services, hosts,
+     * connections.
      *
      * @param ofServices what the daemon's services report
      * @param mesh needs no peers and routes
@@ -40,7 +45,7 @@ public final class FindingList {
         if (ofServices.stream()
                 .anyMatch(one -> one.fails() && one.reason().equals(Reasons.DUPLICATE_PEER_NAME))) {
             // A clone reaches no host, and none of them is to blame.
-            all.sort(Comparator.comparing(finding -> !finding.fails()));
+            all.sort(BY_URGENCY);
             return List.copyOf(all);
         }
         boolean isUplinkLossy =
@@ -66,7 +71,7 @@ public final class FindingList {
                 all.add(finding);
             }
         }
-        all.sort(Comparator.comparing(finding -> !finding.fails()));
+        all.sort(BY_URGENCY);
         return List.copyOf(all);
     }
 

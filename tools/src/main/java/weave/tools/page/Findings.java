@@ -62,7 +62,11 @@ final class Findings {
                             finding,
                             other == null ? List.of(self) : List.of(self, other.id()));
                 }
-                default -> add(serviceKey(finding), finding, List.of(self));
+                default -> {
+                    // The page marks a finding's hosts as unhealthy; an advisory degrades none.
+                    List<Integer> hosts = finding.advises() ? List.of() : List.of(self);
+                    add(serviceKey(finding), finding, hosts);
+                }
             }
         }
         lostHosts(lost);
@@ -115,7 +119,8 @@ final class Findings {
                 finding.message(),
                 finding.remedy(),
                 since,
-                hosts);
+                hosts,
+                finding.advises());
     }
 
     /**

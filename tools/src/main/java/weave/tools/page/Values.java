@@ -85,7 +85,8 @@ final class Values {
             String text,
             String advice,
             long since,
-            List<Integer> hosts) {}
+            List<Integer> hosts,
+            boolean advisory) {}
 
     /** Something that has changed. */
     record News(long at, String text, String level, List<Integer> hosts) {}

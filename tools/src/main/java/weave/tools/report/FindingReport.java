@@ -31,6 +31,9 @@ public record FindingReport(
     public static final String CONNECTION = "connection";
     public static final String HOST = "host";
 
+    /** The service that reports open security settings. */
+    public static final String HARDENING = "hardening";
+
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
 
     public FindingReport {
@@ -62,6 +65,14 @@ public record FindingReport(
     /** Whether something is broken, not just degraded. */
     public boolean fails() {
         return severity.equalsIgnoreCase(Finding.Severity.FAIL.name());
+    }
+
+    /**
+     * Whether this is an advisory: a warning about an open security setting, while nothing is
+     * degraded. Healthy daemons with default flags have some, so every view lists them last.
+     */
+    public boolean advises() {
+        return area.equals(HARDENING) && !fails();
     }
 
     /** Whether this is the finding that a service shows as {@code text}. */

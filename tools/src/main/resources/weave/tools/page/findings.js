@@ -24,14 +24,20 @@ export function gathered(findings) {
         }
         groups.push(...rest.map((one) => ({ ...one, items: [] })));
     }
-    /** @param {FindingGroup} group */
-    const rank = (group) => (group.level === "fail" ? 0 : 1);
     return groups.sort(
         (one, other) =>
             rank(one) - rank(other) ||
             other.hosts.length - one.hosts.length ||
             other.since - one.since,
     );
+}
+
+/** Faults, warnings, then advisories with a missing password first. @param {FindingGroup} group */
+function rank({ level, advisory, reason }) {
+    if (advisory) {
+        return reason === "NoPassword" ? 2 : 3;
+    }
+    return level === "fail" ? 0 : 1;
 }
 
 /** The host that most of them concern, if it is in many. @param {Finding[]} findings */
@@ -77,7 +83,26 @@ function aboutOne(host, items) {
  * @return {{level: Level, text: string, more: string}}
  */
 export function verdict(model, now) {
-    const groups = model.findings();
+    const state = meshVerdict(model, now);
+    const advisories = model.findings().filter((group) => group.advisory).length;
+    if (!advisories) {
+        return state;
+    }
+    const security = count(advisories, "security warning");
+    return state.level === "ok"
+        ? { ...state, level: "warn", text: `The mesh is healthy; ${security}` }
+        : { ...state, text: `${state.text}; ${security}` };
+}
+
+/**
+ * The verdict without advisories.
+ *
+ * @param {Model} model
+ * @param {number} now
+ * @return {{level: Level, text: string, more: string}}
+ */
+function meshVerdict(model, now) {
+    const groups = model.findings().filter((group) => !group.advisory);
     const faults = groups.filter((group) => group.level === "fail").length;
     const warnings = groups.length - faults;
     if (groups.length === 1) {

@@ -62,7 +62,8 @@ export class Top {
 }
 
 /** @param {FindingElement} item @param {FindingGroup} group @param {number} now */
-function fill(item, { reason, level, subject, text, advice, since, hosts, items }, now) {
+function fill(item, group, now) {
+    const { reason, level, subject, text, advice, since, hosts, items, advisory } = group;
     const when = `since ${clock(since, now)}, ${lasting(now - since)}`;
     const sample = [reason, level, subject, text, advice, hosts.map((host) => host.key)].join("\n");
     if (item.sign === sample) {
@@ -72,7 +73,7 @@ function fill(item, { reason, level, subject, text, advice, since, hosts, items 
     item.sign = sample;
     const named = linked(text, hosts);
     item.when = el("time", { datetime: new Date(since).toISOString() }, when);
-    set(item, "class", level);
+    set(item, "class", advisory ? "advisory" : level);
     item.replaceChildren(
         sign(level),
         el(

@@ -271,6 +271,22 @@ class ChecksTest {
     }
 
     @Test
+    void shouldPrintAdvisoriesAfterAllOtherLinesWhenPeersAreNamed() throws IOException {
+        Finding open = Finding.warn("NoPassword", "--password-file", "open", "close it");
+        Report report = Samples.alone().withFindings(List.of(FindingReport.of("hardening", open)));
+        try (ServedReport daemon = new ServedReport(root.resolve("http"), report);
+                ServerSocket peer = new ServerSocket(0)) {
+            StringWriter out = new StringWriter();
+            int port = peer.getLocalPort();
+            List<String> peers = List.of("127.0.0.1:" + port);
+            HostCheckup.run(daemon.client(), "weave", port, peers, new PrintWriter(out));
+            List<String> lines = out.toString().lines().toList();
+            assertEquals("warn  hardening     open: close it [NoPassword]", lines.getLast());
+            assertEquals(1, lines.stream().filter(line -> line.contains("NoPassword")).count());
+        }
+    }
+
+    @Test
     void shouldSayWhichServiceDoesNotServe() throws IOException {
         ServiceReport cni = new ServiceReport("cni", "cannot listen at /run/weave/cni.sock: no");
         Report report = Samples.alone().withTroubles(List.of(cni));

@@ -98,6 +98,15 @@ class FindingListTest {
     }
 
     @Test
+    void shouldListAdvisoriesLastWhenThereAreOtherFindings() {
+        services.add(FindingReport.of("hardening", Finding.warn("NoPassword", "", "", "")));
+        services.add(FindingReport.of("dns", Finding.warn("ServiceTrouble", "", "", "")));
+        services.add(FindingReport.of("hardening", Finding.fail("Unsafe", "", "", "")));
+        live(State.ESTABLISHED, PathFault.of(PathFault.Kind.BLOCKED_INBOUND), Map.of());
+        assertEquals(List.of("Unsafe", "ServiceTrouble", "UdpBlocked", "NoPassword"), reasons());
+    }
+
+    @Test
     void shouldAskForEspWhenAnEncryptedFastDatapathIsSilent() {
         PathFault silent = PathFault.of(PathFault.Kind.PREFERRED_OVERLAY_SILENT);
         live(State.ESTABLISHED, silent, Map.of("encrypted", true));

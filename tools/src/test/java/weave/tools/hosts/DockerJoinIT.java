@@ -237,7 +237,10 @@ class DockerJoinIT {
                 assertEquals("", host.weave("ps", alone).orFail());
             }
             List<String> complaints =
-                    host.log().stream().filter(line -> line.startsWith("WARN")).toList();
+                    host.log().stream()
+                            .filter(line -> line.startsWith("WARN"))
+                            .filter(line -> !line.contains(" no password is set, "))
+                            .toList();
             assertEquals(List.of(), complaints);
         }
     }

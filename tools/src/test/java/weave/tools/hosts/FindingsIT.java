@@ -61,6 +61,7 @@ class FindingsIT {
         assertTrue(status.contains("Finding: " + MESSAGE + "\n         Reason: " + REASON), status);
         assertTrue(status.contains(remedy), status);
         assertFalse(status.contains("ConnectionFailed"), status);
+        assertTrue(status.indexOf(REASON) < status.indexOf("NoPassword"), status);
 
         String check = one.weave("check").stdout();
         List<String> lines =

@@ -71,6 +71,20 @@ class BrowserIT {
     }
 
     @Test
+    void shouldShowAHealthyMeshWhenOnlyASecuritySettingIsOpen() {
+        server.show(new RecordedStates(1, 30, 10).withoutPassword());
+        open("", "The mesh is healthy; 1 security warning");
+        browser.awaitText(".findings .advisory", "no password is set [NoPassword]");
+        String marked = "return document.querySelectorAll('#list .warn, .map .warn').length";
+        assertEquals(0L, browser.run(marked));
+
+        server.replace(new RecordedStates(1, 30, 10).withoutPassword().broken());
+        browser.awaitText("h1", "1 fault and 2 warnings; 1 security warning");
+        browser.awaitText(".findings > li:last-child", "no password is set");
+        browser.await("marked hosts", "document.querySelector('#list .warn, .map .warn')");
+    }
+
+    @Test
     void shouldFindThingsByWhateverTheyAreCalled() {
         open("", "All is well");
         for (String search :
@@ -249,7 +263,7 @@ class BrowserIT {
 
     @Test
     void shouldBeEasyToUseForEverybody() throws IOException {
-        server.show(new RecordedStates(1, 12, 3).broken().measured(2));
+        server.show(new RecordedStates(1, 12, 3).broken().withoutPassword().measured(2));
         open("", "fault");
         for (String view : VIEWS) {
             browser.size(view.equals("list") ? 360 : 1280, 900);

@@ -150,6 +150,16 @@ class PageStateTest {
     }
 
     @Test
+    void shouldMarkNoHostWhenAFindingIsAnAdvisory() {
+        tell();
+        mesh.services.add(FindingReport.of("hardening", Finding.warn("Open", "flag", "open", "")));
+        Values.Finding shown = finding(tellSoon(), "service/hardening/Open/flag");
+        assertTrue(shown.advisory());
+        assertEquals("warn", shown.level());
+        assertEquals(List.of(), shown.hosts());
+    }
+
+    @Test
     void shouldMissNobodyWhoHasLeftForGood() {
         tell();
         mesh.lose(4);

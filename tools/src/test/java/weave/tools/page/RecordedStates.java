@@ -51,6 +51,22 @@ final class RecordedStates {
         return lost(7).shut(4).parted(2, 9).slow(5, 6, 8);
     }
 
+    /** An open security setting, newer than all other findings. */
+    RecordedStates withoutPassword() {
+        state.put(
+                "finding/service/hardening/NoPassword",
+                new Values.Finding(
+                        "NoPassword",
+                        "warn",
+                        "hardening",
+                        "no password is set",
+                        "add --password-file",
+                        NOW - 1_000,
+                        List.of(),
+                        true));
+        return this;
+    }
+
     /** A host that was lost 12 minutes ago. */
     RecordedStates lost(int host) {
         Map<String, Object> value = host(host, name(host));
