@@ -70,7 +70,7 @@ final class ConnectionFindings {
                     "have this host's nameserver or /etc/hosts know it, or weave forget "
                             + trouble.peer();
         } else if (trouble.text().startsWith(MeshStatus.PASSWORD_QUESTION)) {
-            remedy = "have both sides the same password? weave stop, and launch with the right one";
+            remedy = "give both hosts the same password, or weave forget the peer";
         }
         String message = trouble.address() + " is failed: " + trouble.text();
         return Finding.warn(Reasons.PEER_NOT_CONNECTED, trouble.peer(), message, remedy);

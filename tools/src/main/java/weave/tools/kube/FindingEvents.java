@@ -2,9 +2,11 @@ package weave.tools.kube;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import weave.tools.findings.Reasons;
 import weave.tools.report.FindingReport;
@@ -39,6 +41,9 @@ public final class FindingEvents {
     /** When each current finding is to be published next. */
     private final Map<Key, Long> dueNanos = new HashMap<>();
 
+    /** The advisories that were published. They last until a restart and are not repeated. */
+    private final Set<Key> advised = new HashSet<>();
+
     /** When the token bucket is full again; in the past if it is. */
     private long fullNanos;
 
@@ -64,6 +69,7 @@ public final class FindingEvents {
     public boolean follow(String node, List<FindingReport> findings, long nowNanos)
             throws IOException {
         Map<Key, FindingReport> current = selected(findings);
+        current.keySet().removeAll(advised);
         dueNanos.keySet().retainAll(current.keySet());
         current.forEach((key, finding) ->
                 dueNanos.putIfAbsent(
@@ -75,6 +81,9 @@ public final class FindingEvents {
                 }
                 publish(node, one.getKey(), one.getValue());
                 dueNanos.put(one.getKey(), nowNanos + REPEAT_NANOS);
+                if (one.getValue().advises()) {
+                    advised.add(one.getKey());
+                }
             }
         }
         return true;
@@ -109,7 +118,7 @@ public final class FindingEvents {
             case "RingConflict", "DuplicateAddress" -> true;
             // The clone itself fails, and its node needs an event of its own.
             case "DuplicatePeerName" -> !finding.fails();
-            default -> isOfPeer(finding);
+            default -> isOfPeer(finding) || finding.advises();
         };
     }
 

@@ -260,6 +260,7 @@ public final class Node implements AutoCloseable {
     /** Each begins when the mesh listens; containers need addresses and names. */
     private void addServices() {
         closer.add(services);
+        services.add("hardening", () -> Optional.of(NodeHardening.of(config)));
         services.add("passwords", () -> Optional.of(passwords));
         services.add("key log", () -> keyLog);
         host.uplink().addTo(services, config);

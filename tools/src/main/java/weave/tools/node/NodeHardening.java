@@ -78,6 +78,15 @@ final class NodeHardening implements Service {
     @Override
     public List<Finding> findings() {
         List<Finding> open = new ArrayList<>();
+        if (config.isPasswordEmpty()) {
+            open.add(
+                    Finding.warn(
+                            "PasswordEmpty",
+                            "--password",
+                            "--password or WEAVE_PASSWORD is given but empty, so it protects"
+                                    + " nothing",
+                            "give it its value, or remove it"));
+        }
         if (!config.isEncrypted()) {
             open.add(noPassword());
         } else if (config.minProtocolVersion() == 1) {
@@ -109,7 +118,7 @@ final class NodeHardening implements Service {
                 "NoPassword",
                 "--password-file",
                 "no password is set, so traffic is unencrypted and any host can join the mesh",
-                deployment.passwordRemedy + "; for a running mesh see docs/security.md");
+                deployment.passwordRemedy + "; for a running mesh see docs/operating/passwords.md");
     }
 
     private Finding controlApiOpen(HttpAddress.Tcp tcp) {

@@ -135,7 +135,7 @@ class FindingListTest {
         troubles.add(new MeshStatus.Trouble("two", AT_TWO, true, MeshStatus.PASSWORD_QUESTION));
         assertEquals(List.of("PeerNotConnected", "PeerNotConnected"), reasons());
         assertTrue(list().getFirst().remedy().endsWith("or weave forget hots1"));
-        assertTrue(list().getLast().remedy().contains("the same password?"));
+        assertTrue(list().getLast().remedy().contains("the same password"));
     }
 
     @Test

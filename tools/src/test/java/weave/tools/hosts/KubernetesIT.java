@@ -84,6 +84,10 @@ class KubernetesIT {
                                                 .asText()
                                                 .equals("PoliciesNotEnforced")));
         assertTrue(one.get("/status").contains("has 1\n         Reason: PoliciesNotEnforced"));
+        Await.until(
+                "both nodes share one event for the missing password",
+                Host.SOON,
+                () -> cluster.all("/api/v1/namespaces/default/events/nopassword.").size() == 1);
     }
 
     @Test

@@ -89,6 +89,24 @@ class FindingEventsTest {
     }
 
     @Test
+    void shouldPublishAnAdvisoryOnceInTheClusterWhenOtherFindingsAreRepeated() throws IOException {
+        List<FindingReport> list =
+                List.of(
+                        finding("ipam", "ClaimDenied", "10.32.0.1", "denied"),
+                        finding("hardening", "NoPassword", "--password-file", "open"));
+        for (String node : List.of("n1", "n2")) {
+            FindingEvents events = events();
+            for (int second : List.of(0, 3, 4_000, 8_000)) {
+                events.follow(node, list, at(second));
+            }
+        }
+        assertEquals(
+                List.of("denied: fix it", "denied: fix it", "open: fix it"),
+                messages().stream().sorted().toList());
+        assertEquals(2 * (3 + 1), api.asked().size(), "a node sends an advisory only once");
+    }
+
+    @Test
     void shouldGiveACloneItsOwnEventWhenOthersHaveReportedIt() throws IOException {
         for (String node : List.of("n1", "n2", "clone")) {
             Finding finding =

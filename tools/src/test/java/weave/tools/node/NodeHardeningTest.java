@@ -31,6 +31,7 @@ class NodeHardeningTest {
     @ParameterizedTest
     @CsvSource({
         "--no-dns, NoPassword ControlApiOpen ContainerPeersAllowed",
+        "--password= --http-read-only, PasswordEmpty NoPassword ContainerPeersAllowed",
         "--password=swordfish, ProtocolVersion1Allowed ControlApiOpen ContainerPeersAllowed",
         "--password-file=/x --http-read-only, ProtocolVersion1Allowed ContainerPeersAllowed",
         "--http-addr=/run/weave.sock, NoPassword ContainerPeersAllowed",
