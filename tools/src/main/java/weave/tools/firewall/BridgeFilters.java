@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import weave.kernel.link.Links;
 import weave.kernel.netfilter.BaseChain;
 import weave.kernel.netfilter.BridgeNetfilter;
@@ -133,27 +134,37 @@ public final class BridgeFilters implements WatchedFilters {
 
     /** Where rules of ours may be, which only the program shows in a form that we know. */
     private Optional<String> ofIptablesNft() {
-        boolean hasFilter = false;
-        boolean hasNat = false;
+        Set<String> tables = new TreeSet<>();
         for (BaseChain chain : BaseChain.of(NFPROTO_IPV4)) {
             if (chain.decides() && BRIDGED.contains(chain.hook())) {
-                boolean isFilter = isNamed(chain, "filter", "FORWARD");
-                boolean isNat = isNamed(chain, "nat", "POSTROUTING");
-                if (!isFilter && !isNat) {
+                boolean mayBeOurs =
+                        isNamed(chain, "filter", "FORWARD")
+                                || isNamed(chain, "nat", "POSTROUTING")
+                                || mayRefusePeers(chain);
+                if (!mayBeOurs) {
                     return Optional.of(text(chain));
                 }
-                hasFilter |= isFilter;
-                hasNat |= isNat;
+                tables.add(chain.table());
             }
         }
+        return ofTables("iptables-nft", List.copyOf(tables));
+    }
+
+    private Optional<String> ofIp6tablesNft() {
         List<String> tables = new ArrayList<>();
-        if (hasFilter) {
-            tables.add("filter");
+        for (BaseChain chain : BaseChain.of(NFPROTO_IPV6)) {
+            if (chain.decides() && BRIDGED.contains(chain.hook())) {
+                if (!mayRefusePeers(chain)) {
+                    return Optional.of(text(chain));
+                }
+                tables.add(chain.table());
+            }
         }
-        if (hasNat) {
-            tables.add("nat");
-        }
-        return ofTables("iptables-nft", tables);
+        return ofTables("ip6tables-nft", tables);
+    }
+
+    private static boolean mayRefusePeers(BaseChain chain) {
+        return isNamed(chain, ContainerPeerRules.TABLE, "FORWARD");
     }
 
     private static boolean isNamed(BaseChain chain, String table, String name) {
@@ -163,8 +174,8 @@ public final class BridgeFilters implements WatchedFilters {
     private Optional<String> ofIpv6() {
         String setting = "bridge-nf-call-ip6tables is on, and ";
         return decidingIn(NFPROTO_INET)
-                .or(() -> decidingIn(NFPROTO_IPV6))
                 .map(BridgeFilters::text)
+                .or(this::ofIp6tablesNft)
                 .or(() -> ofTables("ip6tables-legacy", Iptables.legacyTablesOfIpv6()))
                 .map(where -> setting + where + " has rules");
     }
@@ -192,7 +203,10 @@ public final class BridgeFilters implements WatchedFilters {
             SavedRules saved = Iptables.saved(program, table);
             for (String chain : CHAINS) {
                 Set<String> ours = HostRules.ours(saved, table, chain, dockerBridge);
-                boolean isForeign = !ours.containsAll(saved.rules(chain));
+                boolean isForeign =
+                        saved.rules(chain).stream()
+                                .anyMatch(rule ->
+                                        !ours.contains(rule) && !ContainerPeerRules.isJump(rule));
                 boolean drops =
                         saved.drops(chain)
                                 && !saved.rules(chain).contains(HostRules.accepting(bridge));

@@ -12,6 +12,7 @@ import weave.core.fastdp.VxlanLayout;
 import weave.core.peer.PeerName;
 import weave.core.port.TapPort;
 import weave.core.tuning.Tuning;
+import weave.gossip.mesh.Transport;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.tools.attach.SwitchPorts;
@@ -30,6 +31,7 @@ import weave.tools.host.WeaveBridge;
  * @param tuning as the operator has it, with no more queues than the uplink can serve
  * @param datapath empty in a rehearsal, which leaves the host alone
  * @param watch looks after the bridge and what is on it; empty in a rehearsal
+ * @param confinement empty if containers may reach the mesh's ports
  * @param hasAdoptedBridge whether the bridge existed before this start
  */
 record HostSide(
@@ -39,6 +41,7 @@ record HostSide(
         NodeUplink uplink,
         Optional<NodeDatapath> datapath,
         Optional<BridgeWatch> watch,
+        Optional<NodeConfinement> confinement,
         boolean hasAdoptedBridge) {
     private static final Logger LOG = System.getLogger("weaved");
 
@@ -62,6 +65,11 @@ record HostSide(
             tap.reopen(tuning);
         }
         boolean isAdopted = Links.isThere(config.bridge());
+        // Before the datapath: its VXLAN device is the first to listen.
+        Optional<NodeConfinement> confinement = NodeConfinement.open(config, closer);
+        if (confinement.isPresent() && !isAdopted) {
+            closer.addUndoing(() -> NodeConfinement.remove(config.bridge()));
+        }
         ContainerSwitch bridge = NodeBridge.claim(config, self);
         closer.addUndoing(bridge::unclaim);
         NodeDatapath datapath = openDatapath(config, self, tapName, uplink, closer, bridge);
@@ -75,6 +83,7 @@ record HostSide(
                 uplink,
                 Optional.of(datapath),
                 Optional.of(watch),
+                confinement,
                 isAdopted);
     }
 
@@ -85,6 +94,7 @@ record HostSide(
                 List.of(port),
                 tuning,
                 new NodeUplink(Optional.empty(), ""),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 false);
@@ -118,7 +128,13 @@ record HostSide(
                 uplink,
                 datapath.map(one -> one.withPorts(other.apply(one.ports()))),
                 watch,
+                confinement,
                 hasAdoptedBridge);
+    }
+
+    /** The transport for the mesh: with {@code --refuse-container-peers} it refuses containers. */
+    Transport screening(Transport transport) {
+        return confinement.map(one -> one.screening(transport)).orElse(transport);
     }
 
     /** What of the kernel carries frames; empty if user space carries them all. */

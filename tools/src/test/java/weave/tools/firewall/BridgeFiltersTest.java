@@ -54,6 +54,10 @@ class BridgeFiltersTest extends FiltersOnHost<BridgeFilters> {
                 "ip6tables-nft -F",
                 "bridge-nf-call-ip6tables is on, and chain FORWARD of table ip6 filter has rules");
         assertFilters(
+                "ip6tables-nft -t mangle -A FORWARD -p udp --dport 7 -j DROP",
+                "ip6tables-nft -t mangle -F",
+                "chain FORWARD of table mangle (ip6tables-nft) has rules");
+        assertFilters(
                 "iptables-legacy -t mangle -A FORWARD -p udp --dport 7 -j DROP",
                 "iptables-legacy -t mangle -F",
                 "chain FORWARD of table mangle (iptables-legacy) has rules");
@@ -61,6 +65,15 @@ class BridgeFiltersTest extends FiltersOnHost<BridgeFilters> {
                 "iptables-legacy -P FORWARD DROP",
                 "iptables-legacy -P FORWARD ACCEPT",
                 "chain FORWARD of table filter (iptables-legacy)");
+    }
+
+    @Test
+    void shouldNotCountTheRulesThatRefuseContainersAsPeers() throws Exception {
+        ContainerBridges bridges = new ContainerBridges("weave", "docker0");
+        try (var firewall = host.call(() -> ContainerPeerFirewall.start(bridges, 6783))) {
+            assertEquals(Optional.empty(), firewall.failure());
+            assertEquals("", reason());
+        }
     }
 
     @Test
