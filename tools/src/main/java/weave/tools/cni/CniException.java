@@ -16,6 +16,7 @@ final class CniException extends RuntimeException {
     static final int TAKEN = 100;
 
     static final int MISSING = 101;
+    static final int NOT_PERMITTED = 102;
     static final int INTERNAL = 999;
 
     private static final long serialVersionUID = 1L;

@@ -261,7 +261,9 @@ final class CniNetwork {
     }
 
     private NetworkWish wish(CniCall call) {
-        return NetworkWish.of(call, to.bridge(), pool.defaultSubnet());
+        NetworkWish wish = NetworkWish.of(call, to.bridge(), pool.defaultSubnet());
+        to.annotations().require(call, wish.addresses(), pool.range());
+        return wish;
     }
 
     private static CniResult.Interface end(VethEnd end, int mtu, String sandbox) {

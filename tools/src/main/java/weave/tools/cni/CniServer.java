@@ -34,8 +34,9 @@ public final class CniServer implements AutoCloseable {
      * @param bridge its name
      * @param ports how they become its ports
      * @param mtu of these, in bytes
+     * @param annotations limits the addresses that pods choose
      */
-    public record Switch(String bridge, HostEnds ports, int mtu) {}
+    public record Switch(String bridge, HostEnds ports, int mtu, AnnotationCheck annotations) {}
 
     /**
      * Begins, after a look at what happened while nobody answered.

@@ -1,5 +1,6 @@
 package weave.tools.flags;
 
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The flags that limit what containers and pods may do, as they were given. */
@@ -12,7 +13,17 @@ final class ConfinementOptions {
             description = "Refuse mesh connections and tunnel packets that come from containers.")
     boolean refusesPeers;
 
+    @Option(
+            names = AnnotationLimits.FLAG,
+            paramLabel = "<list>",
+            description =
+                    "Addresses and subnets that pods may choose by annotation: none, or a list of"
+                            + " range, any and CIDRs, each for all pods or after <namespace>=. For"
+                            + " example: range,infra=198.51.100.0/24 [any]")
+    String annotations;
+
     ConfinementSettings settings() {
-        return new ConfinementSettings(refusesPeers);
+        return new ConfinementSettings(
+                refusesPeers, Optional.ofNullable(annotations).map(AnnotationLimits::parse));
     }
 }

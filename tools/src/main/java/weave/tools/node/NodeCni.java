@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import weave.tools.attach.AddressPool;
 import weave.tools.attach.ContainerListener;
 import weave.tools.attach.HostEnds;
+import weave.tools.cni.AnnotationCheck;
 import weave.tools.cni.CniServer;
 import weave.tools.cni.PodNames;
+import weave.tools.findings.Finding;
+import weave.tools.flags.AnnotationLimits;
 import weave.tools.http.Request;
 import weave.tools.http.Response;
 import weave.tools.http.Routes;
@@ -30,6 +34,7 @@ final class NodeCni implements Service {
     private final AddressPool pool;
     private final PodNames pods;
     private final ContainerListener listener;
+    private final AnnotationCheck annotations;
     private Optional<CniServer> server = Optional.empty();
     private boolean isClosed;
     private volatile String trouble;
@@ -49,6 +54,7 @@ final class NodeCni implements Service {
         this.pool = pool;
         this.pods = pods;
         this.listener = listener;
+        this.annotations = new AnnotationCheck(parts.config().confinement().annotations());
     }
 
     @Override
@@ -117,7 +123,8 @@ final class NodeCni implements Service {
         server =
                 Optional.of(
                         CniServer.listen(
-                                new CniServer.Switch(bridge, ports, parts.config().mtu()),
+                                new CniServer.Switch(
+                                        bridge, ports, parts.config().mtu(), annotations),
                                 pool,
                                 pods,
                                 host.exposures(),
@@ -128,6 +135,23 @@ final class NodeCni implements Service {
     @Override
     public Report addTo(Report report) {
         return report.withHost(report.host().with(pods.all()));
+    }
+
+    @Override
+    public List<Finding> findings() {
+        boolean hasPods =
+                parts.config().kubernetes().isPresent() || annotations.hasSeenAnnotations();
+        if (!hasPods || parts.config().confinement().annotations().isPresent()) {
+            return List.of();
+        }
+        return List.of(
+                Finding.warn(
+                        "AddressAnnotationsUnlimited",
+                        AnnotationLimits.FLAG,
+                        "any pod can take any address by annotation, also outside the range",
+                        "add "
+                                + AnnotationLimits.FLAG
+                                + "=range to the DaemonSet's EXTRA_ARGS, or to weaved.conf"));
     }
 
     @Override

@@ -1,0 +1,78 @@
+package weave.tools.cni;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Optional;
+import weave.gossip.ipam.Cidr;
+import weave.tools.attach.AddressRequest;
+import weave.tools.flags.AnnotationLimits;
+
+/**
+ * Applies {@code --address-annotations}. Whoever creates a pod writes its annotations; addresses
+ * from the network configuration are the operator's, and are not limited.
+ */
+public final class AnnotationCheck {
+    private final Optional<AnnotationLimits> limits;
+    private volatile boolean hasSeenAnnotations;
+
+    /**
+     * @param limits empty to allow everything
+     */
+    public AnnotationCheck(Optional<AnnotationLimits> limits) {
+        this.limits = limits;
+    }
+
+    /** Whether a runtime has passed a pod's annotations, of any kind. */
+    public boolean hasSeenAnnotations() {
+        return hasSeenAnnotations;
+    }
+
+    /**
+     * @param requests the addresses that the call results in
+     * @param range the allocation range; empty if there is none
+     * @throws CniException if annotations chose them, and the pod's namespace may not
+     */
+    void require(CniCall call, List<AddressRequest> requests, Optional<Cidr> range) {
+        JsonNode annotations =
+                call.configuration().at("/runtimeConfig/io.kubernetes.cri.pod-annotations");
+        if (annotations.isObject()) {
+            hasSeenAnnotations = true;
+        }
+        Optional<String> annotation =
+                List.of(NetworkWish.ADDRESS_ANNOTATION, NetworkWish.SUBNET_ANNOTATION).stream()
+                        .filter(name -> !annotations.path(name).asText("").isBlank())
+                        .findFirst();
+        if (limits.isEmpty() || annotation.isEmpty()) {
+            return;
+        }
+        String namespace = call.arguments().getOrDefault("K8S_POD_NAMESPACE", "");
+        for (AddressRequest request : requests) {
+            if (request instanceof AddressRequest.Given(Cidr address)
+                    && !limits.get().allowsAddress(namespace, address, range)) {
+                throw refusal(annotation.get(), namespace, address, range);
+            }
+            if (request instanceof AddressRequest.InSubnet(Cidr subnet)
+                    && !limits.get().allowsSubnet(namespace, subnet, range)) {
+                throw refusal(annotation.get(), namespace, subnet, range);
+            }
+        }
+    }
+
+    private CniException refusal(
+            String annotation, String namespace, Cidr chosen, Optional<Cidr> range) {
+        List<String> allowed = limits.orElseThrow().subnets(namespace, range);
+        return new CniException(
+                CniException.NOT_PERMITTED,
+                ("annotation %s: %s is not allowed: %s may choose %s; change or remove the"
+                                + " annotation, or add %s to weaved's %s")
+                        .formatted(
+                                annotation,
+                                chosen,
+                                namespace.isEmpty() ? "pods" : "pods of namespace " + namespace,
+                                allowed.isEmpty()
+                                        ? "no address"
+                                        : "only within " + String.join(", ", allowed),
+                                (namespace.isEmpty() ? "" : namespace + "=") + chosen.network(),
+                                AnnotationLimits.FLAG));
+    }
+}
