@@ -59,6 +59,7 @@ metadata:
   labels: {name: weave-net}
 rules:
 # Which peer runs on which node, and whose turn it is to look after addresses of those that are gone.
+# Also the record of the safeguards that the installation began with.
 - apiGroups: [""]
   resources: [configmaps]
   resourceNames: [weave-net]
@@ -125,6 +126,7 @@ spec:
         - {name: EXPECT_NPC, value: "1"}
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+        # For older images, so that a rollback stays encrypted. This one reads the volume "passwords".
         - name: WEAVE_PASSWORD
           valueFrom: {secretKeyRef: {name: weave-passwd, key: weave-passwd, optional: true}}
         # What a privileged container has beyond that stays out: devices, and the other half of root's rights.
@@ -180,6 +182,7 @@ spec:
         - {name: programs, mountPath: /opt/cni/bin}
         - {name: configuration, mountPath: /etc/cni/net.d}
         - {name: machine-id, mountPath: /etc/machine-id, readOnly: true}
+        - {name: passwords, mountPath: /etc/weave/passwords, readOnly: true}
         - {name: modules, mountPath: /lib/modules, readOnly: true}
       volumes:
       - {name: socket, hostPath: {path: /run/weave, type: DirectoryOrCreate}}
@@ -190,4 +193,5 @@ spec:
       - {name: programs, hostPath: {path: /opt/cni/bin, type: DirectoryOrCreate}}
       - {name: configuration, hostPath: {path: /etc/cni/net.d, type: DirectoryOrCreate}}
       - {name: machine-id, hostPath: {path: /etc/machine-id, type: FileOrCreate}}
+      - {name: passwords, secret: {secretName: weave-passwd, optional: true, defaultMode: 256}}
       - {name: modules, hostPath: {path: /lib/modules}}

@@ -24,13 +24,17 @@ final class KubernetesArguments {
             if (!Arguments.isEmpty(options.reclaimAfter)) {
                 throw new UsageException(RECLAIM + ": want --kubernetes, too");
             }
+            if (options.hasSafeguards) {
+                throw new UsageException("--cluster-safeguards: want --kubernetes, too");
+            }
             return Optional.empty();
         }
         return Optional.of(
                 new KubernetesSettings(
                         file(options.kubeconfig),
                         Optional.ofNullable(environment.variable("NODE_NAME")),
-                        reclaimAfter(options.reclaimAfter)));
+                        reclaimAfter(options.reclaimAfter),
+                        options.hasSafeguards));
     }
 
     /** Less would take the addresses of nodes that only boot. */

@@ -27,4 +27,15 @@ final class KubernetesOptions {
                     "How long a node that is not removed may be away before the others take over"
                             + " its addresses. [for ever]")
     String reclaimAfter;
+
+    @Option(
+            names = "--cluster-safeguards",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description =
+                    "Apply the security flags that the cluster's installation began with, as"
+                            + " recorded in the ConfigMap weave-net. Flags given here override"
+                            + " them.")
+    boolean hasSafeguards;
 }

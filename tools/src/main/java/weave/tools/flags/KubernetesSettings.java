@@ -11,6 +11,10 @@ import java.util.Optional;
  * @param node the name of the node that this host is; empty to find it by its addresses
  * @param reclaimAfter how long a node may be away before others take its addresses over; zero if
  *     only nodes that were removed lose them
+ * @param hasSafeguards whether the cluster's installation record adds flags
  */
 public record KubernetesSettings(
-        Optional<Path> kubeconfig, Optional<String> node, Duration reclaimAfter) {}
+        Optional<Path> kubeconfig,
+        Optional<String> node,
+        Duration reclaimAfter,
+        boolean hasSafeguards) {}

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 
 /** Small objects that all daemons of a cluster read and change, each called the same. */
@@ -40,12 +41,17 @@ final class SharedObjects {
 
     /** What there is; it is made if there is none. */
     JsonNode read() throws IOException {
+        return read(Map.of());
+    }
+
+    /** The same; one that is created has these annotations from the start. */
+    JsonNode read(Map<String, String> annotations) throws IOException {
         Optional<JsonNode> present = api.find(folder + "/" + NAME, JSON::readTree);
         if (present.isPresent()) {
             return present.get();
         }
         try {
-            return make();
+            return make(annotations);
         } catch (ApiException refused) {
             // Others begin at the same time.
             if (refused.status() != ApiException.CONFLICT) {
@@ -55,12 +61,14 @@ final class SharedObjects {
         }
     }
 
-    private JsonNode make() throws IOException {
+    private JsonNode make(Map<String, String> annotations) throws IOException {
         ObjectNode made = JsonNodeFactory.instance.objectNode();
         made.put("apiVersion", apiVersion)
                 .put("kind", kind)
                 .putObject("metadata")
                 .put("name", NAME);
+        annotations.forEach(
+                (name, value) -> made.withObject("/metadata/annotations").put(name, value));
         return api.send("POST", folder, "application/json", made.toString(), JSON::readTree);
     }
 

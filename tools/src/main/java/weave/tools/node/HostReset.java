@@ -33,7 +33,13 @@ public final class HostReset {
     private static final String LEFT = "reset.left";
 
     private static final List<String> FILES =
-            List.of("state.db", "state.db.new", "counters", LEFT, StateLock.FILE);
+            List.of(
+                    "state.db",
+                    "state.db.new",
+                    "counters",
+                    ClusterSafeguardsCache.FILE,
+                    LEFT,
+                    StateLock.FILE);
 
     private HostReset() {}
 
@@ -86,6 +92,7 @@ public final class HostReset {
         left.addAll(NodeEncryption.remove(config.bridge()));
         left.addAll(removeLinks(config.bridge()));
         left.addAll(removeRules(config));
+        left.addAll(NodeConfinement.remove(config.bridge()));
         left.addAll(removeFiles(config.databasePrefix()));
         if (left.isEmpty()) {
             LOG.log(

@@ -2,6 +2,7 @@ package weave.tools.node;
 
 import java.io.IOException;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,7 @@ final class NodeCluster implements Service {
     private final KubernetesSettings settings;
     private final ClusterPeers peers;
     private final ApiClient api;
+    private final Optional<ClusterSafeguards> safeguards;
     private final ClusterDuties duties;
     private final ClusterEvents events;
     private volatile Map<String, ClusterNode> nodes = Map.of();
@@ -49,6 +51,7 @@ final class NodeCluster implements Service {
         this.settings = settings;
         this.peers = new ClusterPeers(parts.store(), parts.mesh(), parts.loop());
         this.api = api;
+        this.safeguards = ClusterSafeguards.of(parts.config());
         String self = parts.name().toString();
         NodeVoice voice = new NodeVoice(api, Clock.systemUTC());
         this.events = new ClusterEvents(voice, findings, parts.loop());
@@ -62,6 +65,8 @@ final class NodeCluster implements Service {
 
     /** Compares the daemon's settings with the cluster's. */
     private List<Finding> look(NodeParts parts) throws IOException {
+        // Before the reclaimer, which would recreate a deleted ConfigMap without the record.
+        safeguards.ifPresent(ClusterSafeguards::refresh);
         if (parts.config().ipam().isEmpty()) {
             return List.of();
         }
@@ -145,7 +150,9 @@ final class NodeCluster implements Service {
 
     @Override
     public List<Finding> findings() {
-        return duties.findings();
+        List<Finding> all = new ArrayList<>(duties.findings());
+        safeguards.ifPresent(record -> all.addAll(record.findings()));
+        return all;
     }
 
     @Override

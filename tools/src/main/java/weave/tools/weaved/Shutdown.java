@@ -65,6 +65,24 @@ final class Shutdown {
     }
 
     /**
+     * Waits until the node ends, or until it is outdated.
+     *
+     * @return whether it is outdated; it is then closed, and another one may start
+     */
+    boolean closeIf(CompletableFuture<Void> outdated, Node node) {
+        CompletableFuture<Ending> ending =
+                CompletableFuture.supplyAsync(node::awaitEnding, Thread::startVirtualThread);
+        CompletableFuture.anyOf(ending, outdated).join();
+        if (ending.isDone()) {
+            return false;
+        }
+        // A signal must not close it a second time, concurrently.
+        start = null;
+        node.close();
+        return true;
+    }
+
+    /**
      * Lets the node run. Returns when it has ended by itself or was told to, and is closed.
      *
      * @return the exit status

@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.tools.flags.Environment;
 import weave.tools.flags.Flags;
@@ -12,6 +15,7 @@ import weave.tools.flags.Task;
 import weave.tools.flags.UsageException;
 import weave.tools.host.HostException;
 import weave.tools.log.LineLog;
+import weave.tools.node.ClusterSafeguards;
 import weave.tools.node.HostReset;
 import weave.tools.node.Node;
 import weave.tools.node.NodeName;
@@ -61,7 +65,7 @@ public final class Weaved {
                     return reset(flags.config(environment));
                 }
                 case RUN -> {
-                    return start(flags.config(environment), flags);
+                    return start(flags.config(environment), flags, arguments);
                 }
             }
             return OK;
@@ -84,20 +88,51 @@ public final class Weaved {
         return HostReset.runAlone(config).isEmpty() ? OK : FAILED;
     }
 
-    private int start(NodeConfig config, Flags flags) {
-        LineLog.configure(config.logLevel());
+    private int start(NodeConfig given, Flags givenFlags, String[] arguments) {
+        LineLog.configure(given.logLevel());
         Logger log = System.getLogger("weaved");
         try {
-            Node node = shutdown.start(config, () -> greet(log, config, flags));
-            ServiceManager.of(environment.variables()).tellReady(node::isAlive);
-            Thrift.begin();
-            return shutdown.await(node, config);
+            Optional<ClusterSafeguards> safeguards = ClusterSafeguards.of(given);
+            if (safeguards.isEmpty()) {
+                Node node = shutdown.start(given, () -> greet(log, given, givenFlags));
+                announce(node::isAlive);
+                return shutdown.await(node, given);
+            }
+            return runSafeguarded(log, safeguards.get(), arguments);
         } catch (HostException | IOException e) {
             log.log(Level.ERROR, e.getMessage());
         } catch (RuntimeException | InterruptedException e) {
             log.log(Level.ERROR, "cannot go on", e);
         }
         return FAILED;
+    }
+
+    /** Runs the node with the cluster's safeguards, and restarts it if they were provisional. */
+    private int runSafeguarded(Logger log, ClusterSafeguards safeguards, String[] arguments)
+            throws IOException, InterruptedException {
+        AtomicReference<Node> running = new AtomicReference<>();
+        while (true) {
+            ClusterSafeguards.Choice choice = safeguards.choose();
+            // The last of a repeated flag counts, so the operator's override the cluster's.
+            Flags flags =
+                    Flags.parse(
+                            Stream.concat(choice.flags().stream(), Stream.of(arguments))
+                                    .toArray(String[]::new));
+            NodeConfig config = flags.config(environment);
+            Node node = shutdown.start(config, () -> greet(log, config, flags));
+            if (running.getAndSet(node) == null) {
+                announce(patience -> running.get().isAlive(patience));
+            }
+            if (!shutdown.closeIf(choice.outdated(), node)) {
+                return shutdown.await(node, config);
+            }
+            log.log(Level.INFO, "Restarting with the safeguards that the cluster has recorded");
+        }
+    }
+
+    private void announce(ServiceManager.Life life) {
+        ServiceManager.of(environment.variables()).tellReady(life);
+        Thrift.begin();
     }
 
     private static void greet(Logger log, NodeConfig config, Flags flags) {

@@ -34,6 +34,7 @@ class KubernetesArgumentsTest {
     @CsvSource({
         "--kubeconfig=/x,",
         "--reclaim-after=24h,",
+        "--cluster-safeguards,",
         "--kubernetes,--reclaim-after=9m",
         "--kubernetes,--reclaim-after=soon"
     })

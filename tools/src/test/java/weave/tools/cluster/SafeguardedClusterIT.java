@@ -1,0 +1,54 @@
+package weave.tools.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import weave.testkit.Await;
+import weave.tools.flags.Safeguards;
+
+/** The cluster is a new installation: weave.yaml alone turns the safeguards on. */
+@InCluster
+class SafeguardedClusterIT {
+    private static void createPod(Workspace space, String name, String address) {
+        space.apply(
+                """
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: %s, annotations: {weaved.org/address: %s}}
+                spec:
+                  nodeName: node2
+                  terminationGracePeriodSeconds: 1
+                  containers: [{name: main, image: "%s"}]
+                """
+                        .formatted(name, address, Cluster.IMAGE));
+    }
+
+    @Test
+    void shouldRecordTheSafeguardsAndApplyThemOnEveryNode(Cluster cluster) {
+        String annotation = "jsonpath={.metadata.annotations.weaved\\.org/safeguards}";
+        assertEquals(
+                Safeguards.ALL,
+                cluster.kubectl("-n kube-system get configmap weave-net -o " + annotation));
+        for (int node : List.of(1, 2, 3)) {
+            String rules = cluster.onNode(node, "iptables -t mangle -S");
+            assertTrue(rules.contains("-A FORWARD -j WEAVE-PEERS"), rules);
+        }
+    }
+
+    @Test
+    void shouldRefuseAPodWhenItChoosesAnAddressOutsideTheRange(Cluster cluster) throws IOException {
+        try (Workspace space = new Workspace(cluster, "annotations")) {
+            createPod(space, "outside", "198.51.100.7/24");
+            createPod(space, "inside", "10.47.200.7");
+            assertEquals("10.47.200.7", space.pod("inside").address());
+            Await.until(
+                    () -> "an event gives the reason: " + space.kubectl("get events"),
+                    Endpoint.SOON,
+                    () -> space.kubectl("get events").contains("198.51.100.7/24 is not allowed"));
+            assertEquals("", space.kubectl("get pod outside -o jsonpath={.status.podIP}"));
+        }
+    }
+}
