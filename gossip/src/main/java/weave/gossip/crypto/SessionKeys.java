@@ -61,8 +61,8 @@ public final class SessionKeys {
     }
 
     /**
-     * Shows that one end of a connection knows a password. It is valid for no other connection,
-     * and cannot be reflected to its sender.
+     * Shows that one end of a connection knows a password. It is valid for no other connection, and
+     * cannot be reflected to its sender.
      */
     public static byte[] proof(byte[] proofKey, boolean byDialler, byte[] password) {
         try {

@@ -182,10 +182,12 @@ final class Introducer {
         if (done.sessionKey() != null) {
             PeerName self = parts.config().name();
             PeerName remote = done.remote().name();
-            introduction.featuresKey().ifPresent(key -> {
-                parts.config().sessions().featuresSealed(publicKey, key);
-                Arrays.fill(key, (byte) 0);
-            });
+            introduction
+                    .featuresKey()
+                    .ifPresent(key -> {
+                        parts.config().sessions().featuresSealed(publicKey, key);
+                        Arrays.fill(key, (byte) 0);
+                    });
             parts.config()
                     .sessions()
                     .begun(

@@ -28,8 +28,8 @@ import weave.tools.host.HostException;
  *   "IPv4","FROM","TO","0xSPI","AES-GCM with 16 octet ICV [RFC4106]","0xKEY","NULL",""
  * </pre>
  *
- * The last form is that of Wireshark's own file {@code esp_sa}. Whatever happens to the file
- * later, connections do not notice.
+ * The last form is that of Wireshark's own file {@code esp_sa}. Whatever happens to the file later,
+ * connections do not notice.
  */
 public final class KeyLog implements SessionListener, AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved");

@@ -222,7 +222,7 @@ public final class Node implements AutoCloseable {
                                 shortId.current(),
                                 keyLog.map(NodeKeyLog::sessions).orElse(SessionListener.NONE)),
                         loop,
-                        new NettyTransport(loop),
+                        host.screening(new NettyTransport(loop)),
                         overlays(ciphers),
                         routes,
                         new SecureRandom());
@@ -264,6 +264,7 @@ public final class Node implements AutoCloseable {
         services.add("passwords", () -> Optional.of(passwords));
         services.add("key log", () -> keyLog);
         host.uplink().addTo(services, config);
+        services.add("confinement", host::confinement);
         services.add("state", () -> Optional.of(new NodeDisk(store)));
         NodeIdentity identity = new NodeIdentity(parts);
         services.add("identity", () -> Optional.of(identity));

@@ -60,7 +60,9 @@ public final class PasswordPage {
                                 name,
                                 peer.hybrid() ? "x25519+ml-kem-768" : "x25519",
                                 String.join(", ", peer.labels())
-                                        + (peer.sendsProofs() ? "" : " (changes by restart only)")));
+                                        + (peer.sendsProofs()
+                                                ? ""
+                                                : " (changes by restart only)")));
             }
         }
         return table(rows);

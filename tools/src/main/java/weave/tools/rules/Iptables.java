@@ -86,6 +86,13 @@ public final class Iptables {
         return Optional.of(nftCount > legacyCount ? nft : new Iptables(entrance, LEGACY, true));
     }
 
+    /**
+     * The programs of the same set for IPv6. Their {@link #mark} does not cover ip6tables-legacy.
+     */
+    public Iptables forIpv6() {
+        return new Iptables(entrance, program.replace(DEFAULT, "ip6tables"), isLegacy);
+    }
+
     /** Reads a table; one that does not exist yet is empty. */
     public SavedRules save(String table) {
         return SavedRules.parse(run("", program + "-save", "-t", table));
