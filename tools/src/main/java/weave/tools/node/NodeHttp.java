@@ -53,7 +53,7 @@ final class NodeHttp {
         Routes pages = new Routes(numbers);
         ReportRoutes.addTo(pages, report);
         Routes control = new Routes(pages);
-        StopRoutes.addTo(control, HostReset.leftFile(config), stop::accept);
+        StopRoutes.addTo(control, HostReset.leftFile(config), stop);
         services.addRoutes(control);
         serveApi(findings.observing(control), pages);
         if (!config.statusAddress().equals(config.httpAddress())) {
