@@ -43,6 +43,7 @@ final class ProxyArguments {
                         given.isEmpty()
                                 ? List.of(byDefault(environment))
                                 : given.stream().map(ProxyArguments::address).distinct().toList(),
+                        !given.isEmpty(),
                         tls(options),
                         !options.noDefaultAddress,
                         !options.noRewriteHosts,

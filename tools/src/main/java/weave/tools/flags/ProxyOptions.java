@@ -112,6 +112,8 @@ final class ProxyOptions {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: do not take over the TLS flags that dockerd runs with.")
+            description =
+                    "Proxy: serve TCP clients without TLS, whatever dockerd requires. Any client"
+                            + " then has root on this host.")
     boolean noDetectTls;
 }

@@ -10,6 +10,7 @@ import weave.tools.http.HttpAddress;
  * How the proxy in front of Docker works.
  *
  * @param addresses where it listens, never empty
+ * @param isAddressGiven whether the operator has chosen them with {@code -H}
  * @param attachesByDefault whether containers without WEAVE_CIDR are attached, too
  * @param rewritesHosts whether {@code /etc/hosts} of a container has its address on the switch
  * @param hasMulticastRoute whether containers send multicast to the switch
@@ -22,6 +23,7 @@ import weave.tools.http.HttpAddress;
  */
 public record ProxySettings(
         List<HttpAddress> addresses,
+        boolean isAddressGiven,
         Tls tls,
         boolean attachesByDefault,
         boolean rewritesHosts,

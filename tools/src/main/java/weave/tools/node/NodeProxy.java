@@ -3,9 +3,12 @@ package weave.tools.node;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import weave.tools.api.ProxyRoutes;
+import weave.tools.findings.Finding;
 import weave.tools.flags.ProxySettings;
 import weave.tools.host.HostException;
 import weave.tools.http.HttpAddress;
@@ -24,6 +27,11 @@ final class NodeProxy implements Service {
     private final ProxySettings settings;
     private final HttpAddress docker;
     private final Changes changes;
+    private final List<HttpAddress.Tcp> tcp;
+
+    /** Empty if the flags decide about TLS, or there is no TCP address. */
+    private final Optional<DockerdTls> dockerd;
+
     private volatile DockerProxy proxy;
     private volatile String trouble;
 
@@ -31,6 +39,20 @@ final class NodeProxy implements Service {
         this.settings = settings;
         this.docker = docker;
         this.changes = changes;
+        this.tcp =
+                settings.addresses().stream()
+                        .filter(HttpAddress.Tcp.class::isInstance)
+                        .map(HttpAddress.Tcp.class::cast)
+                        .toList();
+        Optional<InetAddress> implied =
+                tcp.stream()
+                        .findFirst()
+                        .filter(_ -> !settings.isAddressGiven())
+                        .map(one -> one.address().getAddress());
+        this.dockerd =
+                settings.tls().isDetected() && !tcp.isEmpty()
+                        ? Optional.of(new DockerdTls(docker, implied))
+                        : Optional.empty();
     }
 
     /**
@@ -57,7 +79,11 @@ final class NodeProxy implements Service {
     @Override
     public void begin() {
         try {
-            proxy = DockerProxy.listen(settings.addresses(), docker, tls(), changes);
+            proxy =
+                    dockerd.isPresent()
+                            ? DockerProxy.listen(
+                                    settings.addresses(), docker, dockerd.get(), changes)
+                            : DockerProxy.listen(settings.addresses(), docker, tls(), changes);
         } catch (IOException refused) {
             if (!settings.listensByDefault()) {
                 throw new HostException("--proxy: " + refused.getMessage(), refused);
@@ -69,43 +95,47 @@ final class NodeProxy implements Service {
         LOG.log(
                 Level.INFO,
                 "Listening for Docker's clients at " + String.join(", ", proxy.addresses()));
+        unauthenticated().forEach(one -> LOG.log(Level.WARNING, "proxy: " + one.message()));
     }
 
     private Optional<ClientTls> tls() throws IOException {
-        List<HttpAddress.Tcp> reachable =
-                settings.addresses().stream()
-                        .filter(HttpAddress.Tcp.class::isInstance)
-                        .map(HttpAddress.Tcp.class::cast)
-                        .toList();
-        if (reachable.isEmpty()) {
-            return Optional.empty();
-        }
-        ProxySettings.Tls tls = settings.tls().isDetected() ? DockerdTls.find() : settings.tls();
-        if (!tls.verifiesClients()) {
-            reachable.stream()
-                    .filter(tcp -> !tcp.address().getAddress().isLoopbackAddress())
-                    .forEach(tcp ->
-                            LOG.log(
-                                    Level.WARNING,
-                                    "whoever reaches tcp://"
-                                            + tcp
-                                            + " rules this host, as he may ask Docker for"
-                                            + " anything: use --tlsverify"));
-        }
-        if (!tls.isOn()) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(ClientTls.of(tls.certificate(), tls.key(), tls.authority()));
-        } catch (IOException e) {
-            throw new IOException(
-                    e.getMessage()
-                            + (tls.isDetected()
-                                    ? "; dockerd runs with it: give --tlscert and --tlskey, or"
-                                            + " --no-detect-tls"
-                                    : ""),
-                    e);
-        }
+        ProxySettings.Tls tls = settings.tls();
+        return tls.isOn() && !tcp.isEmpty()
+                ? Optional.of(ClientTls.of(tls.certificate(), tls.key(), tls.authority()))
+                : Optional.empty();
+    }
+
+    @Override
+    public List<Finding> findings() {
+        List<Finding> all = new ArrayList<>(unauthenticated());
+        dockerd.flatMap(DockerdTls::refusal)
+                .ifPresent(reason ->
+                        all.add(
+                                Finding.warn(
+                                        "ProxyTlsUnknown",
+                                        "tcp://" + tcp.getFirst(),
+                                        "TCP clients are refused until Docker's TLS settings are"
+                                                + " known: "
+                                                + reason,
+                                        "start dockerd, or give weaved --tlsverify with its"
+                                                + " certificates, or --no-detect-tls for plain"
+                                                + " TCP")));
+        return all;
+    }
+
+    private List<Finding> unauthenticated() {
+        boolean isOpen =
+                dockerd.map(DockerdTls::isUnauthenticated)
+                        .orElse(!settings.tls().verifiesClients());
+        return tcp.stream()
+                .filter(one -> isOpen && !one.address().getAddress().isLoopbackAddress())
+                .map(one ->
+                        Finding.warn(
+                                "ProxyUnauthenticated",
+                                "tcp://" + one,
+                                "any client that reaches tcp://" + one + " has root on this host",
+                                "use --tlsverify"))
+                .toList();
     }
 
     @Override

@@ -49,6 +49,10 @@ public final class ClientTls {
         }
     }
 
+    boolean verifiesClients() {
+        return verifiesClients;
+    }
+
     private static byte[] read(Path file) throws IOException {
         try {
             return Files.readAllBytes(file);

@@ -9,6 +9,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import weave.tools.http.HttpAddress;
 
 /**
@@ -38,6 +39,7 @@ final class Conversation {
     private final Wire client;
     private final HttpAddress address;
     private final Changes changes;
+    private final BooleanSupplier isAdmitted;
     private final CountDownLatch isHeard = new CountDownLatch(1);
     private final Incoming requests;
     private volatile Wire docker;
@@ -46,8 +48,10 @@ final class Conversation {
 
     /**
      * @param address where Docker listens
+     * @param isAdmitted whether the terms on which the client was accepted still hold
      */
-    Conversation(Wire client, HttpAddress address, Changes changes) {
+    Conversation(Wire client, HttpAddress address, Changes changes, BooleanSupplier isAdmitted) {
+        this.isAdmitted = isAdmitted;
         this.client = client;
         this.address = address;
         this.changes = changes;
@@ -118,10 +122,22 @@ final class Conversation {
         return requests.awaitMore() ? exchange.awaitEnd() : Exchange.Next.NOTHING;
     }
 
+    /** Checked after connecting: the socket may by now belong to a dockerd with other settings. */
     private void connect() throws IOException {
-        if (docker != null) {
-            return;
+        if (docker == null) {
+            open();
         }
+        if (!isAdmitted()) {
+            throw new MessageException(
+                    SERVICE_UNAVAILABLE, "Docker has restarted or changed its settings: try again");
+        }
+    }
+
+    boolean isAdmitted() {
+        return isAdmitted.getAsBoolean();
+    }
+
+    private void open() throws IOException {
         try {
             docker = ChannelWire.to(address);
         } catch (IOException e) {

@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import weave.tools.host.FileTrouble;
 import weave.tools.http.Access;
@@ -25,18 +26,53 @@ import weave.tools.http.SocketFile;
 final class Door implements AutoCloseable {
     private static final Path OWN_FOLDER = Path.of("/run/weave");
     private static final int BACKLOG = 4_096;
+    private static final int ROOT = 0;
     private static final String GROUP = "unix:gid";
     private static final Set<PosixFilePermission> OWNER_AND_GROUP =
             PosixFilePermissions.fromString("rw-rw----");
+    private static final Set<PosixFilePermission> OWNER_ONLY =
+            PosixFilePermissions.fromString("rw-------");
 
     private final HttpAddress address;
     private final ServerSocketChannel listener;
     private final Object fileKey;
 
+    /** The group and mode of the socket file; empty for TCP. */
+    private volatile Optional<Rights> rights;
+
+    /** Which users may connect to a socket file, besides its owner. */
+    private record Rights(int group, Set<PosixFilePermission> mode) {
+        static Optional<Rights> of(HttpAddress address) {
+            try {
+                return address instanceof HttpAddress.Unix(Path path)
+                        ? Optional.of(
+                                new Rights(
+                                        (Integer) Files.getAttribute(path, GROUP),
+                                        Files.getPosixFilePermissions(path)))
+                        : Optional.empty();
+            } catch (IOException _) {
+                return Optional.empty();
+            }
+        }
+
+        boolean include(Rights other) {
+            if (mode.contains(PosixFilePermission.OTHERS_WRITE)) {
+                return true;
+            }
+            boolean admitsGroup =
+                    other.group != ROOT && other.mode.contains(PosixFilePermission.GROUP_WRITE);
+            return !other.mode.contains(PosixFilePermission.OTHERS_WRITE)
+                    && (!admitsGroup
+                            || (group == other.group
+                                    && mode.contains(PosixFilePermission.GROUP_WRITE)));
+        }
+    }
+
     private Door(HttpAddress address, ServerSocketChannel listener, Object fileKey) {
         this.address = address;
         this.listener = listener;
         this.fileKey = fileKey;
+        this.rights = Rights.of(address);
     }
 
     /**
@@ -118,8 +154,10 @@ final class Door implements AutoCloseable {
                 Files.setPosixFilePermissions(made, Files.getPosixFilePermissions(socket));
                 return;
             } catch (FileSystemException _) {
-                // Docker is not there yet.
+                // Docker has not started, so its group is not known yet.
             }
+            Files.setPosixFilePermissions(made, OWNER_ONLY);
+            return;
         }
         try {
             Object group =
@@ -131,6 +169,39 @@ final class Door implements AutoCloseable {
             // There is no such group: root alone.
         }
         Files.setPosixFilePermissions(made, OWNER_AND_GROUP);
+    }
+
+    /**
+     * Gives the socket file the group and mode that Docker's has now: Docker may have started after
+     * the proxy, or again with another {@code --group}.
+     *
+     * @return whether Docker's socket exists and this one already matched it; true for TCP
+     */
+    synchronized boolean follow(HttpAddress docker) {
+        Optional<Rights> wanted = Rights.of(docker);
+        boolean isSettled = isTcp() || wanted.equals(rights);
+        try {
+            if (address instanceof HttpAddress.Unix(Path path)
+                    && wanted.isPresent()
+                    && !wanted.equals(rights)
+                    && key(path).equals(fileKey)) {
+                Files.setPosixFilePermissions(path, OWNER_ONLY);
+                admit(path, docker);
+                rights = Rights.of(address);
+            }
+        } catch (IOException _) {
+            // Clients that Docker would refuse are refused by their admission.
+        }
+        return isSettled || !(docker instanceof HttpAddress.Unix);
+    }
+
+    /** The terms for a client of the socket file that has just been accepted. */
+    Admission admission(HttpAddress docker) {
+        Optional<Rights> granted = rights;
+        follow(docker);
+        return new Admission(
+                Optional.empty(),
+                () -> Rights.of(docker).flatMap(now -> granted.map(now::include)).orElse(true));
     }
 
     private static Object key(Path path) throws IOException {

@@ -189,6 +189,7 @@ class CreationTest {
     private ProxySettings settings(Optional<String> label, String match, String replacement) {
         return new ProxySettings(
                 List.of(),
+                true,
                 ProxySettings.Tls.OFF,
                 attachesByDefault,
                 true,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -15,11 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import weave.testkit.Await;
-import weave.tools.flags.ProxySettings;
 import weave.tools.http.HttpAddress;
 import weave.tools.proxy.PlayedDocker.Talk;
 
@@ -150,35 +151,60 @@ class DockerProxyTest {
     }
 
     @Test
-    void shouldFindHowDockerHasItsClientsSpeakTls() throws Exception {
-        process("12", "net:[1]", "/usr/bin/dockerd", "--tls=false", "--tlscert=a");
-        assertEquals(ProxySettings.Tls.OFF, DockerdTls.find(folder));
-        process("13", "net:[2]", "dockerd", "--tls");
-        process("14", "net:[1]", "vi", "dockerd", "--tls");
-        assertEquals(ProxySettings.Tls.OFF, DockerdTls.find(folder));
-        process("12", "net:[1]", "dockerd", "-H=tcp://", "--tlsverify", "--tlscert", "/a", "-D");
-        assertEquals(
-                new ProxySettings.Tls(
-                        true,
-                        true,
-                        true,
-                        Path.of("/users/a/.docker/ca.pem"),
-                        Path.of("/a"),
-                        Path.of("/users/a/.docker/key.pem")),
-                DockerdTls.find(folder));
+    void shouldRefuseAnIdleClientWhenItsAdmissionHasLapsed() throws Exception {
+        AtomicBoolean isCurrent = new AtomicBoolean(true);
+        Admission admission = new Admission(Optional.empty(), isCurrent::get);
+        try (PlayedDocker docker = docker();
+                DockerProxy proxy = listen(docker, () -> admission);
+                Talk client = new Talk(ChannelWire.to(tcp(proxy)))) {
+            assertEquals(PONG, client.send(PING).readTo("OK\r\n") + client.readTo("OK"));
+            isCurrent.set(false);
+            assertFalse(client.send(PING).readRest().contains("200"));
+        }
     }
 
-    /** As proc(5) has it. */
-    private void process(String pid, String network, String... command) throws IOException {
-        for (String name : List.of("self", pid)) {
-            Path namespace = Files.createDirectories(folder.resolve(name).resolve("ns"));
-            Files.deleteIfExists(namespace.resolve("net"));
-            String here = name.equals("self") ? "net:[1]" : network;
-            Files.createSymbolicLink(namespace.resolve("net"), Path.of(here));
+    @Test
+    void shouldRefuseTcpClientsWhenNoDockerdServesTheSocket() throws Exception {
+        try (PlayedDocker docker = docker()) {
+            DockerdTls detected = new DockerdTls(docker.address(), Optional.empty());
+            try (DockerProxy proxy = listen(docker, detected);
+                    Talk client = new Talk(ChannelWire.to(tcp(proxy)))) {
+                String response = client.send(PING).readRest();
+                assertTrue(response.startsWith("HTTP/1.1 503 "), response);
+                assertFalse(response.contains(folder.toString()), response);
+                assertTrue(detected.refusal().orElseThrow().startsWith("no dockerd is running"));
+            }
         }
-        Files.writeString(
-                folder.resolve(pid).resolve("cmdline"), String.join("\0", command) + "\0");
-        Files.writeString(folder.resolve(pid).resolve("environ"), "A=b\0HOME=/users/a\0");
+    }
+
+    @Test
+    void shouldFollowTheModeOfDockersSocketWhenItNarrows() throws Exception {
+        Path socket = folder.resolve("proxy.sock");
+        Path original = folder.resolve("docker.sock");
+        try (PlayedDocker docker = docker()) {
+            Files.setPosixFilePermissions(original, PosixFilePermissions.fromString("rw-rw-rw-"));
+            try (DockerProxy _ = listen(docker, new HttpAddress.Unix(socket));
+                    Talk early = new Talk(ChannelWire.to(new HttpAddress.Unix(socket)))) {
+                assertEquals(PONG, early.send(PING).readTo("OK\r\n") + early.readTo("OK"));
+                Files.setPosixFilePermissions(
+                        original, PosixFilePermissions.fromString("rw-------"));
+                assertFalse(early.send(PING).readRest().contains("200"));
+                Await.until(
+                        "the mode follows",
+                        Duration.ofSeconds(30),
+                        () -> mode(socket).equals("rw-------"));
+                assertTrue(isServed(new HttpAddress.Unix(socket)));
+            }
+        }
+    }
+
+    private static DockerProxy listen(PlayedDocker docker, Admission.Source tcp)
+            throws IOException {
+        return DockerProxy.listen(List.of(LOOPBACK), docker.address(), tcp, new TestChanges(false));
+    }
+
+    private static HttpAddress tcp(DockerProxy proxy) {
+        return HttpAddress.parse(proxy.addresses().getFirst().substring("tcp://".length()));
     }
 
     private PlayedDocker docker() throws IOException {
@@ -202,8 +228,12 @@ class DockerProxyTest {
         assertEquals(1, refusal.getMessage().lines().count());
     }
 
-    private static String mode(Path file) throws IOException {
-        return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    private static String mode(Path file) {
+        try {
+            return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static List<Path> list(Path folder) throws IOException {
