@@ -15,6 +15,9 @@ import java.util.Map;
 final class JsonReader {
     private static final int DEPTH_MAX = 100;
 
+    /** Parsing a number takes quadratic time, and printing it a character for each power of ten. */
+    private static final int DIGITS_MAX = 1_000;
+
     private final String text;
     private int at;
     private int depth;
@@ -126,8 +129,14 @@ final class JsonReader {
         while (at < text.length() && "+-.0123456789eE".indexOf(text.charAt(at)) >= 0) {
             at++;
         }
+        if (at - start > DIGITS_MAX) {
+            throw wrong();
+        }
         try {
             BigDecimal number = new BigDecimal(text.substring(start, at));
+            if (Math.abs((long) number.scale()) > DIGITS_MAX) {
+                throw wrong();
+            }
             return number.scale() == 0 ? whole(number.toBigInteger()) : number;
         } catch (NumberFormatException _) {
             throw wrong();

@@ -83,7 +83,7 @@ final class PluginCall implements AutoCloseable {
      */
     static Request asked(String line) {
         String[] parts = line.split(" ");
-        if (parts.length != 3 || !parts[0].equals("POST")) {
+        if (parts.length != 3 || !parts[0].equals("POST") || line.chars().anyMatch(c -> c < ' ')) {
             throw malformed("want POST /weave-net?… HTTP/1.1");
         }
         return Request.of(parts[0], parts[1], "");
@@ -105,7 +105,8 @@ final class PluginCall implements AutoCloseable {
         } catch (NumberFormatException _) {
             // Refused like one that is out of range.
         }
-        throw malformed("its content-length is " + text + ": want 0 to " + CONFIGURATION_MAX);
+        String shown = text.matches("[ -~]{1,20}") ? text : "invalid";
+        throw malformed("its content-length is " + shown + ": want 0 to " + CONFIGURATION_MAX);
     }
 
     private static CniException malformed(String reason) {

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * One table as {@code iptables-save} writes it.
@@ -23,6 +22,9 @@ import java.util.regex.Pattern;
 public final class SavedRules {
     private static final String RULE = "-A ";
 
+    /** A comment has up to 255 characters, and each may be escaped. */
+    private static final int QUOTED_LENGTH_MAX = 512;
+
     private final Map<String, List<String>> chains = new LinkedHashMap<>();
     private final Set<String> dropping = new HashSet<>();
     private int madeChains;
@@ -31,9 +33,9 @@ public final class SavedRules {
 
     static SavedRules parse(String text) {
         SavedRules saved = new SavedRules();
-        for (String line : text.lines().toList()) {
+        for (String line : lines(text)) {
             if (line.startsWith(":")) {
-                String[] words = line.substring(1).split(" ");
+                String[] words = line.substring(1).split(" ", -1);
                 saved.chains.computeIfAbsent(words[0], _ -> new ArrayList<>());
                 // Those that the kernel has by itself have a policy there.
                 if (words.length > 1 && words[1].equals("DROP")) {
@@ -48,6 +50,35 @@ public final class SavedRules {
             }
         }
         return saved;
+    }
+
+    /**
+     * Other programs' comments may hold line breaks, which iptables-save prints as they are. They
+     * become blanks, so that a comment is never taken for a rule or a chain.
+     */
+    private static List<String> lines(String text) {
+        List<String> lines = new ArrayList<>();
+        for (int start = 0, at = 0; start < text.length(); at++) {
+            if (at == text.length() || text.charAt(at) == '\n') {
+                lines.add(text.substring(start, at).replace('\n', ' ').replace('\r', ' '));
+                start = at + 1;
+            } else if (text.startsWith(" \"", at) && text.startsWith(RULE, start)) {
+                at = closingQuote(text, at + 1);
+            }
+        }
+        return lines;
+    }
+
+    /** Returns {@code opening} if that quote does not begin a string. */
+    private static int closingQuote(String text, int opening) {
+        int end = Math.min(text.length(), opening + QUOTED_LENGTH_MAX);
+        for (int at = opening + 1; at < end; at += text.charAt(at) == '\\' ? 2 : 1) {
+            if (text.charAt(at) == '"') {
+                boolean endsWord = at + 1 == text.length() || text.charAt(at + 1) <= ' ';
+                return endsWord ? at : opening;
+            }
+        }
+        return opening;
     }
 
     boolean hasChain(String chain) {
@@ -73,9 +104,13 @@ public final class SavedRules {
         List<String> referring = new ArrayList<>();
         chains.forEach((from, rules) ->
                 rules.stream()
-                        .filter(rule -> (" " + rule).matches(".* -[jg] " + Pattern.quote(chain)))
+                        .filter(rule -> leadsTo(" " + rule, chain))
                         .forEach(rule -> referring.add(RULE + from + " " + rule)));
         return referring;
+    }
+
+    private static boolean leadsTo(String rule, String chain) {
+        return rule.endsWith(" -j " + chain) || rule.endsWith(" -g " + chain);
     }
 
     /** How much somebody put there: rules, and chains of their own. */
