@@ -106,6 +106,7 @@ public final class Node implements AutoCloseable {
         return start(
                 config,
                 node -> {
+                    RevokedTrust.enforce(config, node.store);
                     FreeRange.require(config);
                     return HostSide.open(config, node.name, node.closer, node::endForWantOf);
                 });
@@ -137,6 +138,10 @@ public final class Node implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             node.closer.giveUp();
             throw e;
+        } catch (Error e) {
+            // The threads that have started would keep a half-made daemon running.
+            node.closer.giveUp();
+            throw new IllegalStateException("the start failed: " + e, e);
         }
     }
 
@@ -267,7 +272,7 @@ public final class Node implements AutoCloseable {
         services.add("confinement", host::confinement);
         services.add("state", () -> Optional.of(new NodeDisk(store)));
         NodeIdentity identity = new NodeIdentity(parts);
-        services.add("identity", () -> Optional.of(identity));
+        services.require("identity", () -> Optional.of(identity));
         var addresses = services.add("ipam", () -> NodeAddresses.join(parts, identity, pods::in));
         Optional<Supplier<IpamStatus>> ring = addresses.map(ipam -> ipam::status);
         findings = new NodeFindings(parts, services, this::isReady, neighbours, ring);
@@ -277,10 +282,10 @@ public final class Node implements AutoCloseable {
         var directory =
                 services.add("directory", () -> Optional.of(NodeContainers.join(parts)))
                         .map(NodeContainers::directory);
-        var policies = services.add("policy", () -> NodePolicy.of(parts, directory));
+        var policies = services.require("policy", () -> NodePolicy.of(parts, directory));
         policies.ifPresent(policy -> parts = parts.guarded(policy::guarding));
         var containers =
-                services.add(
+                services.require(
                         "containers",
                         () -> HostServices.of(parts, pool, registry, services.containers()));
         services.add(
@@ -295,7 +300,7 @@ public final class Node implements AutoCloseable {
                 .map(NodeJoining::changes)
                 .ifPresent(changes -> services.add("proxy", () -> NodeProxy.of(parts, changes)));
         services.add("peers", () -> Optional.of(new RememberedMesh(parts)));
-        services.add(
+        services.require(
                 "kubernetes",
                 () ->
                         NodeCluster.of(

@@ -96,12 +96,20 @@ final class NodePlugin implements Service {
     }
 
     @Override
+    public boolean canRetryBegin() {
+        return true;
+    }
+
+    @Override
     public void begin() {
         Optional<Boolean> multicast =
                 settings.isManaged() ? Optional.of(settings.hasMulticast()) : Optional.empty();
         NetworkOptions options = new NetworkOptions(parts.store(), multicast);
-        settings.meshSocket().ifPresent(path -> listen(path, Scope.LOCAL, options, addresses()));
-        settings.socket().ifPresent(path -> listen(path, Scope.GLOBAL, options, null));
+        if (servers.isEmpty()) {
+            settings.meshSocket()
+                    .ifPresent(path -> listen(path, Scope.LOCAL, options, addresses()));
+            settings.socket().ifPresent(path -> listen(path, Scope.GLOBAL, options, null));
+        }
         newcomers.ifPresent(all -> all.begin(parts.config().bridge()));
         upkeep.begin();
         if (driver().isPresent() && subnet().isPresent()) {

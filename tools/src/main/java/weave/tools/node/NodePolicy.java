@@ -2,11 +2,15 @@ package weave.tools.node;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload;
@@ -15,6 +19,8 @@ import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.policy.PolicyEnforcer;
+import weave.kernel.policy.PortGuards;
+import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.api.PolicyRoutes;
 import weave.tools.attach.ContainerListener;
@@ -41,20 +47,32 @@ import weave.tools.report.Report;
 
 /**
  * Network policy. Every port gets its guard before it joins the switch, and is told who is behind
- * it before whoever plugged it in is answered.
+ * it before whoever plugged it in is answered. Until the service has begun, no port may join.
  */
 final class NodePolicy implements Service {
     private static final Logger LOG = System.getLogger("weaved.policy");
     private static final double NANOS = 1e9;
+    private static final Duration FIRST_POLICIES_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final String bridge;
+    private final Duration firstPoliciesTimeout;
     private final PolicyEnforcer enforcer;
     private final PolicyControl control;
     private final DropWatch drops;
-    private Optional<PortWatch> ports = Optional.empty();
+    private volatile Optional<PortWatch> ports = Optional.empty();
+    private volatile boolean isClosed;
+    private boolean isEnforcing;
+    private Set<Integer> initialPorts = Set.of();
+
+    /** Container events from before {@link #isEnforcing}; guarded by itself. */
+    private final Queue<Runnable> deferred = new ArrayDeque<>();
+
+    private boolean isDeferring = true;
 
     private NodePolicy(NodeParts parts, List<PolicySource> sources) {
         bridge = parts.config().bridge();
+        firstPoliciesTimeout = FIRST_POLICIES_TIMEOUT.dividedBy(parts.config().timeScale());
         try {
             enforcer = PolicyEnforcer.open(bridge);
         } catch (LinuxException refused) {
@@ -119,6 +137,10 @@ final class NodePolicy implements Service {
         return new SwitchPorts() {
             @Override
             public void add(Links links, Link port, Link to, boolean hairpin, String who) {
+                if (!hasBegun()) {
+                    throw new LinuxException(
+                            "network policy has not started, see weave status", Errno.EAGAIN);
+                }
                 enforcer.guard(port);
                 ports.add(links, port, to, hairpin, who);
             }
@@ -135,37 +157,115 @@ final class NodePolicy implements Service {
         return "policy";
     }
 
+    private boolean hasBegun() {
+        return ports.isPresent();
+    }
+
+    @Override
+    public boolean canRetryBegin() {
+        return true;
+    }
+
     @Override
     public void begin() {
-        List<PluggedIn> present = PluggedIn.all(bridge);
-        control.begin(present.stream().map(NodePolicy::tenant).toList());
-        drops.begin();
-        PortWatch watch =
-                new PortWatch(
-                        bridge,
-                        present.stream().map(PluggedIn::port).collect(Collectors.toSet()),
-                        new PortWatch.Listener() {
-                            @Override
-                            public void bridge(Link link) {
-                                enforcer.guardHost(link);
-                            }
-
-                            @Override
-                            public void found(PluggedIn one) {
-                                control.found(tenant(one));
-                            }
-
-                            @Override
-                            public void left(Set<Integer> ports) {
-                                control.retain(ports);
-                            }
-                        });
-        watch.look();
-        watch.begin();
-        ports = Optional.of(watch);
+        try {
+            if (!isEnforcing) {
+                List<PluggedIn> present = PluggedIn.all(bridge);
+                control.begin(present.stream().map(NodePolicy::tenant).toList());
+                initialPorts = present.stream().map(PluggedIn::port).collect(Collectors.toSet());
+                isEnforcing = true;
+                drops.begin();
+            }
+            awaitPoliciesOrBlock();
+            replayDeferred();
+            PortWatch watch = new PortWatch(bridge, initialPorts, new PortListener());
+            watch.look();
+            watch.begin();
+            ports = Optional.of(watch);
+        } catch (RuntimeException | Error failure) {
+            blockUnguarded();
+            throw failure;
+        }
         LOG.log(
                 Level.INFO,
                 "Network policy is on; policies: " + control.state().policies().count());
+    }
+
+    /**
+     * Ports without our programs may rely on the rules of weave-npc, which the start is about to
+     * remove. So it waits for the cluster's policies, and blocks those ports if none arrive.
+     */
+    private void awaitPoliciesOrBlock() {
+        long deadline = System.nanoTime() + firstPoliciesTimeout.toNanos();
+        while (!isClosed && !hasAppliedPolicies() && !PortGuards.unguarded(bridge).isEmpty()) {
+            if (System.nanoTime() - deadline > 0) {
+                LOG.log(Level.WARNING, "containers are blocked until the policies are known");
+                PortGuards.unguarded(bridge).forEach(enforcer::guard);
+                return;
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    /** Only a state that was compiled and written has taken time. */
+    private boolean hasAppliedPolicies() {
+        return control.state().tookNanos() > 0;
+    }
+
+    /** Ports with a predecessor's programs keep its policies; the others must not stay open. */
+    private void blockUnguarded() {
+        try {
+            PortGuards.unguarded(bridge).forEach(enforcer::guard);
+        } catch (LinuxException refused) {
+            // The next failed attempt tries again; its own reason is in the log and in status.
+            LOG.log(Level.DEBUG, "cannot block ports without policy: " + refused.getMessage());
+        }
+    }
+
+    private final class PortListener implements PortWatch.Listener {
+        @Override
+        public void bridge(Link link) {
+            enforcer.guardHost(link);
+        }
+
+        @Override
+        public void found(PluggedIn one) {
+            control.found(tenant(one));
+            // The control tries only once to attach the programs; the watch retries if this throws.
+            PortGuards.unguarded(bridge).stream()
+                    .filter(port -> port.index() == one.port())
+                    .forEach(enforcer::guard);
+        }
+
+        @Override
+        public void left(Set<Integer> remaining) {
+            control.retain(remaining);
+        }
+    }
+
+    /** The control's thread runs only once it has begun; an arrival would wait for it in vain. */
+    private void whenEnforcing(Runnable event) {
+        synchronized (deferred) {
+            if (isDeferring) {
+                deferred.add(event);
+                return;
+            }
+        }
+        event.run();
+    }
+
+    private void replayDeferred() {
+        while (true) {
+            Runnable event;
+            synchronized (deferred) {
+                event = deferred.poll();
+                isDeferring = event != null;
+            }
+            if (event == null) {
+                return;
+            }
+            event.run();
+        }
     }
 
     private static Tenant tenant(PluggedIn one) {
@@ -189,17 +289,17 @@ final class NodePolicy implements Service {
                 new ContainerListener() {
                     @Override
                     public void attached(Arrival arrival) {
-                        arrive(arrival);
+                        whenEnforcing(() -> arrive(arrival));
                     }
 
                     @Override
                     public void detached(String ident, List<Cidr> addresses) {
-                        control.lost(ident, prefixes(addresses));
+                        whenEnforcing(() -> control.lost(ident, prefixes(addresses)));
                     }
 
                     @Override
                     public void ended(String ident) {
-                        control.left(ident);
+                        whenEnforcing(() -> control.left(ident));
                     }
                 });
     }
@@ -262,6 +362,7 @@ final class NodePolicy implements Service {
     /** Leaves everything in force. */
     @Override
     public void close() {
+        isClosed = true;
         ports.ifPresent(PortWatch::close);
         drops.close();
         control.close();

@@ -10,8 +10,7 @@ import weave.tools.report.Report;
 
 /**
  * A part of the daemon that serves somebody: addresses, names, containers, and whatever comes to
- * live on the switch. One that fails ends neither the others nor the daemon, and status tells why
- * it does not serve.
+ * live on the switch. {@link Services} decides what follows when one fails.
  *
  * <pre>
  *   made ── the mesh listens ── begin ── routes, metrics ── … addTo, trouble … ── close
@@ -28,6 +27,11 @@ interface Service extends AutoCloseable {
      *     do; the daemon then does not start
      */
     default void begin() {}
+
+    /** Whether {@link #begin} may be called again after it has thrown. */
+    default boolean canRetryBegin() {
+        return false;
+    }
 
     /** Waits, for seconds at most, for work that should be done before the daemon reports ready. */
     default void awaitReady() {}

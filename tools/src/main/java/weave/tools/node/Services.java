@@ -2,15 +2,22 @@ package weave.tools.node;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import weave.gossip.ipam.Cidr;
+import weave.linux.LinuxException;
 import weave.tools.attach.ContainerListener;
 import weave.tools.findings.Finding;
 import weave.tools.findings.Reasons;
@@ -23,18 +30,36 @@ import weave.tools.report.ServiceReport;
 
 /**
  * The services of a node, in the order in which they were added; they are closed in the opposite
- * order. What one throws ends that one alone.
+ * order.
+ *
+ * <pre>
+ *   failure                     optional service       required service
+ *   while it is made            left out               retried, then the daemon ends
+ *   in begin, can be retried    retried                retried; the daemon is not ready
+ *   in any other start step     closed and left out    the daemon ends
+ * </pre>
  */
 final class Services implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved");
+    private static final int MAKE_ATTEMPTS = 3;
+    private static final Duration RETRY_FIRST = Duration.ofMillis(250);
+    private static final Duration RETRY_MAX = Duration.ofSeconds(5);
 
     private final List<Service> running = new CopyOnWriteArrayList<>();
 
     /** Why some do not run, by their names. */
     private final Map<String, String> failed = new LinkedHashMap<>();
 
+    private final Set<String> required = new HashSet<>();
+
+    /** The last failure of each service whose begin is being retried, by name. */
+    private final Map<String, String> retrying = new ConcurrentHashMap<>();
+
+    private final List<Thread> retries = new CopyOnWriteArrayList<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
+
     /**
-     * Adds one.
+     * Adds an optional one.
      *
      * @param maker makes it; empty if it is switched off
      * @return empty if it does not run
@@ -47,12 +72,90 @@ final class Services implements AutoCloseable {
     }
 
     /**
+     * Adds one that the daemon must not run without, unless it is switched off.
+     *
+     * @return empty only if it is switched off
+     * @throws HostException if it cannot be made
+     */
+    <T extends Service> Optional<T> require(String name, Supplier<Optional<T>> maker) {
+        required.add(name);
+        return add(name, () -> makeWithRetries(name, maker));
+    }
+
+    private <T> T makeWithRetries(String name, Supplier<T> maker) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return maker.get();
+            } catch (RuntimeException failure) {
+                boolean mayBeTransient =
+                        failure instanceof LinuxException
+                                || failure.getCause() instanceof LinuxException;
+                if (!mayBeTransient || attempt == MAKE_ATTEMPTS || !pause(RETRY_FIRST)) {
+                    throw failure;
+                }
+                LOG.log(Level.WARNING, name + " did not start, retrying: " + reason(failure));
+            }
+        }
+    }
+
+    /**
      * Has all of them begin.
      *
      * @throws HostException if the operator has asked for what this host cannot do
      */
     void begin() {
-        forEach(Service::begin);
+        forEach(this::begin);
+    }
+
+    private void begin(Service service) {
+        try {
+            service.begin();
+        } catch (RuntimeException | Error failure) {
+            if (failure instanceof HostException || !service.canRetryBegin()) {
+                throw failure;
+            }
+            noteRetry(service, failure);
+            retries.add(
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("weaved-retry-" + service.name())
+                            .start(() -> retry(service)));
+        }
+    }
+
+    private void retry(Service service) {
+        Duration delay = RETRY_FIRST;
+        while (pause(delay)) {
+            try {
+                service.begin();
+                retrying.remove(service.name());
+                LOG.log(Level.INFO, service.name() + " has started");
+                return;
+            } catch (RuntimeException | Error failure) {
+                noteRetry(service, failure);
+            }
+            Duration doubled = delay.multipliedBy(2);
+            delay = doubled.compareTo(RETRY_MAX) < 0 ? doubled : RETRY_MAX;
+        }
+    }
+
+    /** Logs each reason once. */
+    private void noteRetry(Service service, Throwable failure) {
+        String why = "did not start, retrying: " + reason(failure);
+        if (!why.equals(retrying.put(service.name(), why))) {
+            Throwable trace = failure instanceof LinuxException ? null : failure;
+            LOG.log(Level.ERROR, service.name() + " " + why, trace);
+        }
+    }
+
+    /** Returns false if the services were closed meanwhile. */
+    private boolean pause(Duration delay) {
+        try {
+            return !closed.await(delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     void awaitReady() {
@@ -61,7 +164,8 @@ final class Services implements AutoCloseable {
 
     /** Whether no service holds readiness back. Called on the control loop. */
     boolean areReady() {
-        return running.stream().allMatch(Service::isReady);
+        return retrying.keySet().stream().noneMatch(required::contains)
+                && running.stream().allMatch(Service::isReady);
     }
 
     void addRoutes(Routes routes) {
@@ -87,7 +191,7 @@ final class Services implements AutoCloseable {
         forEach(Service::retire);
     }
 
-    /** Whoever throws is closed, and left out from then on. */
+    /** An optional service that throws is closed, and left out from then on. */
     private void forEach(Consumer<Service> step) {
         for (Service service : List.copyOf(running)) {
             Supplier<Boolean> taken =
@@ -107,7 +211,13 @@ final class Services implements AutoCloseable {
             return work.get();
         } catch (HostException unusable) {
             throw unusable;
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
+            if (required.contains(name)) {
+                LOG.log(Level.DEBUG, name + " did not start", failure);
+                throw new HostException(
+                        "the required service " + name + " did not start: " + reason(failure),
+                        failure);
+            }
             LOG.log(Level.ERROR, name + " does not start; the daemon goes on without it", failure);
             failed.put(name, "did not start: " + reason(failure));
             return otherwise;
@@ -121,6 +231,7 @@ final class Services implements AutoCloseable {
         for (Service service : running) {
             all = told(service, all, troubles);
         }
+        troubles.putAll(retrying);
         return all.withTroubles(reports(troubles));
     }
 
@@ -136,8 +247,21 @@ final class Services implements AutoCloseable {
                 troubles.put(service.name(), unreported(service, failure));
             }
         }
-        troubles.forEach((name, why) -> all.add(FindingReport.of(name, finding(name, why))));
+        Map<String, String> pending = Map.copyOf(retrying);
+        troubles.putAll(pending);
+        troubles.forEach((name, why) -> {
+            boolean isDown = pending.containsKey(name) && required.contains(name);
+            all.add(FindingReport.of(name, isDown ? down(name, why) : finding(name, why)));
+        });
         return all;
+    }
+
+    private static Finding down(String service, String trouble) {
+        return Finding.fail(
+                "RequiredServiceDown",
+                service,
+                trouble,
+                "the daemon is not ready until it has started; see the log");
     }
 
     private static Finding finding(String service, String trouble) {
@@ -197,12 +321,24 @@ final class Services implements AutoCloseable {
         return "cannot tell of itself: " + reason(failure);
     }
 
-    private static String reason(RuntimeException failure) {
-        return String.valueOf(failure.getMessage()).lines().findFirst().orElse("no reason given");
+    private static String reason(Throwable failure) {
+        return Optional.ofNullable(failure.getMessage())
+                .flatMap(message -> message.lines().findFirst())
+                .orElse(failure.getClass().getSimpleName());
     }
 
     @Override
     public void close() {
+        closed.countDown();
+        for (Thread retry : retries) {
+            try {
+                if (!retry.join(RETRY_MAX)) {
+                    LOG.log(Level.WARNING, "while stopping: " + retry.getName() + " still runs");
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
         running.reversed().forEach(Services::close);
     }
 

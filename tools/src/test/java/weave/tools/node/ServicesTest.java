@@ -1,14 +1,20 @@
 package weave.tools.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import weave.linux.Errno;
+import weave.linux.LinuxException;
+import weave.testkit.Await;
 import weave.tools.attach.ContainerListener;
 import weave.tools.findings.Finding;
 import weave.tools.host.HostException;
@@ -168,6 +174,123 @@ class ServicesTest {
         add("one", "");
         services.containers().ended("box");
         assertEquals(List.of("broken ended", "one ended"), heard);
+    }
+
+    /** Its begin fails until it is repaired. */
+    private static final class Flaky implements Service {
+        private final AtomicInteger attempts = new AtomicInteger();
+        private volatile boolean isRepaired;
+
+        @Override
+        public String name() {
+            return "flaky";
+        }
+
+        @Override
+        public boolean canRetryBegin() {
+            return true;
+        }
+
+        @Override
+        public void begin() {
+            if (attempts.incrementAndGet() == 1) {
+                throw new LinuxException("list links", Errno.ENOBUFS);
+            }
+            if (!isRepaired) {
+                throw new StackOverflowError();
+            }
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private List<String> reasons() {
+        return services.findings().stream()
+                .map(one -> one.reason() + " " + one.severity())
+                .toList();
+    }
+
+    @Test
+    void shouldRetryAndNotBeReadyWhenARequiredServiceFailsToBegin() {
+        Flaky flaky = new Flaky();
+        services.require("flaky", () -> Optional.of(flaky));
+        try (services) {
+            services.begin();
+            Await.until("a third attempt", Duration.ofSeconds(60), () -> flaky.attempts.get() > 2);
+            assertFalse(services.areReady());
+            assertEquals(List.of("RequiredServiceDown fail"), reasons());
+            assertEquals(
+                    List.of(
+                            new ServiceReport(
+                                    "flaky", "did not start, retrying: StackOverflowError")),
+                    troubles());
+            flaky.isRepaired = true;
+            Await.until("it is ready", Duration.ofSeconds(60), services::areReady);
+            assertEquals(List.of(), reasons());
+        }
+    }
+
+    @Test
+    void shouldRetryAndStayReadyWhenAnOptionalServiceFailsToBegin() {
+        Flaky flaky = new Flaky();
+        services.add("flaky", () -> Optional.of(flaky));
+        try (services) {
+            services.begin();
+            assertTrue(services.areReady());
+            assertEquals(List.of("ServiceTrouble warn"), reasons());
+            flaky.isRepaired = true;
+            Await.until("it has begun", Duration.ofSeconds(60), () -> reasons().isEmpty());
+        }
+    }
+
+    @Test
+    void shouldMakeARequiredServiceAgainWhenTheKernelRefusesOnce() {
+        AtomicInteger attempts = new AtomicInteger();
+        Optional<Told> made =
+                services.require(
+                        "policy",
+                        () -> {
+                            if (attempts.incrementAndGet() == 1) {
+                                throw new LinuxException("list links", Errno.ENOBUFS);
+                            }
+                            return Optional.of(new Told("policy", ""));
+                        });
+        assertTrue(made.isPresent());
+    }
+
+    @Test
+    void shouldNotStartWhenARequiredServiceCannotBeMade() {
+        List<Runnable> failures =
+                List.of(
+                        () -> {
+                            throw new IllegalStateException();
+                        },
+                        () -> {
+                            throw new StackOverflowError();
+                        },
+                        () -> {
+                            throw new LinuxException("list links", Errno.ENOBUFS);
+                        });
+        for (Runnable failure : failures) {
+            HostException refusal =
+                    assertThrows(
+                            HostException.class,
+                            () ->
+                                    services.require(
+                                            "policy",
+                                            () -> {
+                                                failure.run();
+                                                return Optional.<Told>empty();
+                                            }));
+            assertTrue(refusal.getMessage().startsWith("the required service policy did not"));
+        }
+    }
+
+    @Test
+    void shouldNotStartWhenARequiredServiceFailsAndCannotBeRetried() {
+        services.require("kubernetes", () -> Optional.of(new Told("kubernetes", "begin")));
+        assertThrows(HostException.class, services::begin);
     }
 
     @Test

@@ -1,0 +1,47 @@
+package weave.tools.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import weave.gossip.store.StateStore;
+import weave.linux.LinuxException;
+import weave.tools.flags.NodeConfig;
+import weave.tools.host.HostException;
+import weave.tools.host.WeaveBridge;
+
+/**
+ * Removes the last run's kernel datapath when {@code --trusted-subnets} has lost an entry. Its
+ * entries would go on sending unencrypted to those hosts until they expire.
+ */
+final class RevokedTrust {
+    private static final String KEY = "trusted-subnets";
+
+    private RevokedTrust() {}
+
+    /**
+     * Call it before the datapath is opened.
+     *
+     * @throws HostException if the kernel refuses
+     */
+    static void enforce(NodeConfig config, StateStore store) {
+        List<String> now = config.trustedSubnets().texts();
+        List<String> before =
+                store.get(KEY)
+                        .map(value -> new String(value, UTF_8).lines().toList())
+                        .orElse(List.of());
+        // If another daemon has the bridge, this start fails and must leave it alone.
+        if (now.equals(before) || WeaveBridge.isAtWork(config.bridge())) {
+            return;
+        }
+        try {
+            if (config.isEncrypted() && !now.containsAll(before)) {
+                NodeDatapath.silence(config);
+            }
+        } catch (LinuxException refused) {
+            throw new HostException(
+                    "cannot remove the fast datapath of the last run: " + refused.getMessage(),
+                    refused);
+        }
+        store.putOrDefer(KEY, String.join("\n", now).getBytes(UTF_8));
+    }
+}

@@ -1,0 +1,166 @@
+package weave.tools.hosts;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import weave.kernel.xfrm.XfrmTunnels;
+import weave.testkit.Await;
+import weave.testkit.Privileged;
+import weave.testkit.Soak;
+
+/** A capture on the underlay finds no container traffic from a host that has a password. */
+@Privileged
+class PlaintextIT {
+    private static final String PASSWORD = "--password=wfvAwt7sj-and-some-more";
+    private static final String BEFORE = "BEFOREPASSWORD";
+    private static final String SECRET = "NEVERINCLEAR";
+
+    @RegisterExtension final Lab lab = new Lab();
+
+    private Host one;
+    private Host two;
+    private String datapath;
+    private Path capture;
+    private Container sender;
+    private Container receiver;
+
+    @Test
+    void shouldSendNoPlaintextWhenDaemonsRestartWithAPassword() throws Exception {
+        restarts("vxlan");
+    }
+
+    @Soak
+    @ParameterizedTest
+    @ValueSource(strings = {"sleeve", "xdp"})
+    void shouldSendNoPlaintextWhenUserSpaceCarriesFrames(String name) throws Exception {
+        restarts(name);
+    }
+
+    /** The kernel forwards by the entries of the last run until the new daemon removes them. */
+    @Soak
+    @Test
+    void shouldSendNoPlaintextWhenASubnetIsNoLongerTrusted() throws Exception {
+        beginInClear("vxlan", PASSWORD, "--trusted-subnets=10.99.0.0/24");
+        one.kill();
+        // As an ESP tunnel to a third host leaves it: the last run counts as encrypted.
+        one.namespace()
+                .ip(
+                        "xfrm policy add src 192.0.2.1 dst 192.0.2.2 dir out tmpl proto esp reqid "
+                                + XfrmTunnels.requestId("weave"));
+        // A neighbour that is away cannot replace the entries with a new connection.
+        two.kill();
+        start(one, PASSWORD);
+        ping(SECRET);
+        start(two, PASSWORD);
+        sender.awaitReaches(receiver, Host.SOON);
+        assertNoSecret();
+    }
+
+    private void restarts(String name) throws Exception {
+        beginInClear(name);
+        one.kill();
+
+        // A start that fails late, with the neighbour still forwarding in clear.
+        launch(one, PASSWORD, "--status-addr=192.0.2.1:6782");
+        one.awaitExit();
+        ping(SECRET);
+        start(one, PASSWORD);
+        one.awaitConnection("failed|retrying", "(?i)password", Host.SOON);
+
+        two.terminate();
+        start(two, PASSWORD);
+        sender.awaitReaches(receiver, Host.SOON);
+
+        one.kill();
+        start(one, PASSWORD);
+        sender.awaitReaches(receiver, Host.SOON);
+
+        two.kill();
+        start(two);
+        two.awaitConnection("failed|retrying", "(?i)password", Host.SOON);
+        assertNoSecret();
+    }
+
+    private void beginInClear(String name, String... flags) {
+        datapath = name;
+        one = lab.host("one");
+        two = lab.host("two");
+        lab.network(Lab.ETHERNET_MTU, one, two);
+        start(one, flags);
+        start(two, flags);
+        if (name.equals("vxlan")) {
+            one.awaitCarriedBy("fastdp", two);
+        }
+        sender = lab.attached(one);
+        receiver = lab.attached(two);
+        sender.awaitReaches(receiver, Host.SOON);
+        // Without it the sender would fall silent whenever ARP goes unanswered.
+        String mac = receiver.namespace().ip("-br link show ethwe").split(" +")[2];
+        sender.namespace().ip("neigh replace " + receiver.ip() + " lladdr " + mac + " dev ethwe");
+        capture = lab.folder().resolve("underlay.pcap");
+        // On the switch: frames sent through AF_XDP bypass a capture on their host.
+        lab.namespaces().stream()
+                .filter(namespace -> namespace.name().contains("hub"))
+                .findFirst()
+                .orElseThrow()
+                .start(
+                        lab.folder().resolve("tcpdump.log"),
+                        ("tcpdump -i port1 -Q in -U --immediate-mode -Z root -w " + capture)
+                                .split(" "));
+        Process control = ping(BEFORE);
+        Await.until("the capture sees plaintext", Host.SOON, () -> captured().contains(BEFORE));
+        control.destroy();
+    }
+
+    /** The marker is sent last, so the capture is complete once it has it. */
+    private void assertNoSecret() {
+        String marker = "ENDOFCAPTURE";
+        one.namespace().run("ping", "-n", "-c", "1", "-p", hex(marker), two.address()).orFail();
+        Await.until("the capture is complete", Host.SOON, () -> captured().contains(marker));
+        assertFalse(captured().contains(SECRET), "container traffic left the host unencrypted");
+    }
+
+    /** Runs until the container is removed. */
+    private Process ping(String text) {
+        return sender.namespace()
+                .start("ping", "-n", "-q", "-i", "0.01", "-p", hex(text), receiver.ip());
+    }
+
+    private static String hex(String text) {
+        return HexFormat.of().formatHex(text.getBytes(ISO_8859_1));
+    }
+
+    private void start(Host host, String... flags) {
+        launch(host, flags);
+        host.awaitAnswers();
+    }
+
+    private void launch(Host host, String... flags) {
+        List<String> all = new ArrayList<>(List.of(flags));
+        all.addAll(List.of("--name=" + host.peerName(), "--datapath=" + datapath));
+        if (datapath.equals("xdp")) {
+            all.add("--uplink=" + (host == one ? "port1" : "port2"));
+        }
+        all.add((host == one ? two : one).address());
+        host.launch(all.toArray(String[]::new));
+    }
+
+    private String captured() {
+        try {
+            return Files.exists(capture) ? Files.readString(capture, ISO_8859_1) : "";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package weave.kernel.policy;
+
+import java.util.List;
+import java.util.Optional;
+import weave.kernel.link.Link;
+import weave.kernel.link.Links;
+import weave.linux.bpf.BpfProgram;
+
+/** Finds container ports at which no policy is enforced, by this process or by a predecessor. */
+public final class PortGuards {
+    private PortGuards() {}
+
+    /**
+     * The ports of a bridge that lead to another namespace and lack a policy program.
+     *
+     * @throws weave.linux.LinuxException if the kernel refuses
+     */
+    public static List<Link> unguarded(String bridge) {
+        try (Links links = new Links();
+                PortPrograms programs = new PortPrograms()) {
+            int index = links.byName(bridge).map(Link::index).orElse(-1);
+            return links.all().stream()
+                    .filter(link -> link.masterIndex() == index && link.peerNamespaceId() >= 0)
+                    .filter(port ->
+                            !has(programs, port, PortPrograms.FROM_CONTAINER)
+                                    || !has(programs, port, PortPrograms.TO_CONTAINER))
+                    .toList();
+        }
+    }
+
+    private static boolean has(PortPrograms programs, Link port, String name) {
+        Optional<BpfProgram> program = programs.find(port, name);
+        program.ifPresent(BpfProgram::close);
+        return program.isPresent();
+    }
+}
