@@ -28,7 +28,7 @@ public final class EspFirewall implements EspRules {
     /** Whether to look at the rules whatever the mark says. */
     private boolean isStale;
 
-    private String lastTrouble = "";
+    private volatile String lastTrouble = "";
 
     /**
      * @param bridge whose rules
@@ -45,6 +45,7 @@ public final class EspFirewall implements EspRules {
             }
             rules = new EspRuleSet(bridge, List.copyOf(flows), rules.left());
             restore();
+            lastTrouble = "";
         } catch (FirewallException | LinuxException refused) {
             throw new EspException("packet filter: " + refused.getMessage());
         }
@@ -84,6 +85,7 @@ public final class EspFirewall implements EspRules {
     public void look() {
         try {
             if (!isStale && iptables.mark() == mark) {
+                lastTrouble = "";
                 return;
             }
         } catch (LinuxException refused) {
@@ -100,6 +102,11 @@ public final class EspFirewall implements EspRules {
         } catch (FirewallException | LinuxException refused) {
             say(refused.getMessage());
         }
+    }
+
+    /** Why the rules could not be restored at the last attempt. Any thread may ask. */
+    public Optional<String> trouble() {
+        return Optional.of(lastTrouble).filter(trouble -> !trouble.isEmpty());
     }
 
     /** Said once, not every few seconds. */

@@ -47,7 +47,7 @@ public final class Firewall {
     /** Whether to look at the rules whatever the mark says. */
     private boolean isStale = true;
 
-    private String lastTrouble = "";
+    private volatile String lastTrouble = "";
 
     /**
      * @param bridge ours
@@ -124,6 +124,11 @@ public final class Firewall {
                 LOG.log(Level.WARNING, "packet filter: " + lastTrouble);
             }
         }
+    }
+
+    /** Why the rules could not be set at the last look. Any thread may ask. */
+    public Optional<String> trouble() {
+        return Optional.of(lastTrouble).filter(trouble -> !trouble.isEmpty());
     }
 
     /**

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 import weave.tools.api.AttachRoutes;
 import weave.tools.api.MetricsRoutes;
@@ -160,6 +161,16 @@ final class HostServices implements Service {
 
     @Override
     public List<Finding> findings() {
+        return Stream.concat(withheld().stream(), missingRules().stream()).toList();
+    }
+
+    private Optional<Finding> missingRules() {
+        String remedy = "install or repair iptables; the daemon retries every 5 s";
+        return firewall.trouble()
+                .map(why -> Finding.warn("FirewallRulesMissing", "iptables", why, remedy));
+    }
+
+    private List<Finding> withheld() {
         return exposures.refusals().entrySet().stream()
                 .map(one ->
                         Finding.fail(

@@ -43,6 +43,7 @@ import weave.tools.attach.AddressPool;
 import weave.tools.attach.NameRegistry;
 import weave.tools.cni.PodNames;
 import weave.tools.diagnosis.NeighbourAddresses;
+import weave.tools.firewall.EspFirewall;
 import weave.tools.flags.NodeConfig;
 import weave.tools.host.HostException;
 import weave.tools.host.WeaveBridge;
@@ -252,8 +253,10 @@ public final class Node implements AutoCloseable {
             host.datapath().ifPresent(_ -> NodeEncryption.clear(config));
             return host.uplink().overlays(config, dataplane, sleeve, loop);
         }
+        EspFirewall espRules = new EspFirewall(config.bridge());
+        services.add("encryption", () -> Optional.of(new NodeEspRules(espRules)));
         EspKernel esp =
-                NodeEncryption.open(config)
+                NodeEncryption.open(config, espRules)
                         .map(kernel -> keyLog.map(log -> log.heard(kernel)).orElse(kernel))
                         .orElse(null);
         EspKeys keys = new HkdfEspKeys(new SecureRandom());
@@ -266,10 +269,10 @@ public final class Node implements AutoCloseable {
     private void addServices() {
         closer.add(services);
         services.add("hardening", () -> Optional.of(NodeHardening.of(config)));
-        services.add("passwords", () -> Optional.of(passwords));
+        services.require("passwords", () -> Optional.of(passwords));
         services.add("key log", () -> keyLog);
         host.uplink().addTo(services, config);
-        services.add("confinement", host::confinement);
+        services.require("confinement", host::confinement);
         services.add("state", () -> Optional.of(new NodeDisk(store)));
         NodeIdentity identity = new NodeIdentity(parts);
         services.require("identity", () -> Optional.of(identity));

@@ -72,13 +72,13 @@ final class NodeEncryption {
      *
      * @return empty if nothing is encrypted
      */
-    static Optional<EspKernel> open(NodeConfig config) {
+    static Optional<EspKernel> open(NodeConfig config, EspFirewall rules) {
         if (!config.isEncrypted()) {
             clear(config);
             return Optional.empty();
         }
         int requestId = XfrmTunnels.requestId(config.bridge());
-        EspKernel esp = XfrmTunnels.open(new EspFirewall(config.bridge()), requestId);
+        EspKernel esp = XfrmTunnels.open(rules, requestId);
         if (esp.trouble().isEmpty()) {
             LOG.log(Level.INFO, "Encryption of fastdp: ESP, AES-256-GCM");
         } else {

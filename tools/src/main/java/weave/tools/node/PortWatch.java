@@ -3,7 +3,9 @@ package weave.tools.node;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,9 +21,11 @@ import weave.tools.attach.PluggedIn;
 final class PortWatch implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved.policy");
     private static final Duration INTERVAL = Duration.ofSeconds(5);
+    private static final int MISSES_MAX = 6;
 
     private final String bridge;
     private final Set<Integer> known = new HashSet<>();
+    private final Map<Integer, Integer> misses = new HashMap<>();
     private final Listener listener;
 
     /** The index of the bridge; 0 before it was seen. */
@@ -79,10 +83,20 @@ final class PortWatch implements AutoCloseable {
         }
         if (!known.containsAll(now)) {
             // Who they are takes a look into all namespaces.
-            PluggedIn.all(bridge).stream()
-                    .filter(one -> !known.contains(one.port()))
-                    .forEach(listener::found);
-            known.addAll(now);
+            for (PluggedIn one : PluggedIn.all(bridge)) {
+                if (!known.contains(one.port())) {
+                    listener.found(one);
+                    known.add(one.port());
+                }
+            }
+            // A namespace that could not be entered is tried again, but not for ever.
+            misses.keySet().retainAll(now);
+            for (int port : now) {
+                if (!known.contains(port) && misses.merge(port, 1, Integer::sum) == MISSES_MAX) {
+                    LOG.log(Level.WARNING, "no container is found behind interface " + port);
+                    known.add(port);
+                }
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package weave.tools.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.ArrayList;
 import java.util.List;
 import weave.gossip.store.StateStore;
 import weave.linux.LinuxException;
@@ -10,11 +11,14 @@ import weave.tools.host.HostException;
 import weave.tools.host.WeaveBridge;
 
 /**
- * Removes the last run's kernel datapath when {@code --trusted-subnets} has lost an entry. Its
- * entries would go on sending unencrypted to those hosts until they expire.
+ * Removes the last run's kernel datapath when {@code --trusted-subnets} has lost an entry, or
+ * {@code --encryption-transition} has ended. Its entries would go on sending unencrypted to those hosts until they expire.
  */
 final class RevokedTrust {
     private static final String KEY = "trusted-subnets";
+
+    /** Stands for the transition mode among the subnets. */
+    private static final String TRANSITION = "transition";
 
     private RevokedTrust() {}
 
@@ -24,7 +28,10 @@ final class RevokedTrust {
      * @throws HostException if the kernel refuses
      */
     static void enforce(NodeConfig config, StateStore store) {
-        List<String> now = config.trustedSubnets().texts();
+        List<String> now = new ArrayList<>(config.trustedSubnets().texts());
+        if (config.passwords().isTransition()) {
+            now.add(TRANSITION);
+        }
         List<String> before =
                 store.get(KEY)
                         .map(value -> new String(value, UTF_8).lines().toList())

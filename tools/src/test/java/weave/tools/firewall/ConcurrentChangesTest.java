@@ -1,5 +1,6 @@
 package weave.tools.firewall;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import weave.core.fastdp.EspException;
 import weave.kernel.xfrm.EspRules.Flow;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
@@ -54,6 +56,20 @@ class ConcurrentChangesTest {
             String rules = host.run(program, "-t", "mangle", "-S").orFail();
             assertTrue(rules.contains("--espspi 77 "), rules);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"iptables-nft", "iptables-legacy"})
+    void shouldReportWhileTheRulesOfEspCannotBeRestored(String used) throws Exception {
+        begin(used);
+        EspFirewall esp = new EspFirewall("weave");
+        // No such port exists, so iptables refuses the rule at every attempt.
+        List<Flow> refused = List.of(new Flow(1, 2, 99_999, List.of(77)));
+        run(() -> assertThrows(EspException.class, () -> esp.set(refused)));
+        run(esp::look);
+        assertTrue(esp.trouble().isPresent());
+        run(() -> esp.set(List.of()));
+        assertTrue(esp.trouble().isEmpty());
     }
 
     @ParameterizedTest
