@@ -52,6 +52,21 @@ class PlaintextIT {
     @Test
     void shouldSendNoPlaintextWhenASubnetIsNoLongerTrusted() throws Exception {
         beginInClear("vxlan", PASSWORD, "--trusted-subnets=10.99.0.0/24");
+        restartWithoutTrust();
+    }
+
+    @Soak
+    @Test
+    void shouldSendNoPlaintextWhenTheEncryptionTransitionHasEnded() throws Exception {
+        beginInClear("vxlan");
+        one.kill();
+        start(one, PASSWORD, "--encryption-transition");
+        one.awaitCarriedBy("fastdp", two);
+        sender.awaitReaches(receiver, Host.SOON);
+        restartWithoutTrust();
+    }
+
+    private void restartWithoutTrust() throws Exception {
         one.kill();
         // As an ESP tunnel to a third host leaves it: the last run counts as encrypted.
         one.namespace()
