@@ -169,7 +169,7 @@ public final class DropWatch implements AutoCloseable {
         Judgement judgement = now.policies().side(here, drop.direction()).judge(other, port);
         return judgement.policies().isEmpty() || judgement.isAllowed()
                 ? "policies of before"
-                : String.join(", ", judgement.policies());
+                : String.join(", ", PolicyStatus.listed(judgement.policies()));
     }
 
     private static String line(

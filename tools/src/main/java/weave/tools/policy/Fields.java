@@ -1,82 +1,138 @@
 package weave.tools.policy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import weave.tools.policy.SyntaxNode.Type;
 
 /**
- * A part of an object as somebody has written it, and where it stands. What nobody asks for is
- * refused: a misspelt field would open what it was to close.
+ * A part of an object, with its position for messages. Unknown fields are refused: a misspelt one
+ * would open what it was to close.
+ *
+ * @param source the file
+ * @param owner the policy's name followed by ": "; empty until it is known
+ * @param path from the object's root, such as {@code spec.ingress[0]}
  */
-record Fields(String place, JsonNode node) {
+record Fields(String source, String owner, String path, SyntaxNode node) {
     private static final int SHOWN_MAX = 60;
+
+    static Fields root(String source, SyntaxNode object) {
+        return new Fields(source, "", "", object);
+    }
+
+    /** The same part, whose messages name this policy. */
+    Fields of(String policy) {
+        return new Fields(source, shortened(policy) + ": ", path, node);
+    }
 
     /** The same part, if it is an object with no other fields than these. */
     Fields only(String... names) {
-        if (!node.isObject()) {
+        if (node.type() != Type.OBJECT) {
             throw wrong("an object with " + String.join(", ", names));
         }
-        Collection<String> unknown = new TreeSet<>();
-        node.fieldNames().forEachRemaining(unknown::add);
-        unknown.removeAll(Set.of(names));
-        if (!unknown.isEmpty()) {
-            throw new PolicyException(
-                    place
-                            + ": there is no "
-                            + unknown.iterator().next()
-                            + " here, only "
-                            + String.join(", ", names));
+        for (SyntaxNode field : node.children()) {
+            if (!Arrays.asList(names).contains(field.key())) {
+                throw new PolicyException(
+                        "%s%s%sthere is no %s here, only %s"
+                                .formatted(
+                                        field(field).position(),
+                                        owner,
+                                        path.isEmpty() ? "" : path + ": ",
+                                        shortened(field.key()),
+                                        String.join(", ", names)));
+            }
         }
         return this;
     }
 
+    /** A field, even if it is null. */
+    Optional<Fields> written(String name) {
+        if (node.type() == Type.OBJECT) {
+            for (SyntaxNode field : node.children()) {
+                if (field.key().equals(name)) {
+                    return Optional.of(field(field));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
     /** A field; empty if it is absent or null. */
     Optional<Fields> find(String name) {
-        JsonNode field = node.path(name);
-        return field.isMissingNode() || field.isNull()
-                ? Optional.empty()
-                : Optional.of(new Fields(place + "." + name, field));
+        return written(name).filter(field -> field.node.type() != Type.NULL);
+    }
+
+    private Fields field(SyntaxNode field) {
+        String name = shortened(field.key());
+        return new Fields(source, owner, path.isEmpty() ? name : path + "." + name, field);
+    }
+
+    /** A field that must be there. */
+    Fields required(String name) {
+        return find(name).orElseThrow(() -> missing(name));
+    }
+
+    PolicyException missing(String name) {
+        String subject = path.isEmpty() ? "" : path + ": ";
+        return new PolicyException(position() + owner + subject + shortened(name) + " is missing");
     }
 
     /** A text that must be there. */
     String text(String name) {
-        return find(name)
-                .map(Fields::text)
-                .orElseThrow(() -> new PolicyException(place + ": " + name + " is missing"));
+        return required(name).text();
     }
 
     /** This part as text; numbers and the like have to be quoted in YAML, as Kubernetes wants. */
     String text() {
-        if (!node.isTextual()) {
+        if (!node.isText()) {
             throw wrong("a text, quoted if it looks like something else");
         }
-        return node.textValue();
+        return node.text();
     }
 
     /** The elements of a list; none if it is absent. */
-    List<Fields> list(String name) {
-        return find(name).map(Fields::elements).orElse(List.of());
+    Stream<Fields> list(String name) {
+        Optional<Fields> list = find(name);
+        if (list.isPresent() && list.get().node.type() != Type.LIST) {
+            throw list.get().wrong("a list");
+        }
+        return list.map(Fields::children).orElseGet(Stream::empty);
     }
 
-    private List<Fields> elements() {
-        if (!node.isArray()) {
-            throw wrong("a list");
-        }
-        List<Fields> elements = new ArrayList<>();
-        for (JsonNode element : node) {
-            elements.add(new Fields(place + "[" + elements.size() + "]", element));
-        }
-        return elements;
+    /** The fields of an object, or the elements of a list. */
+    Stream<Fields> children() {
+        List<SyntaxNode> all = node.children();
+        return node.type() == Type.OBJECT
+                ? all.stream().map(this::field)
+                : IntStream.range(0, all.size())
+                        .mapToObj(i -> new Fields(source, owner, path + "[" + i + "]", all.get(i)));
+    }
+
+    /** Whether a field has elements or fields of its own. */
+    boolean hasContent(String name) {
+        return find(name).filter(field -> !field.node.children().isEmpty()).isPresent();
     }
 
     /** Refuses this part. */
     PolicyException wrong(String wanted) {
-        String text = node.toString();
-        String shown = text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "…";
-        return new PolicyException(place + " is " + shown + ": want " + wanted);
+        return new PolicyException(position() + owner + described() + ": want " + wanted);
+    }
+
+    /** Such as {@code spec.policyTypes[0] is "ingress"}. */
+    String described() {
+        StringBuilder text = new StringBuilder();
+        node.show(text, SHOWN_MAX);
+        return (path.isEmpty() ? "the object" : path) + " is " + shortened(text.toString());
+    }
+
+    /** Such as {@code policy.yaml, line 7: }. Objects from the API server have no lines. */
+    String position() {
+        return source + (node.line() > 0 ? ", line " + node.line() : "") + ": ";
+    }
+
+    static String shortened(String text) {
+        return text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "…";
     }
 }

@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import weave.core.policy.AddressPrefix;
@@ -23,6 +25,7 @@ import weave.core.policy.Workload;
 import weave.kernel.link.Links;
 import weave.kernel.policy.PolicyEnforcer;
 import weave.linux.LinuxException;
+import weave.tools.findings.Finding;
 
 /**
  * Keeps in force what the sources wish, for everybody who has a port here. Policies are compiled
@@ -252,7 +255,6 @@ public final class PolicyControl implements AutoCloseable {
                 PolicySource.Snapshot.of(sources.stream().map(PolicySource::now).toList());
         Map<String, Map<String, String>> namespaces = new HashMap<>(wished.namespaces());
         namespaces.computeIfAbsent(DEFAULT_NAMESPACE, name -> Map.of(NAMESPACE_LABEL, name));
-        Policies policies = new Policies(List.of(), wished.policies(), List.of(), namespaces);
         Map<String, Workload> byName = new HashMap<>();
         wished.workloads().forEach(one -> byName.put(one.fullName(), one));
         Map<Integer, Workload> here = new LinkedHashMap<>();
@@ -261,6 +263,14 @@ public final class PolicyControl implements AutoCloseable {
                 whoIs(resident, byName)
                         .ifPresentOrElse(
                                 one -> here.put(port, one), () -> unknown.add(resident.tenant())));
+        Set<String> local = new HashSet<>(Set.of(DEFAULT_NAMESPACE));
+        here.values().forEach(one -> local.add(one.namespace()));
+        unknown.forEach(one -> local.add(namespaceOf(one)));
+        List<NamespacePolicy> expanded = Quarantine.expand(wished.policies(), local);
+        boolean isTooLarge = PeerLimit.isExceeded(expanded, here.values());
+        List<NamespacePolicy> all =
+                isTooLarge ? expanded.stream().map(PeerLimit::withoutRules).toList() : expanded;
+        Policies policies = new Policies(List.of(), all, List.of(), namespaces);
         Map<AddressPrefix, Integer> owners = new HashMap<>();
         here.forEach((port, one) -> one.addresses().forEach(address -> owners.put(address, port)));
         List<Workload> everybody = new ArrayList<>(here.values());
@@ -271,7 +281,7 @@ public final class PolicyControl implements AutoCloseable {
                 PolicyCompiler.compile(policies, here.values(), everybody, wished.services());
         Map<Integer, Sides> subjects = new HashMap<>();
         here.forEach((port, one) -> subjects.put(port, tables.containers().get(one)));
-        unknown.forEach(one -> subjects.put(one.port(), sidesOfUnknown(one, wished.policies())));
+        unknown.forEach(one -> subjects.put(one.port(), sidesOfUnknown(one, all)));
         String trouble = enforce(tables, subjects, owners);
         if (!hasBegun) {
             guard(residents.keySet());
@@ -284,7 +294,7 @@ public final class PolicyControl implements AutoCloseable {
                         everybody,
                         PolicyStatus.containers(policies, here.values()),
                         unknown,
-                        Optional.ofNullable(trouble),
+                        Optional.ofNullable(isTooLarge ? PeerLimit.EXCEEDED : trouble),
                         System.nanoTime() - began);
     }
 
@@ -299,11 +309,15 @@ public final class PolicyControl implements AutoCloseable {
 
     /** Whoever any policy of its namespace could mean is cut off until we know. */
     private static Sides sidesOfUnknown(Tenant tenant, List<NamespacePolicy> policies) {
-        int slash = tenant.who().indexOf('/');
-        String namespace = slash < 0 ? DEFAULT_NAMESPACE : tenant.who().substring(0, slash);
+        String namespace = namespaceOf(tenant);
         return new Sides(
                 sideOfUnknown(namespace, Direction.INGRESS, policies),
                 sideOfUnknown(namespace, Direction.EGRESS, policies));
+    }
+
+    private static String namespaceOf(Tenant tenant) {
+        int slash = tenant.who().indexOf('/');
+        return slash < 0 ? DEFAULT_NAMESPACE : tenant.who().substring(0, slash);
     }
 
     private static int sideOfUnknown(
@@ -350,6 +364,11 @@ public final class PolicyControl implements AutoCloseable {
     public Optional<String> trouble() {
         return state.trouble()
                 .or(() -> sources.stream().flatMap(one -> one.trouble().stream()).findFirst());
+    }
+
+    /** The problems that the sources have found in policies. */
+    public List<Finding> findings() {
+        return sources.stream().flatMap(source -> source.findings().stream()).toList();
     }
 
     /** Leaves everything in force. */

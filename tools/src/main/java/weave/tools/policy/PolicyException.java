@@ -1,8 +1,11 @@
 package weave.tools.policy;
 
+import java.util.regex.Pattern;
+
 /** A policy that cannot be read; the message is one line and says where and what is accepted. */
-public final class PolicyException extends RuntimeException {
+public sealed class PolicyException extends RuntimeException permits PolicyFile.Blank {
     private static final long serialVersionUID = 1L;
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
     PolicyException(String message) {
         super(oneLine(message));
@@ -13,7 +16,7 @@ public final class PolicyException extends RuntimeException {
     }
 
     /** Names that somebody has made up may contain anything. */
-    private static String oneLine(String message) {
-        return message.replaceAll("\\p{Cntrl}", "?");
+    static String oneLine(String message) {
+        return INVISIBLE.matcher(message).replaceAll("?");
     }
 }

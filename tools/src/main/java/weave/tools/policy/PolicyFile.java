@@ -1,75 +1,115 @@
 package weave.tools.policy;
 
-import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.util.JsonParserDelegate;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
 import weave.core.policy.NamespacePolicy;
+import weave.tools.host.FileTrouble;
 
-/** Reads a file of policies: YAML documents or JSON, each a NetworkPolicy or a List of them. */
+/**
+ * Reads a file of policies: YAML documents or JSON, each a NetworkPolicy or a List of them. Only
+ * one policy's syntax tree is in memory at a time.
+ */
 public final class PolicyFile {
-    /** Ten thousand policies are a tenth of that. */
+    /** How a file states that there are no policies. */
+    static final String NO_POLICIES = "{apiVersion: v1, kind: List, items: []}";
+
     private static final int LENGTH_MAX = 64 << 20;
-
     private static final int DEPTH_MAX = 100;
+    private static final int QUARANTINE_BYTES = 256;
+    private static final int NAME_SET_BYTES = 128;
 
-    private static final ObjectMapper YAML =
-            new ObjectMapper(
-                    YAMLFactory.builder()
-                            .loaderOptions(limits())
-                            .streamReadConstraints(
-                                    StreamReadConstraints.builder()
-                                            .maxNestingDepth(DEPTH_MAX)
-                                            .build())
-                            .build());
+    private static final YAMLFactory YAML =
+            YAMLFactory.builder()
+                    .loaderOptions(limits())
+                    .streamReadConstraints(
+                            StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
+                    .build();
 
-    private final Path path;
-    private final List<NamespacePolicy> policies = new ArrayList<>();
-    private final Set<String> names = new HashSet<>();
+    private final String source;
+    private final Listener listener;
+    private final TokenStream in;
+    private final PolicyParser parser;
 
-    /** Refuses what stands for something elsewhere: it would be read as a text, its name. */
-    private static final class WrittenOut extends JsonParserDelegate {
-        WrittenOut(JsonParser parser) {
-            super(parser);
-        }
+    /** The names so far, by namespace. */
+    private final Map<String, Set<String>> names = new HashMap<>();
 
-        @Override
-        public JsonToken nextToken() throws IOException {
-            JsonToken token = super.nextToken();
-            if (delegate instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
-                throw new JsonParseException(
-                        this, "*" + getText() + " is not followed here: write out what it means");
-            }
-            return token;
+    /** Whether the file has had a policy or a list of items, even an empty one. */
+    private boolean hasContent;
+
+    /** Receives the objects in the file's order. */
+    public interface Listener {
+        /**
+         * @param enforced the policy itself or, if it is faulty, its {@link Quarantine}
+         */
+        void policy(String name, List<NamespacePolicy> enforced, List<PolicyProblem> problems);
+
+        /** An object is no policy. Reading goes on unless this throws. */
+        void refused(PolicyException reason);
+    }
+
+    /** The file has neither an object nor a comment, as after an interrupted write. */
+    static final class Blank extends PolicyException {
+        private static final long serialVersionUID = 1L;
+
+        Blank(String source) {
+            super(source + " is blank: for no policies, write " + NO_POLICIES);
         }
     }
 
-    private PolicyFile(Path path) {
-        this.path = path;
+    /** Applies the limit to pipes and growing files, whose length is not known in advance. */
+    private static final class Limited extends FilterInputStream {
+        private long length;
+
+        Limited(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read(byte[] buffer, int offset, int most) throws IOException {
+            int count = in.read(buffer, offset, most);
+            length += count;
+            if (length > LENGTH_MAX) {
+                throw new IOException("it has more than " + (LENGTH_MAX >> 20) + " MB");
+            }
+            return count;
+        }
+
+        /** The JDK's estimate seeks, which fails on a pipe. */
+        @Override
+        public int available() {
+            return 0;
+        }
+    }
+
+    private PolicyFile(String source, Listener listener, TokenStream in) {
+        this.source = source;
+        this.listener = listener;
+        this.in = in;
+        this.parser = new PolicyParser(in.budget());
     }
 
     private static LoaderOptions limits() {
         LoaderOptions options = new LoaderOptions();
         options.setCodePointLimit(LENGTH_MAX);
-        options.setNestingDepthLimit(DEPTH_MAX);
         options.setAllowDuplicateKeys(false);
         return options;
     }
@@ -77,73 +117,157 @@ public final class PolicyFile {
     /**
      * Reads one.
      *
-     * @throws PolicyException if it is missing, or anything in it is no policy
+     * @throws PolicyException if it is missing, blank, past a limit, or not YAML
      */
-    public static List<NamespacePolicy> read(Path path) {
-        try (InputStream in = Files.newInputStream(path)) {
-            byte[] text = in.readNBytes(LENGTH_MAX + 1);
-            if (text.length > LENGTH_MAX) {
+    public static void read(Path path, Listener listener) {
+        try {
+            if (Files.size(path) > LENGTH_MAX) {
                 throw new PolicyException(path + " has more than " + (LENGTH_MAX >> 20) + " MB");
             }
-            return read(path, text);
+            try (InputStream bytes = Files.newInputStream(path)) {
+                read(path.toString(), bytes, listener);
+            }
         } catch (NoSuchFileException e) {
             throw new PolicyException(path + ": there is no such file", e);
         } catch (IOException e) {
-            throw new PolicyException(path + " cannot be read: " + e.getMessage(), e);
+            throw new PolicyException(path + " cannot be read: " + FileTrouble.reason(e), e);
         }
     }
 
-    static List<NamespacePolicy> read(Path path, byte[] text) {
-        if (text.length == 0) {
-            // An editor that writes in place leaves it like that for a moment.
-            throw new PolicyException(path + " is empty: for no policies, write a comment");
-        }
-        PolicyFile file = new PolicyFile(path);
-        int number = 0;
-        try (MappingIterator<JsonNode> documents =
-                YAML.readerFor(JsonNode.class)
-                        .readValues(new WrittenOut(YAML.getFactory().createParser(text)))) {
-            while (documents.hasNextValue()) {
-                number++;
-                file.add("document " + number, documents.nextValue());
+    static void read(String source, InputStream bytes, Listener listener) throws IOException {
+        YamlText text = new YamlText(new Limited(bytes));
+        try (JsonParser yaml = YAML.createParser(text)) {
+            TokenStream in = new TokenStream(yaml, new MemoryBudget(), text::tokenRead);
+            PolicyFile file = new PolicyFile(source, listener, in);
+            file.documents();
+            if (!file.hasContent && !text.hasComment()) {
+                throw new Blank(source);
             }
-        } catch (JsonProcessingException e) {
-            throw new PolicyException(path + ": " + reason(e), e);
-        } catch (IOException e) {
-            throw new PolicyException(path + ": " + e.getMessage(), e);
         }
-        return List.copyOf(file.policies);
+    }
+
+    private void documents() throws IOException {
+        try {
+            while (in.next() != null) {
+                object();
+            }
+        } catch (StreamConstraintsException e) {
+            throw unreadable(lineOf(e), "it is nested too deeply, or a number is too long", e);
+        } catch (JsonProcessingException e) {
+            if (e.getCause() != null && e.getCause().getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw unreadable(lineOf(e), reason(e), e);
+        } catch (MemoryBudget.Exceeded e) {
+            String remedy = ": use fewer names and rules, or split a very long policy";
+            throw unreadable(SyntaxNode.line(in.parser()), e.getMessage() + remedy, e);
+        }
+    }
+
+    private PolicyException unreadable(int line, String reason, Exception cause) {
+        return new PolicyException(
+                source + ": cannot be read at line " + line + ": " + reason, cause);
+    }
+
+    private int lineOf(JsonProcessingException e) {
+        if (e.getCause() instanceof MarkedYAMLException yaml && yaml.getProblemMark() != null) {
+            // A missing colon or quote is noticed only in a later line.
+            boolean isUnfinished =
+                    yaml.getContextMark() != null
+                            && String.valueOf(yaml.getContext()).startsWith("while scanning");
+            return (isUnfinished ? yaml.getContextMark() : yaml.getProblemMark()).getLine() + 1;
+        }
+        JsonLocation at = e.getLocation();
+        return at == null ? SyntaxNode.line(in.parser()) : at.getLineNr();
     }
 
     private static String reason(JsonProcessingException e) {
-        String first = e.getOriginalMessage().lines().findFirst().orElse("").strip();
-        String where = e.getLocation() == null ? "" : " at line " + e.getLocation().getLineNr();
-        return "cannot be read" + where + ": " + first;
+        String reason =
+                e.getCause() instanceof MarkedYAMLException yaml
+                        ? yaml.getProblem()
+                        : e.getOriginalMessage();
+        return String.valueOf(reason).lines().findFirst().orElse("").strip();
     }
 
-    private void add(String place, JsonNode document) {
-        // Between two lines of dashes, or behind the last one, there may be nothing.
-        if (document == null || document.isNull() || document.equals(TextNode.valueOf(""))) {
-            return;
-        }
-        String kind = document.path("kind").asText("");
-        if (kind.equals("List") || kind.equals("NetworkPolicyList")) {
-            int item = 0;
-            Fields list = new Fields(path + ", " + place, document);
-            for (Fields each : list.only("apiVersion", "kind", "metadata", "items").list("items")) {
-                add(place + ", item " + ++item, each.node());
+    /** Reads a document or a list's item. */
+    private void object() throws IOException {
+        long borrowed = in.budget().borrowed();
+        int line = SyntaxNode.line(in.parser());
+        boolean isObject = in.parser().currentToken() == JsonToken.START_OBJECT;
+        accept(isObject ? SyntaxNode.object(line, fields()) : SyntaxNode.read(in, "", line));
+        in.budget().release(borrowed);
+    }
+
+    /** Passes items on at once: where kubectl has sorted the keys, they come before the kind. */
+    private List<SyntaxNode> fields() throws IOException {
+        List<SyntaxNode> fields = new ArrayList<>();
+        while (in.next() != JsonToken.END_OBJECT) {
+            int at = SyntaxNode.line(in.parser());
+            String key = in.key();
+            if (key.equals("items") && in.parser().currentToken() == JsonToken.START_ARRAY) {
+                hasContent = true;
+                while (in.next() != JsonToken.END_ARRAY) {
+                    object();
+                }
+                fields.add(new SyntaxNode(SyntaxNode.Type.LIST, key, at, "", List.of()));
+            } else {
+                fields.add(SyntaxNode.read(in, key, at));
             }
+        }
+        return fields;
+    }
+
+    private void accept(SyntaxNode node) {
+        // Between two lines of dashes, or behind the last one, there may be nothing.
+        if (node.type() == SyntaxNode.Type.NULL || (node.isText() && node.text().isEmpty())) {
             return;
         }
-        if (!kind.equals("NetworkPolicy")) {
-            throw new PolicyException(
-                    path + ", " + place + ": kind is \"" + kind + "\": want NetworkPolicy");
+        Fields object = Fields.root(source, node);
+        NamespacePolicy policy;
+        try {
+            if (isList(object)) {
+                // Items have been read already; this refuses them if they are no list.
+                object.only("apiVersion", "kind", "metadata", "items").list("items").close();
+                return;
+            }
+            policy = parser.policy(object);
+            requireNewName(object, policy);
+        } catch (PolicyException refused) {
+            hasContent = true;
+            listener.refused(refused);
+            return;
         }
-        NamespacePolicy policy = PolicyParser.policy(path + ", " + place, document);
-        if (!names.add(policy.fullName())) {
-            throw new PolicyException(
-                    path + ", " + place + ": " + policy.fullName() + " is there twice");
+        hasContent = true;
+        List<PolicyProblem> problems = PolicyValidator.check(object, policy);
+        List<NamespacePolicy> enforced = List.of(policy);
+        if (problems.stream().anyMatch(one -> one.kind() == PolicyProblem.Kind.FAULTY)) {
+            enforced = Quarantine.of(object, policy);
+            in.budget().retain((long) QUARANTINE_BYTES * enforced.size());
         }
-        policies.add(policy);
+        listener.policy(policy.fullName(), enforced, problems);
+    }
+
+    private static boolean isList(Fields object) {
+        Fields at = object.find("kind").orElse(object);
+        String kind = object.find("kind").map(field -> field.node().text()).orElse("");
+        return switch (kind) {
+            case "List", "NetworkPolicyList" -> true;
+            case "NetworkPolicy" -> false;
+            default ->
+                    throw new PolicyException(
+                            "%skind is \"%s\": want NetworkPolicy"
+                                    .formatted(at.position(), Fields.shortened(kind)));
+        };
+    }
+
+    private void requireNewName(Fields object, NamespacePolicy policy) {
+        if (!names.containsKey(policy.namespace())) {
+            in.budget().retain(NAME_SET_BYTES);
+            names.put(policy.namespace(), HashSet.newHashSet(1));
+        }
+        if (!names.get(policy.namespace()).add(policy.name())) {
+            throw new PolicyException(
+                    object.position() + Fields.shortened(policy.fullName()) + " is there twice");
+        }
     }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Service;
 import weave.core.policy.Workload;
+import weave.tools.findings.Finding;
 
 /**
  * Where policies come from, or who they speak of. One that cannot be read at present goes on with
@@ -79,6 +80,11 @@ public interface PolicySource extends AutoCloseable {
 
     /** What is wrong with it, in one line; empty if nothing is. */
     Optional<String> trouble();
+
+    /** Problems with single policies; returns at once. */
+    default List<Finding> findings() {
+        return List.of();
+    }
 
     @Override
     void close();

@@ -3,6 +3,7 @@ package weave.tools.policy;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import weave.core.policy.Direction;
 import weave.core.policy.Policies;
 import weave.core.policy.Workload;
@@ -11,6 +12,9 @@ import weave.tools.report.PolicyReport;
 /** What is in force on this host, for people and for the report. */
 public final class PolicyStatus {
     private static final double NANOS_PER_MILLI = 1e6;
+
+    /** All policies of a long file may select every container. */
+    private static final int LISTED_MAX = 1000;
 
     private PolicyStatus() {}
 
@@ -53,8 +57,17 @@ public final class PolicyStatus {
                         new PolicyReport.Container(
                                 one.fullName(),
                                 one.addresses().stream().map(Object::toString).toList(),
-                                policies.side(one, Direction.INGRESS).policies(),
-                                policies.side(one, Direction.EGRESS).policies()))
+                                listed(policies.side(one, Direction.INGRESS).policies()),
+                                listed(policies.side(one, Direction.EGRESS).policies())))
                 .toList();
+    }
+
+    /** The first names, and a last entry that counts the rest. */
+    static List<String> listed(List<String> names) {
+        if (names.size() <= LISTED_MAX) {
+            return names;
+        }
+        String rest = "and " + (names.size() - LISTED_MAX) + " more";
+        return Stream.concat(names.stream().limit(LISTED_MAX), Stream.of(rest)).toList();
     }
 }

@@ -29,8 +29,9 @@ public final class PolicyWords {
                 policy.fullName()
                         + ": for "
                         + containers(policy.selector())
-                        + " in namespace "
-                        + policy.namespace());
+                        + (policy.namespace().equals(Quarantine.EVERY_NAMESPACE)
+                                ? " in every namespace"
+                                : " in namespace " + policy.namespace()));
         for (Direction direction : new TreeSet<>(policy.directions())) {
             String verb = direction == Direction.INGRESS ? "take connections" : "connect";
             String towards = direction == Direction.INGRESS ? "from" : "to";

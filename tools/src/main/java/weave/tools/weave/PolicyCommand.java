@@ -3,18 +3,15 @@ package weave.tools.weave;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
-import weave.core.policy.NamespacePolicy;
 import weave.tools.http.BareHttp;
-import weave.tools.policy.PolicyException;
-import weave.tools.policy.PolicyFile;
-import weave.tools.policy.PolicyWords;
+import weave.tools.policy.PolicyCheck;
 
 /** {@code weave policy}. */
 @Command(
@@ -108,20 +105,33 @@ final class PolicyCommand implements Runnable {
 
     @Command(
             name = "check",
-            description = "Reads a file of policies and says in words what it means.",
-            footer = {"", "Examples:", "  weave policy check /etc/weave/policy.yaml"})
+            description = "Validates a policy file as Kubernetes would, and describes it.",
+            footer = {
+                "",
+                "Errors and warnings go to stderr, with line numbers. An error exits with 1.",
+                "",
+                "Examples:",
+                "  weave policy check /etc/weave/policy.yaml",
+                "  weave policy check --strict policy.yaml >/dev/null"
+            })
     int check(
+            @Option(names = "--strict", description = "Exit with 1 on warnings, too.")
+                    boolean isStrict,
             @Parameters(paramLabel = "<file>", description = "With NetworkPolicy objects.")
                     Path file) {
+        PrintWriter out = spec.commandLine().getOut();
         try {
-            List<NamespacePolicy> policies = PolicyFile.read(file);
-            PrintWriter out = spec.commandLine().getOut();
-            policies.stream().flatMap(one -> PolicyWords.of(one).stream()).forEach(out::println);
-            out.println(file + ": no mistake; policies: " + policies.size());
-            return Weave.OK;
-        } catch (PolicyException broken) {
-            weave.complain(broken.getMessage());
-            return Weave.FAILED;
+            // Unlike println, print does not flush each of perhaps a million lines.
+            PolicyCheck check =
+                    new PolicyCheck(
+                            line -> out.print(line + "\n"),
+                            line -> {
+                                out.flush();
+                                weave.complain(line);
+                            });
+            return check.run(file, isStrict) ? Weave.OK : Weave.FAILED;
+        } finally {
+            out.flush();
         }
     }
 }

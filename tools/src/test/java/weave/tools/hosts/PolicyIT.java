@@ -176,6 +176,44 @@ class PolicyIT {
     }
 
     @Test
+    void shouldFailClosedWhenTheFileIsBlankOrAPolicyFaulty() throws Exception {
+        start("auto", "# None yet.\n");
+        Container friend = lab.attached(two);
+        Container subject = lab.attached(two);
+        String[] flags = {"--datapath=auto", "--policy=" + file, "--peers=" + one.address()};
+        try (ServerSocketChannel _ = listen(subject, OPEN);
+                ServerSocketChannel _ = listen(subject, SHUT)) {
+            change(onlyFrom(subject, friend));
+            Await.until("isolation", Host.SOON, () -> !connects(friend, subject, SHUT));
+
+            change("\n");
+            awaitFinding("PolicyFileRejected");
+            assertFalse(connects(friend, subject, SHUT));
+            two.terminate();
+            two.start(flags);
+            awaitFinding("PolicyFileRejected");
+            assertFalse(connects(friend, subject, SHUT));
+            Await.until("the old policy allows", Host.SOON, () -> connects(friend, subject, OPEN));
+
+            two.terminate();
+            change(
+                    onlyFrom(subject, friend)
+                            .replaceAll("ipBlock: .*", "podSelector: {names: []}}]"));
+            two.start(flags);
+            awaitFinding("PolicyInvalid");
+            Await.until("quarantine", Host.SOON, () -> !connects(friend, subject, OPEN));
+
+            change("{apiVersion: v1, kind: List, items: []}");
+            Await.until("no policies", Host.SOON, () -> connects(friend, subject, SHUT));
+            assertFalse(two.get("/report").contains("PolicyInvalid"));
+        }
+    }
+
+    private void awaitFinding(String reason) {
+        Await.until(reason, Host.SOON, () -> two.get("/report").contains(reason));
+    }
+
+    @Test
     void shouldSayWhatIsBlockedAndWhy() throws Exception {
         start("auto", "# None yet.\n");
         Container friend = lab.attached(one);

@@ -1,6 +1,7 @@
 package weave.tools.policy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -102,10 +103,14 @@ class FileSourceTest {
         assertForce("first");
         Files.writeString(file, "kind: Pod");
         look();
-        assertTrouble(", document 1: kind is \"Pod\"");
+        assertTrouble(", line 1: kind is \"Pod\"");
         Files.writeString(file, "");
         look();
-        assertTrouble(" is empty");
+        assertTrouble(" is blank");
+        Files.writeString(file, "\n");
+        look();
+        assertTrouble(" is blank");
+        assertEquals("PolicyFileRejected", source.findings().getFirst().reason());
         write("policy.yaml", "third");
         look();
         assertForce("third");
@@ -138,6 +143,19 @@ class FileSourceTest {
         } finally {
             source.close();
         }
+    }
+
+    @Test
+    void shouldNotBeReadyWhileTheFileHasBeenBlankSinceTheStart() throws IOException {
+        Files.writeString(file, "\n");
+        source = new FileSource(file);
+        look();
+        assertFalse(source.isReady());
+        assertEquals("PolicyFileRejected", source.findings().getFirst().reason());
+        Files.writeString(file, PolicyFile.NO_POLICIES);
+        look();
+        assertTrue(source.isReady());
+        assertEquals(List.of(), source.findings());
     }
 
     @Test

@@ -174,6 +174,23 @@ final class PolicyControlTest {
     }
 
     @Test
+    void shouldIsolateInEveryNamespaceWhenAPolicysNamespaceIsUnreadable() throws Exception {
+        Path file = folder.resolve("policy.yaml");
+        Files.writeString(file, Texts.file("$NS", "db", "{podSelector: {names: [db]}}"));
+        onHost(
+                List.of(new FileSource(file), new HostSource(Optional.empty(), false)),
+                (enforcer, control) -> {
+                    control.begin(List.of());
+                    control.arrived(tenant("shop/web", OWN));
+                    assertTrue(passes(enforcer, false));
+                    control.left("c1");
+                    control.arrived(tenant("shop/db", OWN));
+                    assertFalse(passes(enforcer, false));
+                    assertEquals("PolicyInvalid", control.findings().getFirst().reason());
+                });
+    }
+
+    @Test
     void shouldNotAskForThoseWhoAreUnknownWheneverSomebodyArrives() throws Exception {
         AtomicInteger asked = new AtomicInteger();
         source.register =

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,13 +21,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.policy.NamespacePolicy;
 import weave.testkit.Seed;
+import weave.tools.findings.Finding;
 
 class PolicyFileTest {
-    private static final Path PATH = Path.of("p.yaml");
     private static final String HEAD = "kind: NetworkPolicy\nmetadata: {name: a}\n";
-    private static final int MUTANTS = Seed.rounds(300);
+    private static final int MUTANTS = Seed.rounds(3000);
+
+    private static final List<String> ODD =
+            List.of(
+                    ("null ~ [] {} '' “x” *x &x !!binary !!int !x << 0x 0o9 1_0 -0 1e999 .inf"
+                                    + " 99999999999 ? | > --- ... %YAML \"\\U99999999\" 😀 items")
+                            .split(" "));
 
     /** Has a bit of everything. */
     private static final String WHOLE =
@@ -61,7 +69,13 @@ class PolicyFileTest {
     @TempDir private Path folder;
 
     private static List<NamespacePolicy> read(String text) {
-        return PolicyFile.read(PATH, text.getBytes(StandardCharsets.UTF_8));
+        return Texts.policies(text);
+    }
+
+    private static List<NamespacePolicy> read(Path file) {
+        LoadedPolicies loaded = new LoadedPolicies("f");
+        PolicyFile.read(file, loaded);
+        return loaded.policies();
     }
 
     private static List<String> names(List<NamespacePolicy> policies) {
@@ -82,55 +96,104 @@ class PolicyFileTest {
     @Test
     void shouldTakeAFileOfCommentsForNoPolicies() {
         assertEquals(List.of(), read("# none yet\n"));
-        assertEquals(List.of(), read("---\n---\n"));
+        assertEquals(List.of(), read(PolicyFile.NO_POLICIES));
         assertEquals(List.of(), read("kind: List\nitems: []"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n", " \t\r\n", "\uFEFF", "---\n---\n", "null", "kind: List\n"})
+    void shouldNotTakeABlankFileForNoPolicies(String text) {
+        assertThrows(PolicyFile.Blank.class, () -> read(text));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void shouldReadTheSameWhateverTheEncodingAndLineEnds(String charset) {
+        String json =
+                """
+                {
+                \t"items": [{
+                \t\t"kind":\t"NetworkPolicy",
+                \t\t"metadata": {"name": "j"}
+                \t}],
+                \t"kind": "List"
+                }
+                """;
+        // Some of these surrogate pairs end a buffer of the parser.
+        String emoji = "# " + "😀x".repeat(3000) + "\n";
+        for (String text : List.of(WHOLE, json, emoji + json + "---\n" + WHOLE)) {
+            for (String mark : List.of("", "\uFEFF")) {
+                for (String end : List.of("\n", "\r\n")) {
+                    byte[] bytes =
+                            (mark + text.replace("\n", end)).getBytes(Charset.forName(charset));
+                    assertEquals(words(read(text)), words(Texts.load(bytes).policies()));
+                }
+            }
+        }
+    }
+
+    private static List<List<String>> words(List<NamespacePolicy> policies) {
+        return policies.stream().map(PolicyWords::of).toList();
+    }
+
+    @Test
+    void shouldNameTheLineWhenTheEncodingIsUnknown() {
+        byte[] bytes = (HEAD + "# für\n").getBytes(StandardCharsets.ISO_8859_1);
+        assertEquals(
+                "f cannot be read: line 3 has a control character or another encoding: save the"
+                        + " file as UTF-8",
+                assertThrows(PolicyException.class, () -> Texts.load(bytes)).getMessage());
     }
 
     static Stream<Arguments> refusals() {
         return Stream.of(
-                Arguments.of("", "p.yaml is empty: for no policies, write a comment"),
-                Arguments.of("a: b: c", "p.yaml: cannot be read at line 1: "),
-                Arguments.of("kind: List\n\tx", "p.yaml: cannot be read at line "),
+                Arguments.of("", "f is blank: for no policies, write {apiVersion: v1, kind: List,"),
                 Arguments.of(
-                        "- kind: NetworkPolicy",
-                        "p.yaml, document 1: kind is \"\": want NetworkPolicy"),
+                        HEAD + "spec\n\n\nx: y", "f: cannot be read at line 3: could not find"),
                 Arguments.of(
-                        HEAD + "---\nkind: Pod",
-                        "p.yaml, document 2: kind is \"Pod\": want NetworkPolicy"),
+                        HEAD + "x: " + "y".repeat(2 << 20), "f cannot be read: line 3 has a value"),
+                Arguments.of(HEAD + "#".repeat(2 << 20), "f cannot be read: line 3 has a value"),
+                Arguments.of("x: |\n" + " y\n".repeat(2 << 20), "f cannot be read: line "),
+                Arguments.of("a: b: c", "f: cannot be read at line 1: "),
+                Arguments.of("kind: List\n\tx", "f: cannot be read at line "),
+                Arguments.of(
+                        "- kind: NetworkPolicy", "f, line 1: kind is \"\": want NetworkPolicy"),
+                Arguments.of(
+                        HEAD + "---\nkind: Pod", "f, line 4: kind is \"Pod\": want NetworkPolicy"),
                 Arguments.of(
                         "kind: List\n"
                                 + "items: [{kind: NetworkPolicy, metadata: {name: a}}, {kind: X}]",
-                        "p.yaml, document 1, item 2: kind is \"X\": want NetworkPolicy"),
+                        "f, line 2: kind is \"X\": want NetworkPolicy"),
                 Arguments.of(
                         "kind: List\nitem: []",
-                        "p.yaml, document 1: there is no item here, only apiVersion, kind,"
+                        "f, line 2: there is no item here, only apiVersion, kind,"
                                 + " metadata, items"),
                 Arguments.of(
                         "kind: List\nitems: {a: {kind: X}}",
-                        "p.yaml, document 1.items is {\"a\":{\"kind\":\"X\"}}: want a list"),
-                Arguments.of(HEAD + "---\n" + HEAD, "p.yaml, document 2: default/a is there twice"),
+                        "f, line 2: items is {\"a\":{\"kind\":\"X\"}}: want a list"),
+                Arguments.of(HEAD + "---\n" + HEAD, "f, line 4: default/a is there twice"),
                 Arguments.of(
                         HEAD + "spec: {podSelector: {}, podSelector: {matchLabels: {a: b}}}",
-                        "p.yaml: cannot be read at line 3: Duplicate field 'podSelector'"),
+                        "f: cannot be read at line 3: Duplicate field 'podSelector'"),
                 Arguments.of(
                         HEAD + "spec: {podSelector: {matchLabels: {a: &x web, b: *x}}}",
-                        "p.yaml: cannot be read at line 3: *x is not followed here:"
+                        "f: cannot be read at line 3: *x is not followed here:"
                                 + " write out what it means"),
                 Arguments.of(
                         "x: &x {a: b}\n" + HEAD + "spec: {podSelector: {matchLabels: {<<: *x}}}",
-                        "p.yaml: cannot be read at line 4: *x is not followed here"),
+                        "f: cannot be read at line 4: *x is not followed here"),
                 Arguments.of(
-                        "[".repeat(5_000), "p.yaml: cannot be read: Document nesting depth (101)"),
+                        "[".repeat(5_000), "f: cannot be read at line 1: it is nested too deeply"),
                 Arguments.of(
                         "{a: ".repeat(5_000),
-                        "p.yaml: cannot be read: Document nesting depth (101)"),
-                Arguments.of("kind: NetworkPolicy", "p.yaml, document 1: metadata is missing"),
+                        "f: cannot be read at line 1: it is nested too deeply"),
+                Arguments.of("kind: NetworkPolicy", "f, line 1: metadata is missing"),
                 Arguments.of(
                         "kind: NetworkPolicy\nmetadata: {namespace: x}",
-                        "p.yaml, document 1.metadata: name is missing"));
+                        "f, line 2: metadata: name is missing"));
     }
 
-    @ParameterizedTest
+    @ParameterizedTest(name = "{1}")
     @MethodSource("refusals")
     void shouldSayInOneLineWhereAFileIsWrong(String text, String begin) {
         PolicyException refused = assertThrows(PolicyException.class, () -> read(text));
@@ -143,24 +206,24 @@ class PolicyFileTest {
         Path missing = folder.resolve("missing");
         assertEquals(
                 missing + ": there is no such file",
-                assertThrows(PolicyException.class, () -> PolicyFile.read(missing)).getMessage());
+                assertThrows(PolicyException.class, () -> read(missing)).getMessage());
         assertEquals(
                 folder + " cannot be read: Is a directory",
-                assertThrows(PolicyException.class, () -> PolicyFile.read(folder)).getMessage());
+                assertThrows(PolicyException.class, () -> read(folder)).getMessage());
         Path large = folder.resolve("large");
         try (RandomAccessFile file = new RandomAccessFile(large.toFile(), "rw")) {
             file.setLength((64 << 20) + 1);
         }
         assertEquals(
                 large + " has more than 64 MB",
-                assertThrows(PolicyException.class, () -> PolicyFile.read(large)).getMessage());
+                assertThrows(PolicyException.class, () -> read(large)).getMessage());
     }
 
     @Test
     void shouldReadMoreThanParsersAllowByThemselves() throws IOException {
         Path many = folder.resolve("many");
         Files.writeString(many, "\n".repeat(4 << 20) + HEAD);
-        assertEquals(List.of("default/a"), names(PolicyFile.read(many)));
+        assertEquals(List.of("default/a"), names(read(many)));
     }
 
     @Test
@@ -175,7 +238,13 @@ class PolicyFileTest {
                             Duration.ofSeconds(60),
                             () -> {
                                 try {
-                                    read(text).forEach(PolicyWords::of);
+                                    LoadedPolicies loaded = Texts.load(text);
+                                    loaded.policies().forEach(PolicyWords::of);
+                                    for (Finding finding : loaded.findings()) {
+                                        assertTrue(
+                                                finding.message().matches("f, line \\d+: .*"),
+                                                text);
+                                    }
                                     return 1;
                                 } catch (PolicyException refused) {
                                     assertEquals(1, refused.getMessage().lines().count(), text);
@@ -193,11 +262,12 @@ class PolicyFileTest {
         for (int i = random.nextInt(3); i >= 0; i--) {
             int at = random.nextInt(all.size());
             String other = words.get(random.nextInt(words.size()));
-            switch (random.nextInt(5)) {
+            switch (random.nextInt(6)) {
                 case 0 -> all.remove(at);
                 case 1 -> all.add(at, other);
                 case 2 -> all.set(at, other);
                 case 3 -> all.set(at, (char) random.nextInt(256) + "");
+                case 4 -> all.set(at, ODD.get(random.nextInt(ODD.size())));
                 default -> all.subList(at, Math.min(all.size(), at + random.nextInt(30))).clear();
             }
         }

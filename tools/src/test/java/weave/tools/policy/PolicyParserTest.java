@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -21,7 +19,7 @@ import weave.core.policy.Protocol;
 class PolicyParserTest {
     private static NamespacePolicy policy(String spec) {
         String text = "{kind: NetworkPolicy, metadata: {name: a}, spec: " + spec + "}";
-        return PolicyFile.read(Path.of("f"), text.getBytes(StandardCharsets.UTF_8)).getFirst();
+        return Texts.policies(text).getFirst();
     }
 
     @ParameterizedTest
@@ -150,7 +148,7 @@ class PolicyParserTest {
             })
     void shouldSayWhereItIsWrongAndWhatIsAccepted(String spec, String said) {
         assertEquals(
-                "f, document 1 default/a: " + said,
+                "f, line 1: default/a: " + said,
                 assertThrows(PolicyException.class, () -> policy(spec)).getMessage());
     }
 
@@ -170,11 +168,7 @@ class PolicyParserTest {
     @Test
     void shouldTakeNoNamespaceForTheDefaultOne() {
         String text = "{kind: NetworkPolicy, metadata: {name: a, namespace: ''}}";
-        assertEquals(
-                "default/a",
-                PolicyFile.read(Path.of("f"), text.getBytes(StandardCharsets.UTF_8))
-                        .getFirst()
-                        .fullName());
+        assertEquals("default/a", Texts.policies(text).getFirst().fullName());
     }
 
     @ParameterizedTest

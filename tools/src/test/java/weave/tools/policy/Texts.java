@@ -1,7 +1,8 @@
 package weave.tools.policy;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,13 +18,33 @@ final class Texts {
 
     /** A policy of a namespace, its spec as YAML of one line. */
     static String file(String namespace, String name, String spec) {
-        return "---\nkind: NetworkPolicy\nmetadata: {name: %s, namespace: %s}\nspec: %s\n"
+        return """
+        ---
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: %s, namespace: %s}
+        spec: %s
+        """
                 .formatted(name, namespace, spec);
     }
 
     static List<NamespacePolicy> policies(String... files) {
-        return PolicyFile.read(
-                Path.of("test"), String.join("", files).getBytes(StandardCharsets.UTF_8));
+        return load(String.join("", files)).policies();
+    }
+
+    /** As the daemon loads a file named {@code f}. */
+    static LoadedPolicies load(String text) {
+        return load(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static LoadedPolicies load(byte[] bytes) {
+        LoadedPolicies loaded = new LoadedPolicies("f");
+        try {
+            PolicyFile.read("f", new ByteArrayInputStream(bytes), loaded);
+        } catch (IOException e) {
+            throw new PolicyException("f cannot be read: " + e.getMessage(), e);
+        }
+        return loaded;
     }
 
     static List<AddressPrefix> addresses(String... texts) {

@@ -1,6 +1,7 @@
 package weave.tools.weave;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code weave policy} against a server that says what it was asked. */
 class PolicyCommandTest {
+    private static final String HEAD = "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\n";
+
     private final List<String> asked = new ArrayList<>();
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -91,7 +94,7 @@ class PolicyCommandTest {
     @Test
     void shouldCheckAFileWithoutTheDaemon() throws IOException {
         Path file = folder.resolve("p.yaml");
-        Files.writeString(file, "kind: NetworkPolicy\nmetadata: {name: quiet}\n");
+        Files.writeString(file, HEAD + "metadata: {name: quiet}\nspec: {podSelector: {}}\n");
         assertEquals(0, run("policy", "check", file.toString()));
         assertEquals(
                 """
@@ -103,8 +106,47 @@ class PolicyCommandTest {
                 out.toString());
         Files.writeString(file, "kind: NetworkPolicy\nmetadata: {}\n");
         assertEquals(1, run("policy", "check", file.toString()));
-        assertEquals("weave: " + file + ", document 1.metadata: name is missing\n", err.toString());
+        assertEquals("weave: " + file + ", line 2: metadata: name is missing\n", err.toString());
         assertEquals(List.of(), asked);
+    }
+
+    @Test
+    void shouldListTheErrorsOfAllPoliciesWithTheirLines() throws IOException {
+        Path file = folder.resolve("p.yaml");
+        Files.writeString(
+                file,
+                """
+                kind: Pod
+                ---
+                %smetadata: {name: db}
+                spec:
+                  podSelector:
+                    matchLabels:
+                      tier: “db”
+                  ingress:
+                  - ports:
+                    - port: 8000-8100
+                """
+                        .formatted(HEAD));
+        assertEquals(1, run("policy", "check", file.toString()));
+        assertLinesMatch(
+                List.of(
+                        ".*, line 1: kind is .Pod.: want NetworkPolicy",
+                        ".*, line 9: default/db: .*tier is .*U\\+201C LEFT DOUBLE QUOTATION MARK",
+                        ".*, line 12: default/db: .*: want port: 8000 and endPort: 8100"),
+                err.toString().lines().toList());
+    }
+
+    @Test
+    void shouldFailOnWarningsOnlyWhenStrict() throws IOException {
+        Path file = folder.resolve("p.yaml");
+        String spec = "spec:\n  podSelector: {}\n  policyTypes: [Ingress]\n  egress: [{}]\n";
+        Files.writeString(file, HEAD + "metadata: {name: a}\n" + spec);
+        assertEquals(0, run("policy", "check", file.toString()));
+        assertLinesMatch(
+                List.of(".*, line 7: warning: default/a: spec.egress has no effect.*"),
+                err.toString().lines().toList());
+        assertEquals(1, run("policy", "check", "--strict", file.toString()));
     }
 
     @Test

@@ -1,0 +1,79 @@
+package weave.tools.policy;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import weave.core.policy.NamespacePolicy;
+import weave.tools.findings.Finding;
+import weave.tools.policy.PolicyProblem.Kind;
+
+/** Collects a file for the daemon: the policies to enforce, and a finding for each bad one. */
+final class LoadedPolicies implements PolicyFile.Listener {
+    /** Findings of one kind; a last one counts the rest. */
+    private static final int FINDINGS_MAX = 10;
+
+    private final String file;
+    private final List<NamespacePolicy> policies = new ArrayList<>();
+    private final List<Finding> findings = new ArrayList<>();
+    private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
+
+    LoadedPolicies(String file) {
+        this.file = file;
+    }
+
+    @Override
+    public void policy(String name, List<NamespacePolicy> enforced, List<PolicyProblem> problems) {
+        policies.addAll(enforced);
+        Optional<PolicyProblem> worst =
+                problems.stream()
+                        .filter(problem -> problem.kind() != Kind.DOUBTFUL)
+                        .max(Comparator.comparing(PolicyProblem::kind));
+        if (worst.isPresent()
+                && counts.merge(worst.get().kind(), 1, Integer::sum) <= FINDINGS_MAX) {
+            String subject = PolicyException.oneLine(Fields.shortened(name));
+            findings.add(finding(worst.get().kind(), subject, worst.get().message()));
+        }
+    }
+
+    @Override
+    public void refused(PolicyException reason) {
+        throw reason;
+    }
+
+    private Finding finding(Kind kind, String subject, String message) {
+        String remedy = "correct the file; for all problems: weave policy check " + file;
+        return switch (kind) {
+            case FAULTY ->
+                    Finding.fail(
+                            "PolicyInvalid",
+                            subject,
+                            message + "; the policy isolates its containers and allows nothing",
+                            remedy);
+            case NONCONFORMING ->
+                    Finding.warn(
+                            "PolicyNonconforming",
+                            subject,
+                            message + "; the policy is enforced as written",
+                            remedy);
+            case IGNORED, DOUBTFUL -> Finding.warn("PolicyIneffective", subject, message, remedy);
+        };
+    }
+
+    List<NamespacePolicy> policies() {
+        return List.copyOf(policies);
+    }
+
+    List<Finding> findings() {
+        List<Finding> all = new ArrayList<>(findings);
+        counts.forEach((kind, count) -> {
+            if (count > FINDINGS_MAX) {
+                String rest = "%s: %d more policies have such a problem";
+                all.add(finding(kind, file, rest.formatted(file, count - FINDINGS_MAX)));
+            }
+        });
+        return List.copyOf(all);
+    }
+}

@@ -1,0 +1,190 @@
+package weave.tools.policy;
+
+import static weave.tools.policy.PolicyProblem.Kind.DOUBTFUL;
+import static weave.tools.policy.PolicyProblem.Kind.FAULTY;
+import static weave.tools.policy.PolicyProblem.Kind.NONCONFORMING;
+
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import weave.tools.policy.SyntaxNode.Type;
+
+/** Checks a policy's {@code apiVersion} and {@code metadata} as the API server does. */
+final class MetadataValidator {
+    private static final String API_VERSION = "networking.k8s.io/v1";
+    private static final int ANNOTATIONS_MAX = 256 << 10;
+    private static final List<String> OWNER = List.of("apiVersion", "kind", "name", "uid");
+
+    /** Typing errors up to which a key still means "namespace". */
+    private static final int TYPOS_MAX = 3;
+
+    /** Fields of the spec that wrong indentation has moved into the metadata. */
+    private static final Set<String> MISPLACED =
+            Set.of("spec", "podSelector", "policyTypes", "ingress", "egress");
+
+    private final Problems problems;
+
+    MetadataValidator(Problems problems) {
+        this.problems = problems;
+    }
+
+    void check(Fields object) {
+        Optional<Fields> version = object.find("apiVersion");
+        if (version.isEmpty()) {
+            problems.add(NONCONFORMING, object, "apiVersion is missing: want " + API_VERSION);
+        } else if (!version.get().node().text().equals(API_VERSION)) {
+            problems.want(NONCONFORMING, version.get(), API_VERSION);
+        }
+        object.find("status")
+                .ifPresent(status -> problems.want(NONCONFORMING, status, "no status"));
+        Fields metadata = object.required("metadata");
+        metadata.children().forEach(field -> field(metadata, field));
+    }
+
+    private void field(Fields metadata, Fields field) {
+        switch (field.node().key()) {
+            case "name" -> {
+                problems.quotes(field);
+                if (!NameSyntax.isObjectName(field.text())) {
+                    problems.want(NONCONFORMING, field, "up to 253 of a-z, 0-9, '-' and '.'");
+                }
+            }
+            case "namespace" -> namespace(field);
+            case "labels" -> map(field, NameSyntax::isLabelKey, NameSyntax::isLabelValue);
+            case "annotations" -> annotations(field);
+            case "generateName" -> {
+                if (type(field, Type.TEXT, "a text")
+                        && !NameSyntax.isObjectName(field.text() + "x")) {
+                    problems.want(NONCONFORMING, field, "the start of a name");
+                }
+            }
+            case "selfLink", "uid", "resourceVersion" -> type(field, Type.TEXT, "a text");
+            case "creationTimestamp", "deletionTimestamp" -> timestamp(field);
+            case "generation", "deletionGracePeriodSeconds" ->
+                    type(field, Type.INTEGER, "a number");
+            case "finalizers" ->
+                    list(
+                            field,
+                            one -> NameSyntax.isLabelKey(one.node().text()),
+                            "a name like example.com/x");
+            case "ownerReferences" ->
+                    list(
+                            field,
+                            one -> OWNER.stream().allMatch(key -> one.find(key).isPresent()),
+                            String.join(", ", OWNER));
+            case "managedFields" ->
+                    list(field, one -> one.node().type() == Type.OBJECT, "an object");
+            default ->
+                    problems.add(
+                            isMisplaced(field) || isMisspeltNamespace(field)
+                                    ? FAULTY
+                                    : NONCONFORMING,
+                            field,
+                            field.path()
+                                    + " is not a field of "
+                                    + metadata.path()
+                                    + ": want name, namespace, labels or annotations");
+        }
+    }
+
+    private void namespace(Fields field) {
+        if (isUnset(field)) {
+            problems.add(DOUBTFUL, field, field.path() + " is empty, which means default");
+        } else if (NameSyntax.isNamespace(field.text())) {
+            problems.quotes(field);
+        } else {
+            problems.want(FAULTY, field, "up to 63 of a-z, 0-9 and '-'");
+        }
+    }
+
+    private void timestamp(Fields field) {
+        try {
+            if (type(field, Type.TEXT, "a time") && !isUnset(field)) {
+                var _ = OffsetDateTime.parse(field.text());
+            }
+        } catch (DateTimeParseException _) {
+            problems.want(NONCONFORMING, field, "a time like 2025-01-31T12:00:00Z");
+        }
+    }
+
+    private void list(Fields list, Predicate<Fields> isValid, String wanted) {
+        if (type(list, Type.LIST, "a list")) {
+            list.children()
+                    .filter(isValid.negate())
+                    .forEach(element -> problems.want(NONCONFORMING, element, wanted));
+        }
+    }
+
+    private void annotations(Fields field) {
+        map(field, NameSyntax::isAnnotationKey, _ -> true);
+        long length =
+                field.node().children().stream()
+                        .mapToLong(one -> one.key().length() + (long) one.text().length())
+                        .sum();
+        if (length > ANNOTATIONS_MAX) {
+            problems.want(NONCONFORMING, field, "at most 256 KB");
+        }
+    }
+
+    private void map(Fields map, Predicate<String> isKey, Predicate<String> isValue) {
+        if (type(map, Type.OBJECT, "keys with their values")) {
+            map.children()
+                    .forEach(entry -> {
+                        if (!isKey.test(entry.node().key())) {
+                            problems.key(NONCONFORMING, entry, entry.node().key());
+                        }
+                        if (type(entry, Type.TEXT, "a text in quotes")
+                                && !isValue.test(entry.text())) {
+                            problems.want(NONCONFORMING, entry, Problems.LABEL_VALUE);
+                        }
+                    });
+        }
+    }
+
+    /** Returns whether the field has this type, and reports another one. */
+    private boolean type(Fields field, Type type, String wanted) {
+        if (field.node().type() != type && !isUnset(field)) {
+            problems.want(NONCONFORMING, field, wanted);
+        }
+        return field.node().type() == type;
+    }
+
+    private static boolean isUnset(Fields field) {
+        return field.node().type() == Type.NULL
+                || (field.node().isText() && field.text().isEmpty());
+    }
+
+    static boolean isMisplaced(Fields field) {
+        return MISPLACED.contains(field.node().key());
+    }
+
+    static boolean isMisspeltNamespace(Fields field) {
+        String key = field.node().key();
+        String lower = key.toLowerCase(Locale.ROOT);
+        return !key.equals("namespace")
+                && (lower.equals("ns")
+                        || lower.contains("namespace")
+                        || (key.length() <= "namespace".length() + TYPOS_MAX
+                                && editDistance(lower, "namespace") <= TYPOS_MAX));
+    }
+
+    private static int editDistance(String one, String other) {
+        int[] row = new int[other.length() + 1];
+        Arrays.setAll(row, j -> j);
+        for (int i = 1; i <= one.length(); i++) {
+            int diagonal = row[0];
+            row[0] = i;
+            for (int j = 1; j <= other.length(); j++) {
+                int replaced = diagonal + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
+                diagonal = row[j];
+                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
+            }
+        }
+        return row[other.length()];
+    }
+}

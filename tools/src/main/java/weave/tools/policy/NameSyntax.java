@@ -1,0 +1,68 @@
+package weave.tools.policy;
+
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** The syntax of names and labels: Kubernetes' rules, and what containers have outside of it. */
+final class NameSyntax {
+    private static final int LABEL_MAX = 63;
+    private static final int SUBDOMAIN_MAX = 253;
+    private static final int PORT_NAME_MAX = 15;
+
+    private static final String LABEL = "[a-z0-9](?:[-a-z0-9]*[a-z0-9])?";
+    private static final Pattern DNS_LABEL = Pattern.compile(LABEL);
+    private static final Pattern DNS_SUBDOMAIN = Pattern.compile(LABEL + "(?:\\." + LABEL + ")*");
+    private static final Pattern LABEL_VALUE =
+            Pattern.compile("[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?");
+    private static final Pattern DOCKER_LABEL =
+            Pattern.compile("[A-Za-z0-9/](?:[-A-Za-z0-9_./:@+]*[A-Za-z0-9/])?");
+    private static final Pattern CONTAINER_GLOB = Pattern.compile("[-A-Za-z0-9_.:@+*]+");
+
+    private NameSyntax() {}
+
+    static boolean isNamespace(String text) {
+        return text.length() <= LABEL_MAX && DNS_LABEL.matcher(text).matches();
+    }
+
+    static boolean isObjectName(String text) {
+        return text.length() <= SUBDOMAIN_MAX && DNS_SUBDOMAIN.matcher(text).matches();
+    }
+
+    static boolean isLabelValue(String text) {
+        return text.isEmpty()
+                || (text.length() <= LABEL_MAX && LABEL_VALUE.matcher(text).matches());
+    }
+
+    static boolean isLabelKey(String text) {
+        int slash = text.indexOf('/');
+        String name = text.substring(slash + 1);
+        return !name.isEmpty()
+                && isLabelValue(name)
+                && (slash < 0 || isObjectName(text.substring(0, slash)));
+    }
+
+    static boolean isAnnotationKey(String text) {
+        return isLabelKey(text.toLowerCase(Locale.ROOT));
+    }
+
+    static boolean isPortName(String text) {
+        return text.length() <= PORT_NAME_MAX
+                && isNamespace(text)
+                && !text.contains("--")
+                && text.chars().anyMatch(Character::isLetter);
+    }
+
+    /** Also paths, URLs, image references and hashes, which Docker's labels often hold. */
+    static boolean isPlausibleValue(String text) {
+        return text.isEmpty() || DOCKER_LABEL.matcher(text).matches();
+    }
+
+    /** A colon in a key comes from {@code tier:db} without a space. */
+    static boolean isPlausibleKey(String text) {
+        return DOCKER_LABEL.matcher(text).matches() && !text.contains(":");
+    }
+
+    static boolean isContainerGlob(String text) {
+        return CONTAINER_GLOB.matcher(text).matches();
+    }
+}

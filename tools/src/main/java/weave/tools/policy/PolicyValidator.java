@@ -1,0 +1,204 @@
+package weave.tools.policy;
+
+import static weave.tools.policy.PolicyProblem.Kind.DOUBTFUL;
+import static weave.tools.policy.PolicyProblem.Kind.FAULTY;
+import static weave.tools.policy.PolicyProblem.Kind.IGNORED;
+import static weave.tools.policy.PolicyProblem.Kind.NONCONFORMING;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import weave.core.policy.AddressPrefix;
+import weave.core.policy.Direction;
+import weave.core.policy.NamespacePolicy;
+import weave.core.policy.Selector;
+import weave.tools.policy.PolicyProblem.Kind;
+
+/**
+ * Applies the API server's validation to a policy that {@link PolicyParser} has accepted, and warns
+ * about legal constructs that have no effect or allow more than they seem to.
+ */
+final class PolicyValidator {
+    private static final Pattern PORT_RANGE = Pattern.compile("(\\d{1,5}) *[-:–] *(\\d{1,5})");
+    private static final Pattern LEADING_ZERO = Pattern.compile("(^|[./])0\\d");
+
+    private final Problems problems = new Problems();
+
+    private PolicyValidator() {}
+
+    /**
+     * @param policy the result of parsing the object
+     */
+    static List<PolicyProblem> check(Fields object, NamespacePolicy policy) {
+        PolicyValidator validator = new PolicyValidator();
+        Fields named = object.of(policy.fullName());
+        new MetadataValidator(validator.problems).check(named);
+        named.find("spec").ifPresent(spec -> validator.spec(spec, policy));
+        if (named.find("spec").flatMap(spec -> spec.find("podSelector")).isEmpty()) {
+            validator.problems.add(
+                    DOUBTFUL,
+                    named,
+                    "spec.podSelector is missing, which selects the whole namespace: write"
+                            + " podSelector: {} if that is meant");
+        }
+        return validator.problems.all();
+    }
+
+    private void spec(Fields spec, NamespacePolicy policy) {
+        spec.find("podSelector")
+                .ifPresent(selector -> {
+                    selector(selector);
+                    if (isContradictory(policy.selector())) {
+                        problems.add(
+                                IGNORED,
+                                selector,
+                                selector.path() + " contradicts itself and selects no container");
+                    }
+                });
+        if (spec.list("policyTypes").count() > Direction.values().length) {
+            problems.want(NONCONFORMING, spec.required("policyTypes"), "at most two types");
+        }
+        rules(spec, "ingress", "from", policy.directions().contains(Direction.INGRESS));
+        rules(spec, "egress", "to", policy.directions().contains(Direction.EGRESS));
+    }
+
+    private static boolean isContradictory(Selector selector) {
+        List<Selector.Term> onFixedLabels =
+                selector.terms().stream()
+                        .filter(term -> selector.labels().containsKey(term.key()))
+                        .toList();
+        return !new Selector(selector.labels(), onFixedLabels, List.of(), List.of())
+                .selects(selector.labels());
+    }
+
+    private void rules(Fields spec, String field, String peers, boolean isEnforced) {
+        Optional<Fields> rules = spec.written(field);
+        if (rules.isPresent() && !isEnforced) {
+            String type = field.equals("egress") ? "Egress" : "Ingress";
+            // Exported and generated policies often have an empty list beside explicit types.
+            boolean isOversight = spec.hasContent(field) || !spec.hasContent("policyTypes");
+            problems.add(
+                    isOversight ? IGNORED : DOUBTFUL,
+                    rules.get(),
+                    "%s has no effect, and all %s is allowed: add %s to policyTypes"
+                            .formatted(rules.get().path(), field, type));
+        }
+        spec.list(field)
+                .forEach(rule -> {
+                    empty(DOUBTFUL, rule, peers, "which allows every peer");
+                    empty(DOUBTFUL, rule, "ports", "which allows every port");
+                    rule.list(peers).forEach(this::peer);
+                    rule.list("ports").forEach(port -> port.find("port").ifPresent(this::port));
+                });
+    }
+
+    private void empty(Kind kind, Fields parent, String field, String effect) {
+        parent.written(field)
+                .filter(_ -> !parent.hasContent(field))
+                .ifPresent(list ->
+                        problems.add(
+                                kind,
+                                list,
+                                list.path() + " is empty, " + effect + ": fill it or remove it"));
+    }
+
+    private void peer(Fields peer) {
+        peer.find("podSelector").ifPresent(this::selector);
+        peer.find("namespaceSelector").ifPresent(this::selector);
+        peer.find("ipBlock").ifPresent(this::block);
+    }
+
+    private void block(Fields block) {
+        AddressPrefix whole = cidr(block.required("cidr"), true);
+        block.list("except")
+                .forEach(hole -> {
+                    if (cidr(hole, true).equals(whole)) {
+                        problems.want(FAULTY, hole, "a range that is smaller than the cidr");
+                    }
+                });
+    }
+
+    private AddressPrefix cidr(Fields field, boolean needsLength) {
+        String text = field.text();
+        AddressPrefix prefix = AddressPrefix.parse(text).orElseThrow();
+        int slash = text.indexOf('/');
+        boolean isIpv6 = text.contains(":");
+        if (slash < 0) {
+            if (needsLength) {
+                problems.want(NONCONFORMING, field, text + (isIpv6 ? "/128" : "/32"));
+            }
+            return prefix;
+        }
+        AddressPrefix address = AddressPrefix.parse(text.substring(0, slash)).orElseThrow();
+        if (address.high() != prefix.high()
+                || address.low() != prefix.low()
+                || (isIpv6 ? prefix.isIpv4() : LEADING_ZERO.matcher(text).find())) {
+            problems.add(DOUBTFUL, field, field.described() + ", which means " + prefix);
+        }
+        return prefix;
+    }
+
+    private void port(Fields port) {
+        if (!port.node().isText()) {
+            return;
+        }
+        Matcher range = PORT_RANGE.matcher(port.text());
+        if (range.matches()) {
+            problems.want(
+                    FAULTY,
+                    port,
+                    "port: %s and endPort: %s".formatted(range.group(1), range.group(2)));
+        } else if (!NameSyntax.isPortName(port.text())) {
+            problems.want(
+                    FAULTY, port, "one number, or a name: up to 15 of a-z, 0-9 and single '-'");
+        } else {
+            problems.quotes(port);
+            problems.add(
+                    DOUBTFUL,
+                    port,
+                    port.described() + ", which matches only in Kubernetes pods: use the number");
+        }
+    }
+
+    private void selector(Fields selector) {
+        selector.find("matchLabels").stream()
+                .flatMap(Fields::children)
+                .forEach(label -> {
+                    key(label, label.node().key());
+                    value(label);
+                });
+        selector.list("matchExpressions")
+                .forEach(term -> {
+                    key(term.required("key"), term.text("key"));
+                    problems.quotes(term.required("key"));
+                    term.list("values").forEach(this::value);
+                });
+        empty(FAULTY, selector, "names", "which would select every container");
+        empty(FAULTY, selector, "subnets", "which would select every container");
+        selector.list("names")
+                .filter(name -> !NameSyntax.isContainerGlob(name.text()))
+                .forEach(name ->
+                        problems.want(FAULTY, name, "one container name, with * for any text"));
+        selector.list("subnets").forEach(subnet -> cidr(subnet, false));
+    }
+
+    private void key(Fields at, String key) {
+        if (!NameSyntax.isLabelKey(key)) {
+            problems.key(NameSyntax.isPlausibleKey(key) ? NONCONFORMING : FAULTY, at, key);
+        }
+    }
+
+    private void value(Fields value) {
+        problems.quotes(value);
+        if (value.text().isEmpty()) {
+            problems.add(
+                    DOUBTFUL, value, value.path() + " is empty, and matches only an empty label");
+        } else if (!NameSyntax.isLabelValue(value.text())) {
+            problems.want(
+                    NameSyntax.isPlausibleValue(value.text()) ? NONCONFORMING : FAULTY,
+                    value,
+                    Problems.LABEL_VALUE);
+        }
+    }
+}
