@@ -1,14 +1,19 @@
 package weave.tools.kube;
 
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
+import weave.tools.policy.YamlText;
 
 /**
  * Reads the file by which {@code kubectl} finds a cluster, as YAML or JSON. Only the current
@@ -16,6 +21,7 @@ import java.util.Optional;
  */
 final class Kubeconfig {
     private static final int HTTPS_PORT = 443;
+    private static final int DEPTH_MAX = 100;
 
     private final Path file;
     private final JsonNode config;
@@ -31,13 +37,35 @@ final class Kubeconfig {
     static ClusterAccess read(Path file) throws IOException {
         byte[] text = Material.in(file).read();
         try {
-            // JSON is YAML, too.
-            return new Kubeconfig(file, new YAMLMapper().readTree(text)).access();
-        } catch (JsonProcessingException e) {
-            throw new IOException(
-                    file + ": this is no YAML around line " + e.getLocation().getLineNr(), e);
+            return new Kubeconfig(file, parse(text)).access();
         } catch (IOException | IllegalArgumentException e) {
             throw new IOException(file + ": " + ApiClient.oneLine(e.getMessage()), e);
+        }
+    }
+
+    /** The parser's exceptions quote the file, which has secrets, so none is passed on. */
+    @SuppressWarnings("UnusedException")
+    private static JsonNode parse(byte[] text) throws IOException {
+        YAMLMapper yaml = new YAMLMapper();
+        yaml.getFactory()
+                .setStreamReadConstraints(
+                        StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build());
+        try {
+            // JSON is YAML, too.
+            return yaml.readTree(new YamlText(new ByteArrayInputStream(text)));
+        } catch (StreamConstraintsException e) {
+            throw new IOException(
+                    "it is nested deeper than " + DEPTH_MAX + " levels, or a number is too long");
+        } catch (JsonProcessingException e) {
+            if (e.getCause() != null
+                    && e.getCause().getCause() instanceof YamlText.Unreadable why) {
+                throw why;
+            }
+            JsonLocation at = e.getLocation();
+            throw new IOException(
+                    "this is no YAML" + (at == null ? "" : " around line " + at.getLineNr()));
+        } catch (RuntimeException e) {
+            throw new IOException("this is no YAML");
         }
     }
 
@@ -58,7 +86,7 @@ final class Kubeconfig {
         }
         return new ClusterAccess(
                 server.getHost().replaceAll("[\\[\\]]", ""),
-                server.getPort() < 0 ? HTTPS_PORT : server.getPort(),
+                server.getPort() < 0 ? HTTPS_PORT : ClusterAccess.port("" + server.getPort()),
                 material(cluster, "certificate-authority")
                         .orElseThrow(
                                 () -> new IOException("the cluster has no certificate-authority")),

@@ -20,7 +20,7 @@ interface Material {
             try (var in = Files.newInputStream(file)) {
                 byte[] bytes = in.readNBytes(LENGTH_MAX + 1);
                 if (bytes.length > LENGTH_MAX) {
-                    throw new IOException(file + " is too long for a key or a certificate");
+                    throw new IOException(file + " has more than " + (LENGTH_MAX >> 20) + " MB");
                 }
                 return bytes;
             } catch (FileSystemException e) {

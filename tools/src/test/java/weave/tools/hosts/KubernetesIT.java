@@ -50,6 +50,16 @@ class KubernetesIT {
     }
 
     @Test
+    void shouldNotStartWhenTheKubeconfigIsNestedTooDeeply() throws Exception {
+        Host one = lab.host("one");
+        Path file = Files.writeString(one.folder().resolve("kubeconfig"), "[".repeat(100_000));
+        one.launch("--kubernetes", "--kubeconfig=" + file);
+        one.awaitExit();
+        assertEquals(1, one.exitStatus());
+        one.awaitLog("kubeconfig: it is nested deeper than 100 levels", Host.SOON);
+    }
+
+    @Test
     void shouldConnectToTheNodesThatThereAre() throws Exception {
         Host one = lab.host("one").with("NODE_NAME", "one");
         Host two = lab.host("two");

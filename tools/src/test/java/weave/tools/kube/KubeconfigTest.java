@@ -4,14 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KubeconfigTest {
     /** As kubeadm writes it, with another cluster before it. */
@@ -83,7 +87,36 @@ class KubeconfigTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void shouldReadFilesAsWindowsSavesThem(String charset) throws IOException {
+        String json = new YAMLMapper().readTree(USUAL).toPrettyString().replace("  ", "\t");
+        Path file = folder.resolve("config");
+        for (String text : List.of(USUAL, json)) {
+            Files.writeString(
+                    file, "\uFEFF" + text.replace("\n", "\r\n"), Charset.forName(charset));
+
+            assertEquals("abc", text(ClusterAccess.ofFile(file).token().orElseThrow()));
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({
+        "'[',5000,nested deeper than 100 levels",
+        "'{a: ',5000,nested deeper than 100 levels",
+        "'- ',5000,nested deeper than 100 levels",
+        "'1',1100000,has more than 1 MB"
+    })
+    void shouldRefuseInALineWhenPastALimit(String part, int times, String complaint) {
+        IOException refused =
+                assertThrows(IOException.class, () -> read(USUAL + "x:\n  " + part.repeat(times)));
+
+        assertTrue(refused.getMessage().contains(complaint), refused.getMessage());
+        assertEquals(1, refused.getMessage().lines().count());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "':6443',':99999','port is no port'",
         "'current-context: weaved@kubernetes','current-context: x','no \"x\" among its contexts'",
         "'https://10.0.0.1:6443','http://10.0.0.1:80','no https://host:port'",
         "'certificate-authority-data','x','no certificate-authority'",
