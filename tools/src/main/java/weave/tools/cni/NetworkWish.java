@@ -1,6 +1,8 @@
 package weave.tools.cni;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +19,7 @@ import weave.tools.attach.ContainerRoute;
 
 /**
  * What network a container is to have: by its pod's annotations, by what the runtime passes on,
- * else by the configuration. Keys that are not ours are passed over; others read the same
- * configuration.
+ * else by the configuration. Unknown keys are logged and ignored.
  *
  * @param mtu that of the switch if it is empty
  * @param mac 48 bits; any if it is empty
@@ -43,6 +44,8 @@ record NetworkWish(
 
     private static final int MTU_MAX = 65_535;
 
+    private static final Logger LOG = System.getLogger("weaved.cni");
+
     /**
      * Reads it.
      *
@@ -52,6 +55,8 @@ record NetworkWish(
      */
     static NetworkWish of(CniCall call, String bridge, Optional<Cidr> defaultSubnet) {
         JsonNode configuration = call.configuration();
+        UnknownKeys.warning(configuration, call.attachment().isOurs())
+                .ifPresent(warning -> LOG.log(Level.WARNING, warning));
         refuse(configuration, "isGateway", "the host gets its address by weave expose");
         refuse(configuration, "ipMasq", "the host stands in for containers by weave expose");
         String wantedBridge = text(configuration, "bridge").orElse(bridge);

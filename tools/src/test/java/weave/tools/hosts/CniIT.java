@@ -46,6 +46,15 @@ class CniIT {
     }
 
     @Test
+    void shouldWarnWhenTheConfigurationHasAnUnknownKey() {
+        Box pod = new Box(lab, "typo");
+        String configuration = "{\"cniVersion\":\"1.0.0\",\"name\":\"weave\",\"mut\":1300}";
+        runtime.call("weave-net", "ADD", pod, configuration).orFail();
+        runtime.delete(pod).orFail();
+        one.awaitLog("WARN.*unknown key \"mut\"", Host.SOON);
+    }
+
+    @Test
     void shouldJoinPodsOfTwoHosts() {
         Box left = new Box(lab, "left");
         Box right = new Box(lab, "right");
