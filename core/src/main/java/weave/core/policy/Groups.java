@@ -33,12 +33,15 @@ final class Groups {
     /** Ranges of addresses, by their first bits: there may be thousands. */
     private final Map<AddressPrefix, List<Condition>> ofBlocks = new HashMap<>();
 
-    private final Map<LabelSet, BitSet> ofLabelSets = new HashMap<>();
+    private final Map<LabelSet, List<Integer>> ofLabelSets = new HashMap<>();
     private final Map<Signature, Integer> numbers = new HashMap<>();
     private final List<Remote> examples = new ArrayList<>();
 
-    /** Which groups fit a condition, by its number. */
-    private final List<BitSet> fitting = new ArrayList<>();
+    /**
+     * Which groups fit a condition, by its number. Lists, not bit sets: those would grow with
+     * conditions times groups, and each address range is both.
+     */
+    private final List<List<Integer>> fitting = new ArrayList<>();
 
     /** Which groups have ports with names, where such names matter. */
     private final BitSet withPorts = new BitSet();
@@ -68,7 +71,7 @@ final class Groups {
     }
 
     /** The conditions that hold for somebody, and the names of ports there as far as needed. */
-    private record Signature(BitSet conditions, List<Workload.NamedPort> ports) {}
+    private record Signature(List<Integer> conditions, List<Workload.NamedPort> ports) {}
 
     /** What many containers have in common. */
     private record LabelSet(String namespace, Map<String, String> labels) {}
@@ -102,9 +105,9 @@ final class Groups {
 
     private void note(Condition condition) {
         if (conditions.putIfAbsent(condition, conditions.size()) == null) {
-            fitting.add(new BitSet());
+            fitting.add(new ArrayList<>(1));
             if (condition.peer instanceof Peer.Block block) {
-                ofBlocks.computeIfAbsent(block.prefix(), _ -> new ArrayList<>()).add(condition);
+                ofBlocks.computeIfAbsent(block.prefix(), _ -> new ArrayList<>(1)).add(condition);
             } else if (!condition.isOfLabels()) {
                 ofOthers.add(condition);
             } else if (condition.home.isEmpty()) {
@@ -156,10 +159,10 @@ final class Groups {
     }
 
     private int group(Remote remote) {
-        BitSet holding = new BitSet(conditions.size());
+        List<Integer> holding = new ArrayList<>();
         remote.workload()
                 .ifPresent(workload ->
-                        holding.or(
+                        holding.addAll(
                                 ofLabelSets.computeIfAbsent(
                                         new LabelSet(workload.namespace(), workload.labels()),
                                         labels -> fitting(labels, remote))));
@@ -172,28 +175,29 @@ final class Groups {
             }
         }
         List<Workload.NamedPort> ports = hasPortNames ? remote.ports() : List.of();
+        holding.sort(null);
         return numbers.computeIfAbsent(
-                new Signature(holding, ports),
+                new Signature(List.copyOf(holding), ports),
                 _ -> {
-                    int number = examples.size();
+                    Integer number = examples.size();
                     examples.add(remote);
-                    holding.stream().forEach(one -> fitting.get(one).set(number));
+                    holding.forEach(one -> fitting.get(one).add(number));
                     withPorts.set(number, !ports.isEmpty());
                     return number;
                 });
     }
 
-    private BitSet fitting(LabelSet labels, Remote remote) {
-        BitSet holding = new BitSet(conditions.size());
+    private List<Integer> fitting(LabelSet labels, Remote remote) {
+        List<Integer> holding = new ArrayList<>();
         add(holding, ofOneNamespace.getOrDefault(labels.namespace, List.of()), remote);
         add(holding, ofLabels, remote);
         return holding;
     }
 
-    private void add(BitSet holding, List<Condition> some, Remote remote) {
+    private void add(List<Integer> holding, List<Condition> some, Remote remote) {
         for (Condition condition : some) {
             if (condition.peer.fits(condition.home, remote, namespaces)) {
-                holding.set(conditions.get(condition));
+                holding.add(conditions.get(condition));
             }
         }
     }
@@ -217,15 +221,15 @@ final class Groups {
                         .distinct()
                         .toArray();
         boolean doPortsMatter = side.direction() == Direction.EGRESS && side.hasPortNames();
-        Map<Integer, BitSet> special = new TreeMap<>();
+        Map<Integer, List<Integer>> special = new TreeMap<>();
         for (int i = 0; i < own.length; i++) {
-            int condition = i;
-            fitting.get(own[i]).stream()
+            Integer condition = i;
+            fitting.get(own[i])
                     .forEach(group ->
-                            special.computeIfAbsent(group, _ -> new BitSet()).set(condition));
+                            special.computeIfAbsent(group, _ -> new ArrayList<>(1)).add(condition));
         }
         if (doPortsMatter) {
-            withPorts.stream().forEach(group -> special.computeIfAbsent(group, _ -> new BitSet()));
+            withPorts.stream().forEach(group -> special.computeIfAbsent(group, _ -> List.of()));
         }
         int usual = 0;
         while (special.containsKey(usual)) {
@@ -272,7 +276,7 @@ final class Groups {
                         for (Peer peer : rule.rule().peers()) {
                             int condition = conditions.get(Condition.of(rule.home(), peer));
                             byCondition
-                                    .computeIfAbsent(condition, _ -> new ArrayList<>())
+                                    .computeIfAbsent(condition, _ -> new ArrayList<>(1))
                                     .add(rule.rule());
                         }
                     });
@@ -283,17 +287,16 @@ final class Groups {
          *
          * @param holding the places among its own conditions of those that hold
          */
-        PortSet allowed(BitSet holding, Remote example) {
+        PortSet allowed(List<Integer> holding, Remote example) {
             if (side.isOrdered()) {
                 return side.allowed(example);
             }
             List<PortSet> allowed = new ArrayList<>();
             ofAnybody.forEach(rule -> allowed.add(rule.ports(side.named(example))));
-            holding.stream()
-                    .forEach(place ->
-                            byCondition
-                                    .get(own[place])
-                                    .forEach(rule -> allowed.add(rule.ports(side.named(example)))));
+            holding.forEach(place ->
+                    byCondition
+                            .get(own[place])
+                            .forEach(rule -> allowed.add(rule.ports(side.named(example)))));
             return PortSet.of(allowed);
         }
     }

@@ -26,6 +26,7 @@ import weave.tools.api.PolicyRoutes;
 import weave.tools.attach.ContainerListener;
 import weave.tools.attach.PluggedIn;
 import weave.tools.attach.SwitchPorts;
+import weave.tools.findings.Finding;
 import weave.tools.flags.PolicySettings;
 import weave.tools.host.HostException;
 import weave.tools.http.Routes;
@@ -357,6 +358,11 @@ final class NodePolicy implements Service {
     @Override
     public Optional<String> trouble() {
         return control.trouble();
+    }
+
+    @Override
+    public List<Finding> findings() {
+        return control.findings();
     }
 
     /** Leaves everything in force. */
