@@ -12,7 +12,8 @@ import weave.tools.host.WeaveBridge;
 
 /**
  * Removes the last run's kernel datapath when {@code --trusted-subnets} has lost an entry, or
- * {@code --encryption-transition} has ended. Its entries would go on sending unencrypted to those hosts until they expire.
+ * {@code --encryption-transition} has ended. Its entries would go on sending unencrypted to those
+ * hosts until they expire.
  */
 final class RevokedTrust {
     private static final String KEY = "trusted-subnets";
