@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import weave.tools.policy.SyntaxNode.Type;
 
 /**
  * A part of an object, with its position for messages. Unknown fields are refused: a misspelt one
@@ -29,7 +28,7 @@ record Fields(String source, String owner, String path, SyntaxNode node) {
 
     /** The same part, if it is an object with no other fields than these. */
     Fields only(String... names) {
-        if (node.type() != Type.OBJECT) {
+        if (node.type() != SyntaxNode.Type.OBJECT) {
             throw wrong("an object with " + String.join(", ", names));
         }
         for (SyntaxNode field : node.children()) {
@@ -49,7 +48,7 @@ record Fields(String source, String owner, String path, SyntaxNode node) {
 
     /** A field, even if it is null. */
     Optional<Fields> written(String name) {
-        if (node.type() == Type.OBJECT) {
+        if (node.type() == SyntaxNode.Type.OBJECT) {
             for (SyntaxNode field : node.children()) {
                 if (field.key().equals(name)) {
                     return Optional.of(field(field));
@@ -61,7 +60,7 @@ record Fields(String source, String owner, String path, SyntaxNode node) {
 
     /** A field; empty if it is absent or null. */
     Optional<Fields> find(String name) {
-        return written(name).filter(field -> field.node.type() != Type.NULL);
+        return written(name).filter(field -> field.node.type() != SyntaxNode.Type.NULL);
     }
 
     private Fields field(SyntaxNode field) {
@@ -95,7 +94,7 @@ record Fields(String source, String owner, String path, SyntaxNode node) {
     /** The elements of a list; none if it is absent. */
     Stream<Fields> list(String name) {
         Optional<Fields> list = find(name);
-        if (list.isPresent() && list.get().node.type() != Type.LIST) {
+        if (list.isPresent() && list.get().node.type() != SyntaxNode.Type.LIST) {
             throw list.get().wrong("a list");
         }
         return list.map(Fields::children).orElseGet(Stream::empty);
@@ -104,7 +103,7 @@ record Fields(String source, String owner, String path, SyntaxNode node) {
     /** The fields of an object, or the elements of a list. */
     Stream<Fields> children() {
         List<SyntaxNode> all = node.children();
-        return node.type() == Type.OBJECT
+        return node.type() == SyntaxNode.Type.OBJECT
                 ? all.stream().map(this::field)
                 : IntStream.range(0, all.size())
                         .mapToObj(i -> new Fields(source, owner, path + "[" + i + "]", all.get(i)));

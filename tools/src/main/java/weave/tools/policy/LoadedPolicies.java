@@ -70,8 +70,8 @@ final class LoadedPolicies implements PolicyFile.Listener {
         List<Finding> all = new ArrayList<>(findings);
         counts.forEach((kind, count) -> {
             if (count > FINDINGS_MAX) {
-                String rest = "%s: %d more policies have such a problem";
-                all.add(finding(kind, file, rest.formatted(file, count - FINDINGS_MAX)));
+                String rest = (count - FINDINGS_MAX) + " more policies have such a problem";
+                all.add(finding(kind, file, file + ": " + rest));
             }
         });
         return List.copyOf(all);

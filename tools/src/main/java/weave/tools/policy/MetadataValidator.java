@@ -12,7 +12,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import weave.tools.policy.SyntaxNode.Type;
 
 /** Checks a policy's {@code apiVersion} and {@code metadata} as the API server does. */
 final class MetadataValidator {
@@ -58,15 +57,16 @@ final class MetadataValidator {
             case "labels" -> map(field, NameSyntax::isLabelKey, NameSyntax::isLabelValue);
             case "annotations" -> annotations(field);
             case "generateName" -> {
-                if (type(field, Type.TEXT, "a text")
+                if (type(field, SyntaxNode.Type.TEXT, "a text")
                         && !NameSyntax.isObjectName(field.text() + "x")) {
                     problems.want(NONCONFORMING, field, "the start of a name");
                 }
             }
-            case "selfLink", "uid", "resourceVersion" -> type(field, Type.TEXT, "a text");
+            case "selfLink", "uid", "resourceVersion" ->
+                    type(field, SyntaxNode.Type.TEXT, "a text");
             case "creationTimestamp", "deletionTimestamp" -> timestamp(field);
             case "generation", "deletionGracePeriodSeconds" ->
-                    type(field, Type.INTEGER, "a number");
+                    type(field, SyntaxNode.Type.INTEGER, "a number");
             case "finalizers" ->
                     list(
                             field,
@@ -78,7 +78,7 @@ final class MetadataValidator {
                             one -> OWNER.stream().allMatch(key -> one.find(key).isPresent()),
                             String.join(", ", OWNER));
             case "managedFields" ->
-                    list(field, one -> one.node().type() == Type.OBJECT, "an object");
+                    list(field, one -> one.node().type() == SyntaxNode.Type.OBJECT, "an object");
             default ->
                     problems.add(
                             isMisplaced(field) || isMisspeltNamespace(field)
@@ -104,7 +104,7 @@ final class MetadataValidator {
 
     private void timestamp(Fields field) {
         try {
-            if (type(field, Type.TEXT, "a time") && !isUnset(field)) {
+            if (type(field, SyntaxNode.Type.TEXT, "a time") && !isUnset(field)) {
                 var _ = OffsetDateTime.parse(field.text());
             }
         } catch (DateTimeParseException _) {
@@ -113,7 +113,7 @@ final class MetadataValidator {
     }
 
     private void list(Fields list, Predicate<Fields> isValid, String wanted) {
-        if (type(list, Type.LIST, "a list")) {
+        if (type(list, SyntaxNode.Type.LIST, "a list")) {
             list.children()
                     .filter(isValid.negate())
                     .forEach(element -> problems.want(NONCONFORMING, element, wanted));
@@ -132,13 +132,13 @@ final class MetadataValidator {
     }
 
     private void map(Fields map, Predicate<String> isKey, Predicate<String> isValue) {
-        if (type(map, Type.OBJECT, "keys with their values")) {
+        if (type(map, SyntaxNode.Type.OBJECT, "keys with their values")) {
             map.children()
                     .forEach(entry -> {
                         if (!isKey.test(entry.node().key())) {
                             problems.key(NONCONFORMING, entry, entry.node().key());
                         }
-                        if (type(entry, Type.TEXT, "a text in quotes")
+                        if (type(entry, SyntaxNode.Type.TEXT, "a text in quotes")
                                 && !isValue.test(entry.text())) {
                             problems.want(NONCONFORMING, entry, Problems.LABEL_VALUE);
                         }
@@ -147,7 +147,7 @@ final class MetadataValidator {
     }
 
     /** Returns whether the field has this type, and reports another one. */
-    private boolean type(Fields field, Type type, String wanted) {
+    private boolean type(Fields field, SyntaxNode.Type type, String wanted) {
         if (field.node().type() != type && !isUnset(field)) {
             problems.want(NONCONFORMING, field, wanted);
         }
@@ -155,7 +155,7 @@ final class MetadataValidator {
     }
 
     private static boolean isUnset(Fields field) {
-        return field.node().type() == Type.NULL
+        return field.node().type() == SyntaxNode.Type.NULL
                 || (field.node().isText() && field.text().isEmpty());
     }
 

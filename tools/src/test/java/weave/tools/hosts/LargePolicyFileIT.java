@@ -52,7 +52,7 @@ class LargePolicyFileIT {
     @RegisterExtension final Lab lab = new Lab();
 
     /** In an item, {@code @} stands for its number and {@code %} for an address of its own. */
-    private enum Shape {
+    enum Shape {
         DOCUMENTS("", YAML, "---\n", ""),
         LIST("items:\n", "-\n" + YAML.indent(2), "", "kind: List\n"),
         JSON_THAT_SELECTS_EVERY_CONTAINER("{\"items\":[\n", JSON, ",", "],\"kind\":\"List\"}"),
@@ -76,7 +76,7 @@ class LargePolicyFileIT {
             int count = 0;
             try (Writer out = Files.newBufferedWriter(next)) {
                 out.write(head);
-                long length = head.length() + tail.length();
+                long length = (long) head.length() + tail.length();
                 for (String text = item(first);
                         length + text.length() <= lengthMax;
                         text = separator + item(first + ++count)) {

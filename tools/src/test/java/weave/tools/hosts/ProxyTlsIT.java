@@ -48,8 +48,9 @@ class ProxyTlsIT {
         config = host.folder().resolve("daemon.json");
         String openssl =
                 "openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=docker -addext"
-                        + " subjectAltName=IP:%s -keyout %s -out %s";
-        outside.run(openssl.formatted(ADDRESS, key, certificate).split(" ")).orFail();
+                        + " subjectAltName=IP:%s -keyout %s -out %s"
+                                .formatted(ADDRESS, key, certificate);
+        outside.run(openssl.split(" ")).orFail();
     }
 
     @Test
@@ -162,10 +163,10 @@ class ProxyTlsIT {
     }
 
     private boolean ps(int port, String identity) {
-        String command = "env no_proxy=* docker --host=tcp://%s:%d --tlsverify --tlscacert=%s%s ps";
-        return outside.run(command.formatted(ADDRESS, port, certificate, identity).split(" "))
-                        .exit()
-                == 0;
+        String command =
+                "env no_proxy=* docker --host=tcp://%s:%d --tlsverify --tlscacert=%s%s ps"
+                        .formatted(ADDRESS, port, certificate, identity);
+        return outside.run(command.split(" ")).exit() == 0;
     }
 
     private void awaitReport(String text) {
