@@ -1,6 +1,7 @@
 package weave.tools.node;
 
 import java.util.List;
+import java.util.Optional;
 import weave.gossip.store.StateStore;
 import weave.tools.findings.Finding;
 
@@ -12,16 +13,16 @@ record NodeDisk(StateStore store) implements Service {
     }
 
     @Override
+    public Optional<String> trouble() {
+        return store.writeFailure()
+                .map(why -> why + "; attached containers keep working, new ones get no address");
+    }
+
+    @Override
     public List<Finding> findings() {
-        return store.writeFailure().stream()
-                .map(failure ->
-                        Finding.fail(
-                                "StateNotWritable",
-                                "state",
-                                failure
-                                        + "; attached containers keep working, new ones get no"
-                                        + " address",
-                                "free some space on that disk, or mount it writable"))
+        String remedy = "free some space on that disk, or mount it writable";
+        return trouble().stream()
+                .map(message -> Finding.fail("StateNotWritable", "state", message, remedy))
                 .toList();
     }
 

@@ -251,7 +251,10 @@ final class Services implements AutoCloseable {
         troubles.putAll(pending);
         troubles.forEach((name, why) -> {
             boolean isDown = pending.containsKey(name) && required.contains(name);
-            all.add(FindingReport.of(name, isDown ? down(name, why) : finding(name, why)));
+            // A service may give its trouble a reason code of its own.
+            if (all.stream().noneMatch(own -> own.matches(name, why))) {
+                all.add(FindingReport.of(name, isDown ? down(name, why) : finding(name, why)));
+            }
         });
         return all;
     }

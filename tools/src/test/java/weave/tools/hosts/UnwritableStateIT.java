@@ -2,6 +2,7 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -48,7 +49,9 @@ class UnwritableStateIT {
         assertEquals(400, refused.code());
         assertTrue(
                 refused.body().contains("weavestate.db: No space left on device"), refused.body());
-        assertTrue(one.get("/status").contains("StateNotWritable"), one.get("/status"));
+        String status = one.get("/status");
+        assertTrue(status.matches("(?s).*Trouble: cannot write .*StateNotWritable.*"), status);
+        assertFalse(status.contains("ServiceTrouble"), status);
         weave("top", "--count=1", "--interval=0.1", prefix).orFail();
         shell("rm $1/fill");
         one.awaitLog("the state file is writable again", Host.SOON);
