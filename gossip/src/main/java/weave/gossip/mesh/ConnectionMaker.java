@@ -245,7 +245,9 @@ final class ConnectionMaker {
             directPeers.metOurselves(link.remoteAddress());
         } else if (link.outbound() && !wasAdded) {
             directPeers.at(link.remoteAddress()).forEach(DirectPeer::failed);
-        } else if (!link.outbound() && cause == CloseCause.PASSWORD) {
+        } else if (cause == CloseCause.PASSWORD
+                && (!link.outbound() || directPeers.at(link.remoteAddress()).isEmpty())) {
+            // A discovered target is dropped with its peer, and would take the reason with it.
             refusedCallers.refused(
                     AddressText.hostOf(link.remoteAddress()), error, loop.nanoTime());
         }

@@ -70,6 +70,24 @@ class KeyringTest {
     }
 
     @Test
+    void shouldNameEveryExpelledPeerWhenAHostReplacesItsPassword() {
+        List<TestPeer> mesh = IntStream.rangeClosed(1, 6).mapToObj(n -> peer(n, "old")).toList();
+        mesh.stream().skip(1).forEach(peer -> peer.connect(mesh.getFirst()));
+        assertTrue(loop.runUntil(60, () -> mesh.stream().allMatch(p -> p.establishedCount() == 5)));
+        TestPeer changed = mesh.getLast();
+
+        changed.router.useKeyring(keyring("new"));
+        loop.runSeconds(0.1);
+
+        assertEquals(
+                5,
+                changed.status().troubles().stream()
+                        .map(trouble -> trouble.address().split(":", 2)[0])
+                        .distinct()
+                        .count());
+    }
+
+    @Test
     void shouldReadmitAtOnceWhenAnExpelledDiallerGetsTheNewPassword() {
         TestPeer one = peer(1, "old");
         TestPeer two = peer(2, "old");

@@ -6,7 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import weave.core.peer.PeerName;
 import weave.gossip.mesh.MeshStatus;
 import weave.tools.findings.Finding;
@@ -62,7 +64,10 @@ public final class FindingList {
                         .ifPresent(addresses -> addresses.add(target.address()));
             }
         }
-        absent.forEach(host -> all.add(unreachable(host, targets.get(host.name()))));
+        Set<PeerName> refused = refusedByPassword(mesh, peerAt);
+        for (AbsentHosts.Host host : absent) {
+            all.add(unreachable(host, targets.get(host.name()), refused.contains(host.name())));
+        }
         for (FindingReport finding : connections.list()) {
             boolean isExplained =
                     finding.reason().equals(Reasons.CONNECTION_FAILED)
@@ -75,18 +80,28 @@ public final class FindingList {
         return List.copyOf(all);
     }
 
+    private static Set<PeerName> refusedByPassword(
+            MeshStatus mesh, Function<String, Optional<PeerName>> peerAt) {
+        return mesh.troubles().stream()
+                .filter(trouble -> trouble.text().startsWith(MeshStatus.PASSWORD_QUESTION))
+                .map(trouble -> trouble.address() + (trouble.outbound() ? "" : ":" + mesh.port()))
+                .flatMap(address -> peerAt.apply(address).stream())
+                .collect(Collectors.toSet());
+    }
+
     /** A warning: this host works, and {@code weave check} is to succeed on it. */
-    private static FindingReport unreachable(AbsentHosts.Host host, List<String> targets) {
+    private static FindingReport unreachable(
+            AbsentHosts.Host host, List<String> targets, boolean isRefused) {
         String name = host.name().toString();
+        String remedy = isRefused ? "give both hosts the same password" : "start weaved there";
         Finding finding =
                 Finding.warn(
                         Reasons.HOST_UNREACHABLE,
                         name,
                         (host.nickName().isBlank() ? name : host.nickName()) + " is not reachable",
                         host.ownsAddresses()
-                                ? "start weaved there; if the host is gone for good: weave rmpeer "
-                                        + name
-                                : "start weaved there, unless the host is gone for good");
+                                ? remedy + "; if the host is gone for good: weave rmpeer " + name
+                                : remedy + ", unless the host is gone for good");
         return FindingReport.of(FindingReport.HOST, finding, name, targets);
     }
 }

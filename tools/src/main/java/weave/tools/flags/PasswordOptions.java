@@ -36,8 +36,8 @@ final class PasswordOptions {
         if (isTransition && file == null && !hasPassword) {
             throw new UsageException("--encryption-transition: want --password-file, too");
         }
-        if (file != null && (file.isBlank() || file.indexOf('\0') >= 0)) {
-            throw Arguments.wrong("--password-file", file, "the path of a file or directory");
+        if (file != null && (file.isBlank() || file.startsWith("=") || file.indexOf('\0') >= 0)) {
+            throw Arguments.wrong("--password-file", file, "a path, as in --password-file=<path>");
         }
         return new PasswordSettings(Optional.ofNullable(file).map(Path::of), isTransition);
     }

@@ -1,6 +1,7 @@
 package weave.tools.node;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,12 +43,12 @@ final class NodePasswords implements Service {
         try {
             return new PasswordWatch(path);
         } catch (IOException e) {
-            throw new HostException(
-                    "--password-file: "
-                            + e.getMessage()
-                            + "; copy the file of another host, or for a new mesh run: weave"
-                            + " password generate",
-                    e);
+            String hint =
+                    e.getCause() instanceof NoSuchFileException
+                            ? "; copy it from another host, or for a new mesh run: weave password"
+                                    + " generate"
+                            : "";
+            throw new HostException("--password-file: " + e.getMessage() + hint, e);
         }
     }
 
@@ -104,7 +105,7 @@ final class NodePasswords implements Service {
                 "PasswordFileUnusable",
                 path.toString(),
                 why + "; the previous passwords stay in use, and the daemon would not start again",
-                "restore the file");
+                "repair the file");
     }
 
     private static Finding exposed(Path path) {

@@ -3,6 +3,7 @@ package weave.tools.password;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_EXECUTE;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +12,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -67,17 +69,18 @@ public record PasswordFile(List<Password> passwords, boolean isExposed) {
                 passwords.add(new Password("line " + (i + 1), line.getBytes(UTF_8)));
             }
         }
-        return new PasswordFile(passwords, isExposed(file));
+        return new PasswordFile(passwords, isOpen(file, OTHERS_READ));
     }
 
     private static PasswordFile ofDirectory(Path directory) throws IOException {
+        requireProtected(directory);
         List<Password> passwords = new ArrayList<>();
         boolean isExposed = false;
         for (Path entry : entries(directory)) {
             byte[] content = content(entry);
             if (!PlainText.strip(new String(content, UTF_8)).isEmpty()) {
                 passwords.add(new Password(printable(name(entry)), content));
-                isExposed |= isExposed(entry);
+                isExposed |= isOpen(entry, OTHERS_READ);
             }
         }
         return new PasswordFile(passwords, isExposed);
@@ -100,6 +103,7 @@ public record PasswordFile(List<Password> passwords, boolean isExposed) {
         if (!Files.readAttributes(file, PosixFileAttributes.class).isRegularFile()) {
             throw refusal(file, "is not a regular file");
         }
+        requireProtected(file);
         try (InputStream in = Files.newInputStream(file)) {
             byte[] content = in.readNBytes(FILE_LENGTH_MAX + 1);
             if (content.length > FILE_LENGTH_MAX) {
@@ -109,9 +113,17 @@ public record PasswordFile(List<Password> passwords, boolean isExposed) {
         }
     }
 
-    private static boolean isExposed(Path file) throws IOException {
-        Path real = file.toRealPath();
-        boolean isOpen = Files.getPosixFilePermissions(real).contains(OTHERS_READ);
+    /** A local user who can add a password can join the mesh. A Secret is mounted read-only. */
+    private static void requireProtected(Path path) throws IOException {
+        if (isOpen(path, OTHERS_WRITE) && Files.isWritable(path)) {
+            throw refusal(path, "every local user can change it; remove that with chmod o-w");
+        }
+    }
+
+    /** Whether every user can reach a path, and has a permission on it. */
+    private static boolean isOpen(Path path, PosixFilePermission permission) throws IOException {
+        Path real = path.toRealPath();
+        boolean isOpen = Files.getPosixFilePermissions(real).contains(permission);
         for (Path above = real.getParent(); isOpen && above != null; above = above.getParent()) {
             isOpen = Files.getPosixFilePermissions(above).contains(OTHERS_EXECUTE);
         }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.overlay.OverlayStatus;
 import weave.core.overlay.PathFault;
 import weave.core.peer.PeerName;
@@ -28,13 +29,14 @@ class FindingListTest {
     private final List<String> targets = new ArrayList<>();
     private final List<AbsentHosts.Host> absent = new ArrayList<>();
     private boolean isReady = true;
+    private int port = 6783;
 
     private List<FindingReport> list() {
         MeshStatus mesh =
                 new MeshStatus(
                         new PeerName(1),
                         "one",
-                        6783,
+                        port,
                         1,
                         1,
                         2,
@@ -136,6 +138,18 @@ class FindingListTest {
         assertEquals(List.of("PeerNotConnected", "PeerNotConnected"), reasons());
         assertTrue(list().getFirst().remedy().endsWith("or weave forget hots1"));
         assertTrue(list().getLast().remedy().contains("the same password"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldBlameThePasswordWhenAnAbsentHostIsRefused(boolean outbound) {
+        port = 7000;
+        String address = outbound ? AT_TWO : AT_TWO.replace(":7000", "");
+        troubles.add(
+                new MeshStatus.Trouble("two", address, outbound, MeshStatus.PASSWORD_QUESTION));
+        absent.add(new AbsentHosts.Host(TWO, "two", true));
+        assertEquals(List.of("HostUnreachable", "PeerNotConnected"), reasons());
+        assertTrue(list().getFirst().remedy().startsWith("give both hosts the same password;"));
     }
 
     @Test

@@ -85,6 +85,18 @@ class PasswordFileTest {
         assertFalse(isExposed("rwx------", "rw-r--r--"));
     }
 
+    @Test
+    void shouldRefuseWhenEveryUserCanAddAPassword() throws IOException {
+        String reason = "every local user can change it; remove that with chmod o-w";
+        Files.writeString(file(), "pw");
+        assertFalse(isExposed("rwx------", "rw-rw-rw-"));
+
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        assertRefused(reason, file());
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
+        assertRefused(reason, folder);
+    }
+
     private boolean isExposed(String ofFolder, String ofFile) throws IOException {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString(ofFolder));
         Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString(ofFile));
