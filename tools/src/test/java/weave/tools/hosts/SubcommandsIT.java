@@ -128,6 +128,7 @@ class SubcommandsIT {
         arguments.put("detach", box.name());
         arguments.put("setup-cni", "--bin-dir=" + one.folder() + " --conf-dir=" + one.folder());
         arguments.put("ipam", "check");
+        arguments.put("password", "status");
         arguments.put("dns-add", "10.32.99.3 -h db.weave.local");
         arguments.put("dns-lookup", "db");
         arguments.put("dns-args", "");
