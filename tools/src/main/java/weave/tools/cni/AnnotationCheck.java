@@ -8,8 +8,8 @@ import weave.tools.attach.AddressRequest;
 import weave.tools.flags.AnnotationLimits;
 
 /**
- * Applies {@code --address-annotations}. Whoever creates a pod writes its annotations; addresses
- * from the network configuration are the operator's, and are not limited.
+ * Applies {@code --address-annotations}. A pod's author writes its annotations; addresses from the
+ * network configuration are the operator's, and are not limited.
  */
 public final class AnnotationCheck {
     private final Optional<AnnotationLimits> limits;

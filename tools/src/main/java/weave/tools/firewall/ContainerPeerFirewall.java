@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import weave.gossip.channel.TokenBucket;
 import weave.tools.rules.FirewallException;
 import weave.tools.rules.Iptables;
 import weave.tools.rules.SavedRules;
@@ -60,18 +61,14 @@ public final class ContainerPeerFirewall implements AutoCloseable {
     }
 
     private void watch() {
-        // When the checks so far would have ended at the sustained rate.
-        long dueNanos = System.nanoTime();
+        TokenBucket checks = new TokenBucket(BURST, CHECK_INTERVAL_NANOS, System.nanoTime());
         try {
             while (notices.await(POLL)) {
                 notices.haveCome();
                 boolean isUnmarked = !Iptables.legacyTablesOfIpv6().isEmpty();
                 if (failure.isPresent() || isUnmarked || RulesMark.now() != mark) {
                     install();
-                    long now = System.nanoTime();
-                    long aheadNanos = Math.max(dueNanos - now, 0) + CHECK_INTERVAL_NANOS;
-                    dueNanos = now + aheadNanos;
-                    TimeUnit.NANOSECONDS.sleep(aheadNanos - BURST * CHECK_INTERVAL_NANOS);
+                    TimeUnit.NANOSECONDS.sleep(checks.take(System.nanoTime()));
                 }
             }
         } catch (InterruptedException end) {
@@ -152,13 +149,6 @@ public final class ContainerPeerFirewall implements AutoCloseable {
     /** Stops watching, and leaves the rules. */
     @Override
     public void close() {
-        notices.end();
-        thread.interrupt();
-        try {
-            thread.join();
-            notices.close();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        notices.closeAfter(thread);
     }
 }

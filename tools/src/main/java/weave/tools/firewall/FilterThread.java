@@ -93,13 +93,6 @@ public final class FilterThread implements AutoCloseable {
     /** Ends it, and waits for what it is about. */
     @Override
     public void close() {
-        notices.end();
-        thread.interrupt();
-        try {
-            thread.join();
-            notices.close();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        notices.closeAfter(thread);
     }
 }

@@ -15,7 +15,7 @@ import weave.linux.xfrm.XfrmConstants;
  * namespace that the opening thread is in. Of other filters the kernel tells nobody. One thread
  * listens.
  */
-final class RuleNotices implements AutoCloseable {
+final class RuleNotices {
     private final List<NetlinkListener> listeners = new ArrayList<>();
     private final NetlinkWait waiting;
 
@@ -39,15 +39,10 @@ final class RuleNotices implements AutoCloseable {
     /**
      * Sleeps until something changes, or the time is over.
      *
-     * @return false after {@link #end}
+     * @return false after {@link #closeAfter}
      */
     boolean await(Duration atMost) {
         return waiting.await(Math.toIntExact(atMost.toMillis()));
-    }
-
-    /** Any thread may call this. */
-    void end() {
-        waiting.end();
     }
 
     /** Whether anything has changed since the last call. Never blocks. */
@@ -59,9 +54,16 @@ final class RuleNotices implements AutoCloseable {
         return come;
     }
 
-    @Override
-    public void close() {
-        waiting.close();
-        listeners.forEach(NetlinkListener::close);
+    /** Stops the listening thread, waits until it has ended, and closes the sockets. */
+    void closeAfter(Thread listening) {
+        waiting.end();
+        listening.interrupt();
+        try {
+            listening.join();
+            waiting.close();
+            listeners.forEach(NetlinkListener::close);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -28,10 +28,7 @@ final class ControlOptions {
     /** Not a flag: {@link Flags} derives it from the whole command line. */
     boolean isInstalledService;
 
-    /** Not a flag: {@link Flags} derives it from the command line and the environment. */
-    boolean hasEmptyPassword;
-
-    ControlSettings settings() {
+    ControlSettings settings(boolean hasEmptyPassword) {
         return new ControlSettings(
                 isHttpReadOnly, socketPath(), isInstalledService, hasEmptyPassword);
     }

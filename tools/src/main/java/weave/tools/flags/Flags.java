@@ -129,8 +129,6 @@ public final class Flags {
      * @throws UsageException if one is wrong
      */
     public NodeConfig config(Environment environment) {
-        options.control.hasEmptyPassword =
-                new Arguments(environment).isPasswordEmpty(options.password);
         return NodeConfig.of(options, environment);
     }
 

@@ -168,7 +168,7 @@ public record NodeConfig(
                 arguments.address("--http-addr", options.httpAddress, HTTP_ADDRESS_DEFAULT),
                 arguments.address("--status-addr", options.statusAddress, STATUS_ADDRESS_DEFAULT),
                 arguments.address("--metrics-addr", options.metricsAddress, ""),
-                options.control.settings(),
+                options.control.settings(arguments.isPasswordEmpty(options.password)),
                 options.confinement.settings(),
                 arguments.page(options.page),
                 arguments.databasePrefix(options.databasePrefix),

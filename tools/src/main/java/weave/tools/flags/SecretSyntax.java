@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import weave.tools.text.EditDistance;
 
 /**
  * Rejects a mistyped {@code --password} before the parser can take the secret for a peer or for the
@@ -231,24 +232,7 @@ public final class SecretSyntax {
 
     private static boolean resemblesPassword(String name, int editsMax) {
         String plain = name.toLowerCase(Locale.ROOT).replaceFirst("^weave[-_]", "");
-        return SYNONYMS.contains(plain) || isWithinEdits(plain, PASSWORD, editsMax);
-    }
-
-    /** Whether the Levenshtein distance is at most {@code edits}. */
-    private static boolean isWithinEdits(String a, String b, int edits) {
-        if (edits < 0 || Math.abs(a.length() - b.length()) > edits) {
-            return false;
-        }
-        if (a.isEmpty() || b.isEmpty()) {
-            return true;
-        }
-        String restOfA = a.substring(1);
-        String restOfB = b.substring(1);
-        return a.charAt(0) == b.charAt(0)
-                ? isWithinEdits(restOfA, restOfB, edits)
-                : isWithinEdits(restOfA, restOfB, edits - 1)
-                        || isWithinEdits(a, restOfB, edits - 1)
-                        || isWithinEdits(restOfA, b, edits - 1);
+        return SYNONYMS.contains(plain) || EditDistance.isAtMost(editsMax, plain, PASSWORD);
     }
 
     private static UsageException mistake(Argument argument, String problem) {

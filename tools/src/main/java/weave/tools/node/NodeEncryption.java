@@ -55,9 +55,17 @@ final class NodeEncryption {
      */
     static void keepOrRemoveDatapath(NodeConfig config) {
         boolean wasEncrypted = XfrmTunnels.isLeft(XfrmTunnels.requestId(config.bridge()));
-        if (wasEncrypted == config.isEncrypted()) {
-            return;
+        if (wasEncrypted != config.isEncrypted()) {
+            removeDatapath(config);
         }
+    }
+
+    /**
+     * Stops the kernel from forwarding by the last run's entries.
+     *
+     * @throws HostException if the kernel refuses
+     */
+    static void removeDatapath(NodeConfig config) {
         try {
             NodeDatapath.silence(config);
         } catch (LinuxException refused) {

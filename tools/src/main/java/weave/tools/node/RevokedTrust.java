@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.List;
 import weave.gossip.store.StateStore;
-import weave.linux.LinuxException;
 import weave.tools.flags.NodeConfig;
 import weave.tools.host.HostException;
 import weave.tools.host.WeaveBridge;
@@ -41,14 +40,8 @@ final class RevokedTrust {
         if (now.equals(before) || WeaveBridge.isAtWork(config.bridge())) {
             return;
         }
-        try {
-            if (config.isEncrypted() && !now.containsAll(before)) {
-                NodeDatapath.silence(config);
-            }
-        } catch (LinuxException refused) {
-            throw new HostException(
-                    "cannot remove the fast datapath of the last run: " + refused.getMessage(),
-                    refused);
+        if (config.isEncrypted() && !now.containsAll(before)) {
+            NodeEncryption.removeDatapath(config);
         }
         store.putOrDefer(KEY, String.join("\n", now).getBytes(UTF_8));
     }

@@ -6,12 +6,12 @@ import static weave.tools.policy.PolicyProblem.Kind.NONCONFORMING;
 
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import weave.tools.text.EditDistance;
 
 /** Checks a policy's {@code apiVersion} and {@code metadata} as the API server does. */
 final class MetadataValidator {
@@ -169,22 +169,6 @@ final class MetadataValidator {
         return !key.equals("namespace")
                 && (lower.equals("ns")
                         || lower.contains("namespace")
-                        || (key.length() <= "namespace".length() + TYPOS_MAX
-                                && editDistance(lower, "namespace") <= TYPOS_MAX));
-    }
-
-    private static int editDistance(String one, String other) {
-        int[] row = new int[other.length() + 1];
-        Arrays.setAll(row, j -> j);
-        for (int i = 1; i <= one.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= other.length(); j++) {
-                int replaced = diagonal + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
-            }
-        }
-        return row[other.length()];
+                        || EditDistance.isAtMost(TYPOS_MAX, lower, "namespace"));
     }
 }

@@ -11,6 +11,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
+import weave.gossip.mesh.MeshConfig;
 import weave.tools.check.HostCheckup;
 
 /** {@code weave check}. */
@@ -26,7 +27,6 @@ import weave.tools.check.HostCheckup;
             "  weave check host2 host3:6783"
         })
 final class CheckCommand implements Callable<Integer> {
-    private static final int PORT_DEFAULT = 6783;
     private static final int PORT_MAX = 65_535;
 
     @ParentCommand private Weave weave;
@@ -55,7 +55,7 @@ final class CheckCommand implements Callable<Integer> {
                     weave.configured("--port", "-port")
                             .filter(text -> text.matches("[0-9]{1,5}"))
                             .map(Integer::valueOf)
-                            .orElse(PORT_DEFAULT);
+                            .orElse(MeshConfig.PORT_DEFAULT);
         }
         if (bridge == null) {
             bridge = weave.configuredBridge();

@@ -55,7 +55,7 @@ class EspRotationIT {
         long delivered = echoRequestsAt(left);
         assertFalse(right.reachesInTwoTries(left));
         assertEquals(delivered, echoRequestsAt(left));
-        assertEquals(0, cable.inClear("udp"), "VXLAN in clear");
+        assertEquals(0, cable.inClear("udp"), "unencrypted VXLAN");
     }
 
     private static long echoRequestsAt(Container container) {

@@ -86,7 +86,7 @@ class PlaintextIT {
         beginInClear(name);
         one.kill();
 
-        // A start that fails late, with the neighbour still forwarding in clear.
+        // A start that fails late, with the neighbour still forwarding unencrypted.
         launch(one, PASSWORD, "--status-addr=192.0.2.1:6782");
         one.awaitExit();
         ping(SECRET);

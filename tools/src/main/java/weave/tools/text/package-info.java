@@ -1,0 +1,2 @@
+/** Text comparison for several features. COLD. */
+package weave.tools.text;
