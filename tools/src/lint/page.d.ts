@@ -8,7 +8,7 @@ interface TotalMap<K, V> extends Map<K, V> {
 
 // Model
 
-type Model = import("../main/resources/weave/tools/page/model.js").Model;
+type Model = import("../main/resources/weave/tools/observe/page/model.js").Model;
 
 type Level = "ok" | "note" | "warn" | "fail" | "gone" | "none";
 

@@ -1,6 +1,9 @@
-/** The programs: the daemon weaved, the command weave, and the HTTP between them. */
+/**
+ * The programs: the daemon weaved, the command weave, and the HTTP between them. The module is open
+ * because picocli fills every feature's options and Jackson reads its report section.
+ */
 @SuppressWarnings("requires-automatic")
-module weave.tools {
+open module weave.tools {
     requires weave.core;
     requires weave.gossip;
     requires weave.vxlankernel;
@@ -24,14 +27,6 @@ module weave.tools {
     requires java.management;
     requires org.yaml.snakeyaml;
 
-    // Picocli fills the options, Jackson reads the report's records.
-    opens weave.tools.flags to
-            info.picocli;
-    opens weave.tools.weave to
-            info.picocli;
-    opens weave.tools.report to
-            com.fasterxml.jackson.databind;
-
     provides System.LoggerFinder with
-            weave.tools.log.LineLoggerFinder;
+            weave.tools.support.log.LineLoggerFinder;
 }

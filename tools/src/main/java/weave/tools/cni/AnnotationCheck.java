@@ -4,8 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 import weave.gossip.ipam.Cidr;
-import weave.tools.attach.AddressRequest;
-import weave.tools.flags.AnnotationLimits;
+import weave.tools.workload.AddressRequest;
 
 /**
  * Applies {@code --address-annotations}. A pod's author writes its annotations; addresses from the

@@ -5,7 +5,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.function.Supplier;
-import weave.tools.http.RefusalException;
+import weave.tools.support.http.RefusalException;
 
 /** Does what the plugins ask. Any number of threads may. */
 final class CniAnswers {

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import weave.tools.http.RefusalException;
-import weave.tools.http.Request;
+import weave.tools.support.http.RefusalException;
+import weave.tools.support.http.Request;
 
 /**
  * A call of a runtime, as the plugin passes it on: the environment as parameters, the configuration

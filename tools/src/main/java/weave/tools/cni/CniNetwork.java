@@ -25,15 +25,15 @@ import weave.kernel.link.Namespace;
 import weave.kernel.link.VethEnd;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
-import weave.tools.attach.AddressPool;
-import weave.tools.attach.AttachException;
-import weave.tools.attach.Cable;
-import weave.tools.attach.ContainerInterface;
-import weave.tools.attach.ContainerListener;
-import weave.tools.attach.ContainerRoute;
-import weave.tools.attach.Exposures;
-import weave.tools.attach.HostEnds;
 import weave.tools.host.InterfaceSettings;
+import weave.tools.workload.AddressPool;
+import weave.tools.workload.AttachException;
+import weave.tools.workload.Cable;
+import weave.tools.workload.ContainerInterface;
+import weave.tools.workload.ContainerListener;
+import weave.tools.workload.ContainerRoute;
+import weave.tools.workload.Exposures;
+import weave.tools.workload.HostEnds;
 
 /**
  * Plugs containers in and out as runtimes ask. Any number of threads may; calls about one interface

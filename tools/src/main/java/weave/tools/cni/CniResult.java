@@ -9,7 +9,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import weave.gossip.ipam.Cidr;
-import weave.tools.attach.ContainerRoute;
+import weave.tools.workload.ContainerRoute;
 
 /**
  * What a container got.

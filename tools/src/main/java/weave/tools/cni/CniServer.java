@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import weave.tools.attach.AddressPool;
-import weave.tools.attach.ContainerListener;
-import weave.tools.attach.Exposures;
-import weave.tools.attach.HostEnds;
+import weave.tools.workload.AddressPool;
+import weave.tools.workload.ContainerListener;
+import weave.tools.workload.Exposures;
+import weave.tools.workload.HostEnds;
 
 /** Answers the plugins at a unix socket of root's: who may add containers may enter any. */
 public final class CniServer implements AutoCloseable {

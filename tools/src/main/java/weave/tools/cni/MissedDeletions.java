@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import weave.tools.http.RefusalException;
+import weave.tools.support.http.RefusalException;
 
 /**
  * What runtimes deleted while no daemon answered: the plugin leaves its request in a file, so that

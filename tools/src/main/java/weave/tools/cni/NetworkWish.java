@@ -13,9 +13,9 @@ import java.util.function.Function;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.VethEnd;
-import weave.tools.attach.AddressRequest;
-import weave.tools.attach.AttachException;
-import weave.tools.attach.ContainerRoute;
+import weave.tools.workload.AddressRequest;
+import weave.tools.workload.AttachException;
+import weave.tools.workload.ContainerRoute;
 
 /**
  * What network a container is to have: by its pod's annotations, by what the runtime passes on,

@@ -7,14 +7,14 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
-import weave.tools.http.Request;
-import weave.tools.http.Response;
+import weave.tools.support.http.Request;
+import weave.tools.support.http.Response;
 
 /**
  * A question of a plugin and the answer to it: HTTP/1.1, one request a connection, whose length is
  * told beforehand. The thread that does the work reads and writes it by itself: a plugin is a new
- * process for each call, and to set up a client of {@link weave.tools.http.HttpServer} would take
- * longer than all that the daemon does for a container.
+ * process for each call, and to set up a client of {@link weave.tools.support.http.HttpServer}
+ * would take longer than all that the daemon does for a container.
  */
 final class PluginCall implements AutoCloseable {
     /** The plugin's own limit is 3500 bytes and some short fields. */

@@ -19,8 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import weave.kernel.link.Namespace;
 import weave.tools.host.FileTrouble;
-import weave.tools.http.Access;
-import weave.tools.http.SocketFile;
+import weave.tools.support.http.Access;
+import weave.tools.support.http.SocketFile;
 
 /** Where the plugins ask, each call on a thread of its own. Only root can open it. */
 final class PluginSocket implements AutoCloseable {

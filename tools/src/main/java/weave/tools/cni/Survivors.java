@@ -15,9 +15,9 @@ import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
-import weave.tools.attach.AddressPool;
-import weave.tools.attach.AddressesInUse;
-import weave.tools.attach.HostEnds;
+import weave.tools.workload.AddressPool;
+import weave.tools.workload.AddressesInUse;
+import weave.tools.workload.HostEnds;
 
 /**
  * Compares who has addresses with who lives, for containers whose end nobody told of: the host, the

@@ -13,8 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import weave.tools.http.BareHttp;
-import weave.tools.http.HttpAddress;
+import weave.tools.support.http.BareHttp;
+import weave.tools.support.http.HttpAddress;
 
 /**
  * Asks Docker, or Podman's service, which answers like it. Each path begins with the newest version

@@ -18,7 +18,7 @@ import weave.core.policy.Remote;
 import weave.core.policy.Workload;
 import weave.kernel.policy.Drop;
 import weave.linux.LinuxException;
-import weave.tools.http.EventStream;
+import weave.tools.support.http.EventStream;
 
 /**
  * Tells what policy has kept from passing: to whoever listens within a second, and as counts. The

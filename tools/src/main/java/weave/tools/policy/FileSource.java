@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import weave.core.policy.NamespacePolicy;
-import weave.tools.findings.Finding;
+import weave.tools.daemon.findings.Finding;
 
 /**
  * Policies in a file, which is read again when it has changed, however an editor saves it. A broken

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.core.policy.Workload;
-import weave.tools.attach.Identity;
 import weave.tools.docker.DockerClient;
 import weave.tools.docker.DockerContainer;
+import weave.tools.workload.Identity;
 
 /** Knows the containers of this host: by what Docker tells of them, else by their names alone. */
 public final class HostSource implements PolicySource {

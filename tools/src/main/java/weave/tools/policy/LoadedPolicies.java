@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import weave.core.policy.NamespacePolicy;
-import weave.tools.findings.Finding;
+import weave.tools.daemon.findings.Finding;
 import weave.tools.policy.PolicyProblem.Kind;
 
 /** Collects a file for the daemon: the policies to enforce, and a finding for each bad one. */

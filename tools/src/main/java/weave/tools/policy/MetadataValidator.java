@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import weave.tools.text.EditDistance;
+import weave.tools.support.EditDistance;
 
 /** Checks a policy's {@code apiVersion} and {@code metadata} as the API server does. */
 final class MetadataValidator {

@@ -25,7 +25,7 @@ import weave.core.policy.Workload;
 import weave.kernel.link.Links;
 import weave.kernel.policy.PolicyEnforcer;
 import weave.linux.LinuxException;
-import weave.tools.findings.Finding;
+import weave.tools.daemon.findings.Finding;
 
 /**
  * Keeps in force what the sources wish, for everybody who has a port here. Policies are compiled

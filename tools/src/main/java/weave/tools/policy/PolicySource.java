@@ -8,7 +8,7 @@ import java.util.Optional;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Service;
 import weave.core.policy.Workload;
-import weave.tools.findings.Finding;
+import weave.tools.daemon.findings.Finding;
 
 /**
  * Where policies come from, or who they speak of. One that cannot be read at present goes on with

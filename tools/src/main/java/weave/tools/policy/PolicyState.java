@@ -8,7 +8,6 @@ import java.util.Optional;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Policies;
 import weave.core.policy.Workload;
-import weave.tools.report.PolicyReport;
 
 /**
  * What is in force on this host.

@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import weave.core.policy.Direction;
 import weave.core.policy.Policies;
 import weave.core.policy.Workload;
-import weave.tools.report.PolicyReport;
 
 /** What is in force on this host, for people and for the report. */
 public final class PolicyStatus {

@@ -1,2 +1,2 @@
-/** The command line that talks to a running daemon. COLD, and quick to start. */
+/** The main class of {@code weave}; the commands are in {@code cli}. COLD. */
 package weave.tools.weave;

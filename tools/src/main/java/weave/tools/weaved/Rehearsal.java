@@ -7,12 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import weave.tools.flags.Environment;
-import weave.tools.flags.Flags;
-import weave.tools.flags.NodeConfig;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.HostException;
-import weave.tools.log.LineLog;
-import weave.tools.node.Node;
+import weave.tools.support.log.LineLog;
 
 /**
  * What the JVM learns from before the first start: two daemons in this process, a container on

@@ -8,10 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import weave.tools.flags.NodeConfig;
-import weave.tools.node.Ending;
-import weave.tools.node.HostReset;
-import weave.tools.node.Node;
+import weave.tools.daemon.config.NodeConfig;
 
 /**
  * The end: on SIGTERM or SIGINT, or when told over HTTP, the node is closed in order, and the exit

@@ -8,19 +8,15 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
-import weave.tools.flags.Environment;
-import weave.tools.flags.Flags;
-import weave.tools.flags.NodeConfig;
-import weave.tools.flags.Task;
-import weave.tools.flags.UsageException;
+import weave.tools.daemon.NodeName;
+import weave.tools.daemon.NodeState;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.config.UsageException;
 import weave.tools.host.HostException;
-import weave.tools.log.LineLog;
-import weave.tools.node.ClusterSafeguards;
-import weave.tools.node.HostReset;
-import weave.tools.node.Node;
-import weave.tools.node.NodeName;
-import weave.tools.node.NodeState;
-import weave.tools.report.Version;
+import weave.tools.kubernetes.ClusterSafeguards;
+import weave.tools.support.Version;
+import weave.tools.support.log.LineLog;
 
 /** {@code weaved}: reads the flags, starts the node, and lets it run until a signal comes. */
 public final class Weaved {

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import weave.testkit.Await;
-import weave.tools.flags.Safeguards;
+import weave.tools.kubernetes.Safeguards;
 
 /** The cluster is a new installation: weave.yaml alone turns the safeguards on. */
 @InCluster

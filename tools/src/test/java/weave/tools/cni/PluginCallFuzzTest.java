@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import weave.testkit.Seed;
 import weave.tools.Mutations;
-import weave.tools.http.RefusalException;
+import weave.tools.support.http.RefusalException;
 
 class PluginCallFuzzTest {
     private static final String HEAD =

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import weave.tools.http.Request;
+import weave.tools.support.http.Request;
 
 class PluginSocketTest {
     private static final String HEAD =

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import weave.tools.http.HttpAddress;
+import weave.tools.support.http.HttpAddress;
 
 /** The client against a server that says what it is told to. */
 class DockerClientTest {

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import weave.tools.kube.PlayedApi;
-import weave.tools.kube.PlayedCluster;
-import weave.tools.kube.PlayedLists;
+import weave.tools.kubernetes.PlayedApi;
+import weave.tools.kubernetes.PlayedCluster;
+import weave.tools.kubernetes.PlayedLists;
 
 /** A cluster that has hosts of a lab as its nodes, and has them enforce its network policies. */
 final class ClusterApi implements AutoCloseable {

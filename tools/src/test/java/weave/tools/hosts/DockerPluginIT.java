@@ -15,8 +15,8 @@ import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.testkit.Vectors;
-import weave.tools.http.BareHttp;
-import weave.tools.http.HttpAddress;
+import weave.tools.support.http.BareHttp;
+import weave.tools.support.http.HttpAddress;
 
 /** The drivers of Docker's networks, as dockerd asks them. */
 @Privileged

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.tools.docker.DockerClient;
-import weave.tools.http.HttpAddress;
-import weave.tools.proxy.Changes;
-import weave.tools.proxy.DockerProxy;
+import weave.tools.docker.proxy.Changes;
+import weave.tools.docker.proxy.DockerProxy;
+import weave.tools.support.http.HttpAddress;
 
 /** Docker's own client gets the same from a real Docker with the proxy and without. */
 @Privileged

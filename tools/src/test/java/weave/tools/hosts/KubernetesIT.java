@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
-import weave.tools.kube.PlayedApi;
-import weave.tools.kube.PlayedCluster;
-import weave.tools.kube.Rights;
+import weave.tools.kubernetes.PlayedApi;
+import weave.tools.kubernetes.PlayedCluster;
+import weave.tools.kubernetes.Rights;
 
 /** Hosts that are nodes of Kubernetes: the API server tells them of each other. */
 @Privileged

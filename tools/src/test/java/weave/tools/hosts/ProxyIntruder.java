@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.SocketFactory;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
-import weave.tools.http.TlsContexts;
+import weave.tools.support.http.TlsContexts;
 
 /** A client without a certificate that keeps calling Docker's API, with TLS and without. */
 final class ProxyIntruder implements AutoCloseable {

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
-import weave.tools.kube.PlayedApi;
-import weave.tools.kube.PlayedCluster;
+import weave.tools.kubernetes.PlayedApi;
+import weave.tools.kubernetes.PlayedCluster;
 
 /** A node's daemon applies the safeguards that the cluster's installation began with. */
 @Privileged

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import weave.core.policy.Workload;
 import weave.tools.docker.DockerClient;
 import weave.tools.docker.DockerContainer;
-import weave.tools.http.HttpAddress;
+import weave.tools.support.http.HttpAddress;
 
 class HostSourceTest {
     private static final String ID = "0123456789abcdef".repeat(4);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.policy.NamespacePolicy;
 import weave.testkit.Seed;
-import weave.tools.findings.Finding;
+import weave.tools.daemon.findings.Finding;
 
 class PolicyFileTest {
     private static final String HEAD = "kind: NetworkPolicy\nmetadata: {name: a}\n";

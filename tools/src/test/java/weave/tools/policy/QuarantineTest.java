@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.policy.Direction;
 import weave.core.policy.Policies;
 import weave.core.policy.Workload;
-import weave.tools.findings.Finding;
+import weave.tools.daemon.findings.Finding;
 
 /** What the daemon enforces and reports for policies with mistakes. */
 class QuarantineTest {

@@ -21,11 +21,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import weave.bench.WeaveBench;
-import weave.tools.flags.Flags;
-import weave.tools.metrics.AllMetrics;
-import weave.tools.metrics.Series;
-import weave.tools.report.Report;
-import weave.tools.weave.Weave;
+import weave.tools.cli.WeaveCommand;
+import weave.tools.daemon.report.Report;
+import weave.tools.support.metrics.AllMetrics;
+import weave.tools.support.metrics.Series;
+import weave.tools.weaved.Flags;
 
 /**
  * Released names that the code alone shows. Several derive from Java identifiers, so a rename would
@@ -38,7 +38,7 @@ class ReleasedNamesTest {
     void shouldKeepCommandsAndFlagsWhenCodeChanges() throws Exception {
         List<String> names = new ArrayList<>();
         addCommand("weaved", commandLine(Flags.class), names);
-        addCommand("weave", commandLine(Weave.class, Map.of()), names);
+        addCommand("weave", commandLine(WeaveCommand.class, Map.of()), names);
         addCommand("weave-bench", commandLine(WeaveBench.class), names);
         ReleasedNames.of("commands").assertSameAs(names);
     }

@@ -24,7 +24,7 @@ import weave.linux.call.FileDescriptor;
 import weave.linux.call.Sockets;
 import weave.linux.socket.SockaddrUn;
 import weave.linux.socket.SocketConstants;
-import weave.tools.log.CapturedLog;
+import weave.tools.support.log.CapturedLog;
 
 /** Listens where systemd would. */
 class ServiceManagerTest {

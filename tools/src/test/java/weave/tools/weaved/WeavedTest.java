@@ -12,13 +12,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import weave.tools.flags.Environment;
-import weave.tools.flags.Flags;
-import weave.tools.flags.NodeConfig;
+import weave.tools.daemon.StateLock;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.HostException;
-import weave.tools.node.HostReset;
-import weave.tools.node.StateLock;
-import weave.tools.report.Version;
+import weave.tools.support.Version;
 
 class WeavedTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

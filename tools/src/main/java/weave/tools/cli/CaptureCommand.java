@@ -1,0 +1,248 @@
+package weave.tools.cli;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+import weave.linux.LinuxException;
+import weave.tools.cli.capture.Attached;
+import weave.tools.cli.capture.Capture;
+import weave.tools.cli.capture.DaemonSource;
+import weave.tools.cli.capture.Directory;
+import weave.tools.cli.capture.Selection;
+import weave.tools.cli.client.ReportClient;
+import weave.tools.host.FileTrouble;
+import weave.tools.support.http.BareHttp;
+
+/** {@code weave capture}. */
+@Command(
+        name = "capture",
+        description =
+                "Writes the frames of this host's switch to a capture file, each once, whichever"
+                        + " way it goes.",
+        footer = {
+            "",
+            "Frames of the fast datapath are there, too, which tcpdump does not see at the bridge."
+                    + " Who",
+            "sent one is the capture's interface: the container, or the other host. ^C ends it.",
+            "",
+            "Examples:",
+            "  weave capture | tshark -r -",
+            "  weave capture | wireshark -k -i -",
+            "  weave capture --container web -w web.pcapng",
+            "  weave capture --peer host3 -c 100 -w - | tshark -r - -Y icmp"
+        })
+final class CaptureCommand implements Callable<Integer> {
+    private static final int LENGTH_MIN = 14;
+    private static final int LENGTH_MAX = 1 << 17;
+    private static final int END_SECONDS = 3;
+    private static final Path STDOUT = Path.of("/proc/self/fd/1");
+
+    @ParentCommand private WeaveCommand weave;
+    @Spec private CommandSpec spec;
+
+    @Option(
+            names = "--peer",
+            paramLabel = "<peer>",
+            description = "Only frames from or to this host: its name or nickname.")
+    private String peer;
+
+    @Option(
+            names = "--container",
+            paramLabel = "<container>",
+            description =
+                    "Only frames from or to this container; see weave attach. Also one of its"
+                            + " addresses.")
+    private String container;
+
+    @Option(
+            names = {"-w", "--write"},
+            paramLabel = "<file>",
+            description = "Where to; - for stdout. [-]")
+    private String file = "-";
+
+    @Option(
+            names = {"-c", "--count"},
+            paramLabel = "<n>",
+            description = "How many frames; without end if 0. [0]")
+    private long count;
+
+    @Option(
+            names = {"-s", "--snaplen"},
+            paramLabel = "<bytes>",
+            description = "Of each frame at most, 14 or more. [all]")
+    private int length = LENGTH_MAX;
+
+    @Override
+    public Integer call() throws IOException {
+        check(count < 0, "--count: want 0 or more");
+        check(length < LENGTH_MIN, "--snaplen: " + length + ": want 14 or more");
+        check(
+                file.equals("-") && isTerminal(),
+                "stdout is a terminal: want -w <file>, or | tshark -r -");
+        ReportClient report = weave.report();
+        Optional<Selection> selection = selection(report);
+        if (selection.isEmpty()) {
+            return WeaveCommand.FAILED;
+        }
+        String bridge = report.bridge().orElse("weave");
+        Directory directory = new Directory(new DaemonSource(weave.client(), report.name()));
+        int wanted = Math.min(length, LENGTH_MAX);
+        try (FileChannel out = open();
+                Capture capture =
+                        new Capture(bridge, report.port(), wanted, directory, selection.get())) {
+            weave.complain("capturing on " + bridge + "; ^C ends it");
+            return run(capture, out);
+        } catch (FileSystemException e) {
+            weave.complain("cannot write " + file + ": " + FileTrouble.reason(e));
+        } catch (LinuxException refused) {
+            weave.complain(refused.getMessage() + (isRoot() ? "" : "; run it as root"));
+        }
+        return WeaveCommand.FAILED;
+    }
+
+    /** Whoever interrupts it gets the sum, too, and a file that is whole. */
+    private int run(Capture capture, FileChannel out) {
+        CountDownLatch end = new CountDownLatch(1);
+        Thread interrupted =
+                new Thread(
+                        () -> {
+                            capture.stop();
+                            await(end);
+                        },
+                        "weave-capture-end");
+        Runtime.getRuntime().addShutdownHook(interrupted);
+        try {
+            boolean isWhole = write(capture, out);
+            weave.complain(capture.count() + " frames, " + capture.lost() + " lost by the kernel");
+            return isWhole ? WeaveCommand.OK : WeaveCommand.FAILED;
+        } finally {
+            end.countDown();
+        }
+    }
+
+    private boolean write(Capture capture, FileChannel out) {
+        try {
+            capture.run(out, count);
+            return true;
+        } catch (IOException e) {
+            if (file.equals("-")) {
+                // Whoever read it has had enough.
+                return true;
+            }
+            weave.complain("cannot write " + file + ": " + e.getMessage());
+            return false;
+        }
+    }
+
+    private static void await(CountDownLatch end) {
+        try {
+            if (!end.await(END_SECONDS, TimeUnit.SECONDS)) {
+                System.err.println("weave: nobody reads the rest");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private FileChannel open() throws IOException {
+        if (file.equals("-")) {
+            return new FileOutputStream(FileDescriptor.out).getChannel();
+        }
+        // What containers say is nobody else's business.
+        return FileChannel.open(
+                Path.of(file),
+                Set.of(
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.TRUNCATE_EXISTING),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+
+    /** What was asked for; empty if there is no such peer or container, which is said. */
+    private Optional<Selection> selection(ReportClient report) throws IOException {
+        Selection selection = Selection.ALL;
+        if (peer != null) {
+            List<String> names =
+                    report.nickNames().entrySet().stream()
+                            .filter(one -> one.getKey().equals(peer) || one.getValue().equals(peer))
+                            .map(Map.Entry::getKey)
+                            .toList();
+            if (names.size() != 1) {
+                weave.complain(
+                        names.isEmpty()
+                                ? "no such peer: " + peer
+                                : peer + " is " + String.join(" and ", names) + ": want one");
+                return Optional.empty();
+            }
+            selection = selection.and(Selection.ofPeer(names.getFirst()));
+        }
+        if (container != null) {
+            Set<Long> macs = macsOfContainer();
+            if (macs.isEmpty()) {
+                return Optional.empty();
+            }
+            selection = selection.and(Selection.ofContainer(macs));
+        }
+        return Optional.of(selection);
+    }
+
+    /** Its MAC addresses; none if there is no such container here, which is said. */
+    private Set<Long> macsOfContainer() throws IOException {
+        List<Attached> found = everyone().stream().filter(one -> one.has(container)).toList();
+        if (found.isEmpty()) {
+            BareHttp.Reply answer = weave.client().attached(List.of(container));
+            if (!answer.isSuccess()) {
+                weave.print(answer);
+                return Set.of();
+            }
+            found = Attached.parse(answer.body());
+            if (found.isEmpty()) {
+                weave.complain(container + " is not attached");
+            }
+        }
+        return found.stream().map(Attached::mac).collect(Collectors.toSet());
+    }
+
+    private List<Attached> everyone() throws IOException {
+        BareHttp.Reply answer = weave.client().attached(List.of());
+        return answer.isSuccess() ? Attached.parse(answer.body()) : List.of();
+    }
+
+    private void check(boolean isWrong, String line) {
+        if (isWrong) {
+            throw new ParameterException(spec.commandLine(), line);
+        }
+    }
+
+    private static boolean isRoot() {
+        return System.getProperty("user.name").equals("root");
+    }
+
+    private static boolean isTerminal() {
+        try {
+            String target = STDOUT.toRealPath().toString();
+            return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty");
+        } catch (IOException aPipe) {
+            return false;
+        }
+    }
+}

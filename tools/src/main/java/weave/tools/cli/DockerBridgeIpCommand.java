@@ -1,0 +1,40 @@
+package weave.tools.cli;
+
+import java.net.SocketException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+import weave.tools.host.DockerBridge;
+
+/** {@code weave docker-bridge-ip}, which scripts made for Weave Net ask. */
+@Command(
+        name = "docker-bridge-ip",
+        hidden = true,
+        description = "Shows the address of Docker's bridge.",
+        footer = {"", "Examples:", "  weave docker-bridge-ip"})
+final class DockerBridgeIpCommand implements Callable<Integer> {
+    @ParentCommand private WeaveCommand weave;
+    @Spec private CommandSpec spec;
+
+    @Option(
+            names = "--docker-bridge",
+            paramLabel = "<bridge>",
+            defaultValue = "${DOCKER_BRIDGE:-docker0}",
+            description = "Its name. [DOCKER_BRIDGE or docker0]")
+    private String bridge;
+
+    @Override
+    public Integer call() throws SocketException {
+        Optional<String> address = DockerBridge.address(bridge);
+        if (address.isEmpty()) {
+            weave.complain(bridge + " has no IPv4 address here: is Docker running?");
+            return WeaveCommand.FAILED;
+        }
+        spec.commandLine().getOut().println(address.get());
+        return WeaveCommand.OK;
+    }
+}

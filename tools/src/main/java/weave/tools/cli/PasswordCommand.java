@@ -1,0 +1,58 @@
+package weave.tools.cli;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** {@code weave password}. */
+@Command(
+        name = "password",
+        description = "Generates a password, or shows which peers depend on which.",
+        footer = {
+            "",
+            "Examples:",
+            "  (umask 077; weave password generate >>/etc/weave/passwords)",
+            "  weave password status"
+        })
+final class PasswordCommand implements Runnable {
+    private static final int PASSWORD_BYTES = 32;
+
+    @ParentCommand private WeaveCommand weave;
+    @Spec private CommandSpec spec;
+
+    /** Without a subcommand. */
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "password: want generate or status");
+    }
+
+    @Command(
+            name = "generate",
+            description = "Prints a password of 256 random bits. Needs no daemon.",
+            footer = {
+                "",
+                "Examples:",
+                "  (umask 077; weave password generate >>/etc/weave/passwords)"
+            })
+    int generate() {
+        byte[] random = new byte[PASSWORD_BYTES];
+        new SecureRandom().nextBytes(random);
+        spec.commandLine().getOut().println(HexFormat.of().formatHex(random));
+        return WeaveCommand.OK;
+    }
+
+    @Command(
+            name = "status",
+            description =
+                    "Shows which of this host's passwords each connected peer knows. Removing a"
+                            + " password expels the peers that need it.",
+            footer = {"", "Examples:", "  weave password status"})
+    int status() throws IOException {
+        return weave.print(weave.client().passwords());
+    }
+}

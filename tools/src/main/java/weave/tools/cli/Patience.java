@@ -1,0 +1,62 @@
+package weave.tools.cli;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import weave.tools.cli.client.WeaveClient;
+import weave.tools.ipam.IpamPage;
+import weave.tools.ipam.IpamReport;
+import weave.tools.ipam.IpamState;
+import weave.tools.support.http.BareHttp;
+
+/** Says on stderr what a question waits for that is answered once there are addresses. */
+final class Patience {
+    private static final Duration SILENCE = Duration.ofSeconds(2);
+
+    private Patience() {}
+
+    /** A question to the daemon. */
+    interface Question {
+        BareHttp.Reply ask(WeaveClient client) throws IOException;
+    }
+
+    /**
+     * Waits for the answer as long as it takes, and prints it.
+     *
+     * @return the exit status
+     */
+    static int await(WeaveCommand weave, Question question) throws IOException {
+        Thread speaker = Thread.ofPlatform().daemon().start(() -> speak(weave));
+        try {
+            return weave.print(question.ask(weave.patientClient()));
+        } finally {
+            speaker.interrupt();
+        }
+    }
+
+    private static void speak(WeaveCommand weave) {
+        try {
+            Thread.sleep(SILENCE);
+            weave.report()
+                    .ipam()
+                    .flatMap(Patience::sentence)
+                    .ifPresent(sentence -> weave.complain(sentence + "; see weave status ipam"));
+        } catch (InterruptedException | IOException _) {
+            // Answered meanwhile, or the question's failure tells.
+        }
+    }
+
+    /** Empty if nothing is in the way. */
+    private static Optional<String> sentence(IpamReport ipam) {
+        return switch (IpamState.of(ipam)) {
+            case IDLE, READY -> Optional.empty();
+            case ELECTING ->
+                    Optional.of(
+                            "waiting for consensus (quorum: %d, known: %d)"
+                                    .formatted(ipam.paxos().quorum(), ipam.paxos().knownNodes()));
+            case PRIMING -> Optional.of("waiting for consensus of the other peers");
+            case OWNERS_UNREACHABLE, SHORT_OF_ADDRESSES ->
+                    Optional.of("waiting for addresses: " + IpamPage.state(ipam));
+        };
+    }
+}

@@ -1,0 +1,137 @@
+package weave.tools.cli;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+import weave.tools.policy.PolicyCheck;
+import weave.tools.support.http.BareHttp;
+
+/** {@code weave policy}. */
+@Command(
+        name = "policy",
+        description = "Tells who may talk to whom, and why not.",
+        footer = {
+            "",
+            "Examples:",
+            "  weave policy status",
+            "  weave policy explain web db 5432",
+            "  weave policy log",
+            "  weave policy check /etc/weave/policy.yaml"
+        })
+final class PolicyCommand implements Runnable {
+    private static final String DATA = "data: ";
+    private static final int NOT_FOUND = 404;
+    private static final String NONE =
+            "no policies are enforced here: start weaved with --policy=<file>";
+
+    @ParentCommand private WeaveCommand weave;
+    @Spec private CommandSpec spec;
+
+    /** Without a command of its own. */
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(), "policy: want status, explain, log or check");
+    }
+
+    @Command(
+            name = "status",
+            description = "Lists the containers of this host with the policies about each.",
+            footer = {"", "Examples:", "  weave policy status"})
+    int status() throws IOException {
+        return print(weave.client().policies());
+    }
+
+    @Command(
+            name = "explain",
+            description = "Says whether a connection passes, and which policies decide.",
+            footer = {
+                "",
+                "Examples:",
+                "  weave policy explain web db 5432",
+                "  weave policy explain shop/web-1 10.32.0.7 udp/53",
+                "  weave policy explain web db              every port that passes"
+            })
+    int explain(
+            @Parameters(
+                            index = "0",
+                            paramLabel = "<from>",
+                            description = "Who connects: a container's name or an IP address.")
+                    String from,
+            @Parameters(index = "1", paramLabel = "<to>", description = "To whom.") String to,
+            @Parameters(
+                            index = "2",
+                            arity = "0..1",
+                            paramLabel = "<port>",
+                            defaultValue = "",
+                            description = "Such as 5432 or udp/53.")
+                    String port)
+            throws IOException {
+        return print(weave.client().explainPolicy(from, to, port));
+    }
+
+    @Command(
+            name = "log",
+            description = "Shows what is blocked while it happens. Ctrl-C ends that.",
+            footer = {"", "Examples:", "  weave policy log"})
+    int log() throws IOException {
+        PrintWriter out = spec.commandLine().getOut();
+        int status =
+                weave.client()
+                        .followPolicyLog(line -> {
+                            if (line.startsWith(DATA) && line.length() > DATA.length()) {
+                                out.println(line.substring(DATA.length()));
+                                out.flush();
+                            }
+                        });
+        weave.complain(status == NOT_FOUND ? NONE : "the daemon has ended");
+        return WeaveCommand.FAILED;
+    }
+
+    private int print(BareHttp.Reply reply) {
+        if (reply.status() == NOT_FOUND) {
+            weave.complain(NONE);
+            return WeaveCommand.FAILED;
+        }
+        return weave.print(reply);
+    }
+
+    @Command(
+            name = "check",
+            description = "Validates a policy file as Kubernetes would, and describes it.",
+            footer = {
+                "",
+                "Errors and warnings go to stderr, with line numbers. An error exits with 1.",
+                "",
+                "Examples:",
+                "  weave policy check /etc/weave/policy.yaml",
+                "  weave policy check --strict policy.yaml >/dev/null"
+            })
+    int check(
+            @Option(names = "--strict", description = "Exit with 1 on warnings, too.")
+                    boolean isStrict,
+            @Parameters(paramLabel = "<file>", description = "With NetworkPolicy objects.")
+                    Path file) {
+        PrintWriter out = spec.commandLine().getOut();
+        try {
+            // Unlike println, print does not flush each of perhaps a million lines.
+            PolicyCheck check =
+                    new PolicyCheck(
+                            line -> out.print(line + "\n"),
+                            line -> {
+                                out.flush();
+                                weave.complain(line);
+                            });
+            return check.run(file, isStrict) ? WeaveCommand.OK : WeaveCommand.FAILED;
+        } finally {
+            out.flush();
+        }
+    }
+}

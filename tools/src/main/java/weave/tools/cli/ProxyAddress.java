@@ -1,0 +1,59 @@
+package weave.tools.cli;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import weave.tools.support.http.BareHttp;
+
+/** Where Docker's clients find the proxy in front of it. */
+final class ProxyAddress {
+    private static final int NOT_FOUND = 404;
+    private static final Pattern EVERYWHERE =
+            Pattern.compile("tcp://(?:0\\.0\\.0\\.0|\\[[0:]+])(:[0-9]+)");
+    private static final Pattern TCP =
+            Pattern.compile("tcp://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(:[0-9]+)?/?");
+
+    private ProxyAddress() {}
+
+    /**
+     * The first address that the proxy listens at, as {@code DOCKER_HOST} has it.
+     *
+     * @param environment where Docker is asked at present, or in {@code PROXY_HOST} another host
+     * @return empty if there is no proxy; why is said on stderr
+     */
+    static Optional<String> find(WeaveCommand weave, Map<String, String> environment)
+            throws IOException {
+        BareHttp.Reply reply = weave.client().proxyAddresses();
+        if (reply.status() == NOT_FOUND || reply.isSuccess() && reply.body().isBlank()) {
+            weave.complain(
+                    "the daemon has no proxy in front of Docker: "
+                            + weave.installation()
+                                    .file()
+                                    .map(file -> "add --proxy to " + file + " and restart it")
+                                    .orElse("launch it with --proxy")
+                            + ", or see"
+                            + " weave status why it does not serve");
+            return Optional.empty();
+        }
+        if (!reply.isSuccess()) {
+            weave.print(reply);
+            return Optional.empty();
+        }
+        return reply.body().lines().findFirst().map(address -> reachable(address, environment));
+    }
+
+    /** Who listens at all addresses is found where Docker is. */
+    private static String reachable(String address, Map<String, String> environment) {
+        Matcher everywhere = EVERYWHERE.matcher(address);
+        if (!everywhere.matches()) {
+            return address;
+        }
+        Matcher docker = TCP.matcher(environment.getOrDefault("DOCKER_HOST", ""));
+        String host =
+                environment.getOrDefault(
+                        "PROXY_HOST", docker.matches() ? docker.group(1) : "127.0.0.1");
+        return "tcp://" + host + everywhere.group(1);
+    }
+}

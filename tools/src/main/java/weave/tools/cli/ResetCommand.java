@@ -1,0 +1,122 @@
+package weave.tools.cli;
+
+import java.io.IOException;
+import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+import weave.kernel.link.Links;
+import weave.tools.cli.client.ControlDeniedException;
+import weave.tools.host.WeaveBridge;
+import weave.tools.support.http.BareHttp;
+
+/** {@code weave reset}. */
+@Command(
+        name = "reset",
+        description =
+                "Leaves the network for good: hands the addresses of this host to another peer,"
+                        + " ends the daemon, unplugs all containers, and removes bridge, rules and"
+                        + " state.",
+        footer = {"", "Examples:", "  weave reset", "  weave reset --force --interface=weave1"})
+final class ResetCommand implements Callable<Integer> {
+    private static final int NOT_FOUND = 404;
+
+    @ParentCommand private WeaveCommand weave;
+
+    @Option(
+            names = "--force",
+            description = "Clean this host up even if no daemon runs to hand its addresses over.")
+    private boolean force;
+
+    @Option(
+            names = {"--interface", "--weave-bridge"},
+            paramLabel = "<name>",
+            description = "Where no daemon runs: the bridge it had. [as installed, or weave]")
+    private String bridge;
+
+    @Option(
+            names = "--db-prefix",
+            paramLabel = "<path>",
+            description = "Where no daemon runs: as for weaved.")
+    private String databasePrefix;
+
+    @Override
+    public Integer call() throws IOException {
+        try {
+            BareHttp.Reply left = weave.client().leave();
+            // Without address allocation there is nothing to hand over.
+            if (!left.isSuccess() && left.status() != NOT_FOUND && !force) {
+                return weave.print(left);
+            }
+        } catch (ControlDeniedException denied) {
+            throw denied;
+        } catch (IOException absent) {
+            if (force) {
+                return cleanUp();
+            }
+            if (absent instanceof SocketException && isFresh()) {
+                weave.complain("weaved is not running, and has left nothing here");
+                return WeaveCommand.OK;
+            }
+            weave.complain(
+                    "weaved is not running; unable to remove this host from the network."
+                            + " Re-launch weaved before reset"
+                            + (weave.installation().file().isPresent()
+                                    ? " (" + weave.installation().startCommand() + ")"
+                                    : "")
+                            + ", or use --force to override.");
+            return WeaveCommand.FAILED;
+        }
+        BareHttp.Reply reply = weave.client().stop(true);
+        if (!reply.isSuccess()) {
+            return weave.print(reply);
+        }
+        List<String> answer = reply.body().lines().toList();
+        int status = Daemon.awaitEnd(weave, answer.isEmpty() ? "" : answer.getFirst());
+        Path left = Path.of(answer.size() < 2 ? "" : answer.get(1));
+        if (status != WeaveCommand.OK || !Files.isRegularFile(left)) {
+            return status;
+        }
+        Files.readAllLines(left).forEach(weave::complain);
+        if (Files.isWritable(left)) {
+            Files.deleteIfExists(left);
+        }
+        return WeaveCommand.FAILED;
+    }
+
+    /** Whether no daemon has ever run here, or a reset was the last that it did. */
+    private boolean isFresh() {
+        String name = bridge();
+        return Files.notExists(Path.of(databasePrefix() + "state.db"))
+                && !Links.isThere(name)
+                && !WeaveBridge.isAtWork(name);
+    }
+
+    private String bridge() {
+        return bridge == null ? weave.configuredBridge() : bridge;
+    }
+
+    private String databasePrefix() {
+        return databasePrefix == null ? weave.configuredDatabasePrefix() : databasePrefix;
+    }
+
+    private int cleanUp() throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Daemon.home().resolve("bin/weaved").toString());
+        command.add("--reset");
+        command.add("--interface=" + bridge());
+        command.add("--db-prefix=" + databasePrefix());
+        Process process = new ProcessBuilder(command).inheritIO().start();
+        try {
+            return process.waitFor() == 0 ? WeaveCommand.OK : WeaveCommand.FAILED;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return WeaveCommand.FAILED;
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package weave.tools.cli;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+import weave.tools.cli.top.Answer;
+import weave.tools.cli.top.ContainerTraffic;
+import weave.tools.cli.top.Top;
+import weave.tools.support.http.BareHttp;
+
+/** {@code weave top}. */
+@Command(
+        name = "top",
+        description = "Shows what each connection carries, live.",
+        footer = {
+            "",
+            "Examples:",
+            "  weave top",
+            "  weave top -i 5 -c 12",
+            "  weave top --containers",
+        })
+final class TopCommand implements Callable<Integer> {
+    private static final double INTERVAL_MAX = 3600;
+    private static final double MILLIS = 1000;
+
+    @ParentCommand private WeaveCommand weave;
+    @Spec private CommandSpec spec;
+
+    @Option(
+            names = {"-i", "--interval"},
+            paramLabel = "<seconds>",
+            description = "Between two pages. [1]")
+    private double interval = 1;
+
+    @Option(
+            names = {"-c", "--count"},
+            paramLabel = "<n>",
+            description = "How many pages; without end if 0. [0]")
+    private int count;
+
+    @Option(
+            names = "--containers",
+            description = "Show what each container on this host sends and receives instead.")
+    private boolean containers;
+
+    @Option(
+            names = "--db-prefix",
+            paramLabel = "<prefix>",
+            description = "As given to weaved. [as installed, or /var/lib/weave/weave]")
+    private String databasePrefix;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (!(interval > 0 && interval <= INTERVAL_MAX)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--interval: " + interval + ": want 0.1 to 3600 seconds");
+        }
+        if (count < 0) {
+            throw new ParameterException(spec.commandLine(), "--count: want 0 or more");
+        }
+        Duration pause = Duration.ofMillis(Math.max(1, Math.round(interval * MILLIS)));
+        String prefix = databasePrefix == null ? weave.configuredDatabasePrefix() : databasePrefix;
+        Path counters = Path.of(prefix + "counters");
+        boolean clears = count == 0 && System.console() != null && System.console().isTerminal();
+        try {
+            if (containers) {
+                Top.runContainers(pause, count, clears, this::traffic, spec.commandLine().getOut());
+                return WeaveCommand.OK;
+            }
+            Top.run(counters, pause, count, clears, this::daemon, spec.commandLine().getOut());
+        } catch (NoSuchFileException e) {
+            weave.complain(
+                    "no counters at " + counters + ": is weaved running, with this --db-prefix?");
+            return WeaveCommand.FAILED;
+        } catch (IOException e) {
+            weave.complain(e.getMessage());
+            return WeaveCommand.FAILED;
+        }
+        return WeaveCommand.OK;
+    }
+
+    private ContainerTraffic traffic() throws IOException {
+        BareHttp.Reply metrics = weave.client().containerMetrics();
+        if (!metrics.isSuccess()) {
+            throw new IOException(metrics.body().strip());
+        }
+        return ContainerTraffic.of(metrics.body());
+    }
+
+    /** Where no daemon answers, the rates of user space are worth having. */
+    private Answer daemon() {
+        try {
+            BareHttp.Reply metrics = weave.client().metrics();
+            return new Answer(
+                    weave.report().nickNames(),
+                    metrics.isSuccess() ? Answer.carried(metrics.body()) : Map.of());
+        } catch (IOException _) {
+            return Answer.NONE;
+        }
+    }
+}

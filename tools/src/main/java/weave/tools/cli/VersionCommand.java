@@ -1,0 +1,40 @@
+package weave.tools.cli;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+import weave.tools.support.Version;
+
+/** {@code weave version}: of this command and, if one is running, of the daemon. */
+@Command(
+        name = "version",
+        description = "Shows the versions of this command and of the daemon.",
+        footer = {
+            "",
+            "Examples:",
+            "  weave version",
+            "  weave --http-addr=/run/weaved.sock version"
+        })
+final class VersionCommand implements Callable<Integer> {
+    @ParentCommand private WeaveCommand weave;
+    @Spec private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        print(weave, spec.commandLine().getOut());
+        return WeaveCommand.OK;
+    }
+
+    static void print(WeaveCommand weave, PrintWriter out) {
+        out.println("weave " + Version.current());
+        try {
+            weave.report().version().ifPresent(daemon -> out.println("weaved " + daemon));
+        } catch (IOException _) {
+            out.println("weaved does not answer at " + weave.address());
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package weave.tools.cli.check;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import weave.core.fastdp.VxlanLayout;
+import weave.tools.cli.client.ReportClient;
+import weave.tools.cli.client.WeaveClient;
+import weave.tools.daemon.findings.FindingReport;
+import weave.tools.daemon.report.Report;
+import weave.tools.daemon.report.ServiceReport;
+import weave.tools.daemon.report.StatusPage;
+import weave.tools.weaved.Installation;
+
+/**
+ * The daemon's findings, and a line for each service trouble and connection that no finding
+ * accounts for. Those are the connections that work or are being set up, and everything of a daemon
+ * of an older release.
+ */
+final class DaemonChecks {
+    private final List<CheckLine> lines = new ArrayList<>();
+    private final List<CheckLine> advisories = new ArrayList<>();
+    private boolean answers;
+    private Optional<String> bridge = Optional.empty();
+
+    private DaemonChecks() {}
+
+    /**
+     * @param port of this host's mesh
+     */
+    static DaemonChecks of(WeaveClient client, int port) {
+        DaemonChecks checks = new DaemonChecks();
+        try {
+            boolean isReady = client.status("").isSuccess();
+            ReportClient report = new ReportClient(client);
+            checks.bridge = report.bridge();
+            List<Report.Connection> connections = report.connections();
+            List<ServiceReport> troubles = report.troubles();
+            List<FindingReport> findings = new ArrayList<>();
+            for (FindingReport finding : report.findings()) {
+                if (finding.advises()) {
+                    checks.advisories.add(CheckLine.of(finding));
+                } else {
+                    findings.add(finding);
+                }
+            }
+            checks.answers = true;
+            if (isReady) {
+                checks.lines.add(CheckLine.ok("daemon", "answers"));
+            } else if (findings.isEmpty()) {
+                checks.lines.add(CheckLine.warn("daemon", "is not ready yet", "weave status"));
+            }
+            findings.forEach(finding -> checks.lines.add(CheckLine.of(finding)));
+            if (findings.isEmpty()) {
+                troubles.forEach(trouble -> checks.lines.add(line(trouble)));
+            }
+            Set<String> reported = new HashSet<>();
+            findings.forEach(finding -> reported.addAll(finding.connections()));
+            connections.stream()
+                    .filter(connection -> !reported.contains(connection.address()))
+                    .forEach(connection -> checks.lines.add(line(connection, port)));
+        } catch (IOException e) {
+            checks.lines.add(
+                    CheckLine.warn(
+                            "daemon",
+                            "does not answer",
+                            "start it: " + Installation.of(System.getenv()).startCommand()));
+        }
+        return checks;
+    }
+
+    private static CheckLine line(ServiceReport service) {
+        return service.name().equals(ServiceReport.UPLINK_LOSS)
+                ? CheckLine.fail(service.name(), service.trouble(), "")
+                : CheckLine.warn(service.name(), service.trouble(), "");
+    }
+
+    /** By its state alone; the details name the cause where the daemon knows one. */
+    private static CheckLine line(Report.Connection connection, int port) {
+        String subject = FindingReport.CONNECTION;
+        String address = connection.address();
+        String details = StatusPage.details(connection).strip().replaceFirst("^, ", "");
+        return switch (connection.state()) {
+            case "established" ->
+                    StatusPage.showsTrouble(connection)
+                            ? CheckLine.warn(subject, address + " " + details, "")
+                            : CheckLine.ok(subject, address + " " + details);
+            case "pending" ->
+                    CheckLine.warn(
+                            subject,
+                            address + " is pending: TCP passes, no datagram has yet",
+                            "let UDP %d and %d through between the hosts, both ways"
+                                    .formatted(port, port + VxlanLayout.PORT_OFFSET));
+            case "connecting" ->
+                    CheckLine.warn(subject, address + " is connecting", "is weaved running there?");
+            default ->
+                    CheckLine.warn(
+                            subject,
+                            address
+                                    + " is "
+                                    + connection.state()
+                                    + (details.isEmpty() ? "" : ": " + details),
+                            "");
+        };
+    }
+
+    boolean answers() {
+        return answers;
+    }
+
+    /** The daemon's own; empty if it did not tell. */
+    Optional<String> bridge() {
+        return bridge;
+    }
+
+    List<CheckLine> lines() {
+        return lines;
+    }
+
+    /** The warnings about open security settings, which are not among the {@link #lines}. */
+    List<CheckLine> advisories() {
+        return advisories;
+    }
+}

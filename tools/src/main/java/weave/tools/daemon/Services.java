@@ -1,0 +1,355 @@
+package weave.tools.daemon;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import weave.gossip.ipam.Cidr;
+import weave.linux.LinuxException;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.FindingReport;
+import weave.tools.daemon.findings.Reasons;
+import weave.tools.daemon.report.Report;
+import weave.tools.daemon.report.ServiceReport;
+import weave.tools.host.HostException;
+import weave.tools.support.http.Routes;
+import weave.tools.support.metrics.MetricGroup;
+import weave.tools.workload.ContainerListener;
+
+/**
+ * The services of a node, in the order in which they were added; they are closed in the opposite
+ * order.
+ *
+ * <pre>
+ *   failure                     optional service       required service
+ *   while it is made            left out               retried, then the daemon ends
+ *   in begin, can be retried    retried                retried; the daemon is not ready
+ *   in any other start step     closed and left out    the daemon ends
+ * </pre>
+ */
+public final class Services implements AutoCloseable {
+    private static final Logger LOG = System.getLogger("weaved");
+    private static final int MAKE_ATTEMPTS = 3;
+    private static final Duration RETRY_FIRST = Duration.ofMillis(250);
+    private static final Duration RETRY_MAX = Duration.ofSeconds(5);
+
+    private final List<Service> running = new CopyOnWriteArrayList<>();
+
+    /** Why some do not run, by their names. */
+    private final Map<String, String> failed = new LinkedHashMap<>();
+
+    private final Set<String> required = new HashSet<>();
+
+    /** The last failure of each service whose begin is being retried, by name. */
+    private final Map<String, String> retrying = new ConcurrentHashMap<>();
+
+    private final List<Thread> retries = new CopyOnWriteArrayList<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /**
+     * Adds an optional one.
+     *
+     * @param maker makes it; empty if it is switched off
+     * @return empty if it does not run
+     * @throws HostException if the operator has asked for what this host cannot do
+     */
+    public <T extends Service> Optional<T> add(String name, Supplier<Optional<T>> maker) {
+        Optional<T> made = guarded(name, maker, Optional.empty());
+        made.ifPresent(running::add);
+        return made;
+    }
+
+    /**
+     * Adds one that the daemon must not run without, unless it is switched off.
+     *
+     * @return empty only if it is switched off
+     * @throws HostException if it cannot be made
+     */
+    public <T extends Service> Optional<T> require(String name, Supplier<Optional<T>> maker) {
+        required.add(name);
+        return add(name, () -> makeWithRetries(name, maker));
+    }
+
+    private <T> T makeWithRetries(String name, Supplier<T> maker) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return maker.get();
+            } catch (RuntimeException failure) {
+                boolean mayBeTransient =
+                        failure instanceof LinuxException
+                                || failure.getCause() instanceof LinuxException;
+                if (!mayBeTransient || attempt == MAKE_ATTEMPTS || !pause(RETRY_FIRST)) {
+                    throw failure;
+                }
+                LOG.log(Level.WARNING, name + " did not start, retrying: " + reason(failure));
+            }
+        }
+    }
+
+    /**
+     * Has all of them begin.
+     *
+     * @throws HostException if the operator has asked for what this host cannot do
+     */
+    public void begin() {
+        forEach(this::begin);
+    }
+
+    private void begin(Service service) {
+        try {
+            service.begin();
+        } catch (RuntimeException | Error failure) {
+            if (failure instanceof HostException || !service.canRetryBegin()) {
+                throw failure;
+            }
+            noteRetry(service, failure);
+            retries.add(
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("weaved-retry-" + service.name())
+                            .start(() -> retry(service)));
+        }
+    }
+
+    private void retry(Service service) {
+        Duration delay = RETRY_FIRST;
+        while (pause(delay)) {
+            try {
+                service.begin();
+                retrying.remove(service.name());
+                LOG.log(Level.INFO, service.name() + " has started");
+                return;
+            } catch (RuntimeException | Error failure) {
+                noteRetry(service, failure);
+            }
+            Duration doubled = delay.multipliedBy(2);
+            delay = doubled.compareTo(RETRY_MAX) < 0 ? doubled : RETRY_MAX;
+        }
+    }
+
+    /** Logs each reason once. */
+    private void noteRetry(Service service, Throwable failure) {
+        String why = "did not start, retrying: " + reason(failure);
+        if (!why.equals(retrying.put(service.name(), why))) {
+            Throwable trace = failure instanceof LinuxException ? null : failure;
+            LOG.log(Level.ERROR, service.name() + " " + why, trace);
+        }
+    }
+
+    /** Returns false if the services were closed meanwhile. */
+    private boolean pause(Duration delay) {
+        try {
+            return !closed.await(delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    public void awaitReady() {
+        forEach(Service::awaitReady);
+    }
+
+    /** Whether no service holds readiness back. Called on the control loop. */
+    public boolean areReady() {
+        return retrying.keySet().stream().noneMatch(required::contains)
+                && running.stream().allMatch(Service::isReady);
+    }
+
+    public void addRoutes(Routes routes) {
+        forEach(service -> service.addRoutes(routes));
+    }
+
+    public void addPages(Routes routes) {
+        forEach(service -> service.addPages(routes));
+    }
+
+    public void addNumbers(Routes routes) {
+        forEach(service -> service.addNumbers(routes));
+    }
+
+    public List<MetricGroup> metrics() {
+        List<MetricGroup> groups = new ArrayList<>();
+        forEach(service -> groups.addAll(service.metrics()));
+        return groups;
+    }
+
+    /** An operator has stopped the daemon. */
+    public void retire() {
+        forEach(Service::retire);
+    }
+
+    /** An optional service that throws is closed, and left out from then on. */
+    private void forEach(Consumer<Service> step) {
+        for (Service service : List.copyOf(running)) {
+            Supplier<Boolean> taken =
+                    () -> {
+                        step.accept(service);
+                        return true;
+                    };
+            if (!guarded(service.name(), taken, false)) {
+                running.remove(service);
+                close(service);
+            }
+        }
+    }
+
+    private <T> T guarded(String name, Supplier<T> work, T otherwise) {
+        try {
+            return work.get();
+        } catch (HostException unusable) {
+            throw unusable;
+        } catch (RuntimeException | Error failure) {
+            if (required.contains(name)) {
+                LOG.log(Level.DEBUG, name + " did not start", failure);
+                throw new HostException(
+                        "the required service " + name + " did not start: " + reason(failure),
+                        failure);
+            }
+            LOG.log(Level.ERROR, name + " does not start; the daemon goes on without it", failure);
+            failed.put(name, "did not start: " + reason(failure));
+            return otherwise;
+        }
+    }
+
+    /** Adds what each tells of itself, and who does not serve. On the control loop. */
+    public Report addTo(Report report) {
+        Map<String, String> troubles = new LinkedHashMap<>(failed);
+        Report all = report;
+        for (Service service : running) {
+            all = told(service, all, troubles);
+        }
+        troubles.putAll(retrying);
+        return all.withTroubles(reports(troubles));
+    }
+
+    /** The findings of all services, their troubles included. Called on the control loop. */
+    public List<FindingReport> findings() {
+        Map<String, String> troubles = new LinkedHashMap<>(failed);
+        List<FindingReport> all = new ArrayList<>();
+        for (Service service : running) {
+            try {
+                service.trouble().ifPresent(why -> troubles.put(service.name(), why));
+                service.findings().forEach(one -> all.add(FindingReport.of(service.name(), one)));
+            } catch (RuntimeException failure) {
+                troubles.put(service.name(), unreported(service, failure));
+            }
+        }
+        Map<String, String> pending = Map.copyOf(retrying);
+        troubles.putAll(pending);
+        troubles.forEach((name, why) -> {
+            boolean isDown = pending.containsKey(name) && required.contains(name);
+            // A service may give its trouble a reason code of its own.
+            if (all.stream().noneMatch(own -> own.matches(name, why))) {
+                all.add(FindingReport.of(name, isDown ? down(name, why) : finding(name, why)));
+            }
+        });
+        return all;
+    }
+
+    private static Finding down(String service, String trouble) {
+        return Finding.fail(
+                "RequiredServiceDown",
+                service,
+                trouble,
+                "the daemon is not ready until it has started; see the log");
+    }
+
+    private static Finding finding(String service, String trouble) {
+        return service.equals(ServiceReport.UPLINK_LOSS)
+                ? Finding.fail(Reasons.UPLINK_LOSS, service, trouble, "")
+                : Finding.warn(Reasons.SERVICE_TROUBLE, service, trouble, "");
+    }
+
+    private static List<ServiceReport> reports(Map<String, String> troubles) {
+        return troubles.entrySet().stream()
+                .map(one -> new ServiceReport(one.getKey(), one.getValue()))
+                .toList();
+    }
+
+    /** Tells every service of containers; what one throws keeps nothing from the others. */
+    public ContainerListener containers() {
+        return new ContainerListener() {
+            @Override
+            public void attached(Arrival arrival) {
+                tell(listener -> listener.attached(arrival));
+            }
+
+            @Override
+            public void detached(String ident, List<Cidr> addresses) {
+                tell(listener -> listener.detached(ident, addresses));
+            }
+
+            @Override
+            public void ended(String ident) {
+                tell(listener -> listener.ended(ident));
+            }
+        };
+    }
+
+    private void tell(Consumer<ContainerListener> news) {
+        for (Service service : running) {
+            try {
+                service.containers().ifPresent(news);
+            } catch (RuntimeException failure) {
+                LOG.log(Level.ERROR, service.name() + " did not hear of a container", failure);
+            }
+        }
+    }
+
+    private static Report told(Service service, Report soFar, Map<String, String> troubles) {
+        try {
+            service.trouble().ifPresent(why -> troubles.put(service.name(), why));
+            return service.addTo(soFar);
+        } catch (RuntimeException failure) {
+            troubles.put(service.name(), unreported(service, failure));
+            return soFar;
+        }
+    }
+
+    private static String unreported(Service service, RuntimeException failure) {
+        LOG.log(Level.DEBUG, service.name() + " cannot tell of itself", failure);
+        return "cannot tell of itself: " + reason(failure);
+    }
+
+    private static String reason(Throwable failure) {
+        return Optional.ofNullable(failure.getMessage())
+                .flatMap(message -> message.lines().findFirst())
+                .orElse(failure.getClass().getSimpleName());
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        for (Thread retry : retries) {
+            try {
+                if (!retry.join(RETRY_MAX)) {
+                    LOG.log(Level.WARNING, "while stopping: " + retry.getName() + " still runs");
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        running.reversed().forEach(Services::close);
+    }
+
+    private static void close(Service service) {
+        try {
+            service.close();
+        } catch (RuntimeException failure) {
+            LOG.log(Level.WARNING, "while stopping " + service.name() + ": " + failure);
+        }
+    }
+}

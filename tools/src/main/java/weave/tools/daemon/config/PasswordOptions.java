@@ -1,0 +1,44 @@
+package weave.tools.daemon.config;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The flags for password rotation, as they were given. */
+public final class PasswordOptions {
+    @Option(
+            names = "--password-file",
+            paramLabel = "<path>",
+            description =
+                    "A file with one password per line, or a directory with one per file. Peers"
+                            + " with any of them are accepted. Reloaded when it changes.")
+    String file;
+
+    @Option(
+            names = "--encryption-transition",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description =
+                    "Also connect, unencrypted, to peers without a password, while encryption is"
+                            + " being enabled in a running mesh.")
+    boolean isTransition;
+
+    /**
+     * @param hasPassword whether {@code --password} or its variable gives one
+     */
+    PasswordSettings settings(boolean hasPassword) {
+        if (file != null && hasPassword) {
+            throw new UsageException(
+                    "--password-file: remove --password and WEAVE_PASSWORD, and put that password"
+                            + " into the file");
+        }
+        if (isTransition && file == null && !hasPassword) {
+            throw new UsageException("--encryption-transition: want --password-file, too");
+        }
+        if (file != null && (file.isBlank() || file.startsWith("=") || file.indexOf('\0') >= 0)) {
+            throw Arguments.wrong("--password-file", file, "a path, as in --password-file=<path>");
+        }
+        return new PasswordSettings(Optional.ofNullable(file).map(Path::of), isTransition);
+    }
+}

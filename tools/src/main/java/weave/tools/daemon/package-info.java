@@ -1,0 +1,2 @@
+/** The service lifecycle, the state directory and the peer name. Knows no feature. COLD. */
+package weave.tools.daemon;

@@ -1,0 +1,30 @@
+package weave.tools.datapath;
+
+import java.util.List;
+import weave.tools.daemon.Service;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.host.firewall.EspFirewall;
+
+/** Reports ESP rules that were removed and cannot be restored. */
+public record EspRulesService(EspFirewall firewall) implements Service {
+    @Override
+    public String name() {
+        return "encryption";
+    }
+
+    @Override
+    public List<Finding> findings() {
+        return firewall.trouble().stream()
+                .map(trouble ->
+                        Finding.fail(
+                                "EspRulesMissing",
+                                "iptables",
+                                "unencrypted VXLAN from peers' addresses may be accepted: "
+                                        + trouble,
+                                "repair iptables, or restart with --datapath=sleeve"))
+                .toList();
+    }
+
+    @Override
+    public void close() {}
+}

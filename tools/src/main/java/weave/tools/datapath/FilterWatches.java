@@ -1,0 +1,83 @@
+package weave.tools.datapath;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import weave.kernel.vxlan.BridgeBypass;
+import weave.kernel.vxlan.VxlanDatapath;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.host.firewall.BridgeFilters;
+import weave.tools.host.firewall.FilterThread;
+import weave.tools.host.firewall.FilterWatch;
+import weave.tools.host.firewall.OutputFilters;
+
+/**
+ * Watches for netfilter rules that a bypass would skip, and turns the bypass off while there are
+ * any.
+ *
+ * @param bridge watches the rules for bridged frames
+ * @param output watches the rules that VXLAN meets in the host's IP stack; empty without VXLAN
+ * @param thread of both
+ */
+record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThread thread)
+        implements AutoCloseable {
+    private static final Logger LOG = System.getLogger("weaved");
+
+    private static final String ON_BRIDGE = "containers stay on the bridge: ";
+    private static final String THROUGH_IP = "VXLAN leaves through this host's IP: ";
+
+    static FilterWatches ofVxlan(NodeConfig config, VxlanDatapath vxlan) {
+        FilterWatch bridge = watchBridge(config, vxlan);
+        FilterWatch output =
+                new FilterWatch(new OutputFilters(), reason -> heedOutput(vxlan, reason));
+        if (!output.reason().isEmpty()) {
+            LOG.log(Level.INFO, THROUGH_IP + output.reason());
+        }
+        vxlan.direct(output.reason().isEmpty());
+        return new FilterWatches(
+                bridge,
+                Optional.of(output),
+                FilterThread.start(vxlan::lookForGuests, bridge, output));
+    }
+
+    static FilterWatches ofBridge(NodeConfig config, BridgeBypass bypass) {
+        FilterWatch bridge = watchBridge(config, bypass);
+        return new FilterWatches(
+                bridge, Optional.empty(), FilterThread.start(bypass::lookForGuests, bridge));
+    }
+
+    private static FilterWatch watchBridge(NodeConfig config, BridgeBypass bypass) {
+        FilterWatch bridge =
+                new FilterWatch(
+                        new BridgeFilters(config.bridge(), config.dockerBridge()),
+                        reason -> heedBridge(bypass, reason));
+        if (!bridge.reason().isEmpty()) {
+            LOG.log(Level.INFO, ON_BRIDGE + bridge.reason());
+        }
+        bypass.bypass(bridge.reason().isEmpty());
+        return bridge;
+    }
+
+    private static void heedBridge(BridgeBypass bypass, String reason) {
+        LOG.log(
+                Level.INFO,
+                reason.isEmpty()
+                        ? "frames of containers pass the bridge by: nobody filters there"
+                        : ON_BRIDGE + reason);
+        bypass.bypass(reason.isEmpty());
+    }
+
+    private static void heedOutput(VxlanDatapath vxlan, String reason) {
+        LOG.log(
+                Level.INFO,
+                reason.isEmpty()
+                        ? "VXLAN leaves past this host's IP: nobody filters there"
+                        : THROUGH_IP + reason);
+        vxlan.direct(reason.isEmpty());
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+}

@@ -1,0 +1,177 @@
+package weave.tools.datapath;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import weave.core.engine.Limits;
+import weave.core.fastdp.KernelDatapath;
+import weave.core.fastdp.VxlanLayout;
+import weave.core.peer.PeerName;
+import weave.core.port.TapPort;
+import weave.core.tuning.Tuning;
+import weave.gossip.mesh.Transport;
+import weave.kernel.link.Links;
+import weave.linux.LinuxException;
+import weave.tools.daemon.Closer;
+import weave.tools.daemon.StartTrouble;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.host.BridgeWatch;
+import weave.tools.host.ContainerSwitch;
+import weave.tools.host.OwnLinks;
+import weave.tools.host.SwitchPorts;
+import weave.tools.host.WeaveBridge;
+
+/**
+ * What a node has on its host: the TAP from which frames come, what containers are plugged into,
+ * and what of the kernel or the network card carries frames.
+ *
+ * @param tapName the name of the TAP
+ * @param tap one port for each queue
+ * @param tuning as the operator has it, with no more queues than the uplink can serve
+ * @param datapath empty in a rehearsal, which leaves the host alone
+ * @param watch looks after the bridge and what is on it; empty in a rehearsal
+ * @param confinement empty if containers may reach the mesh's ports
+ * @param hasAdoptedBridge whether the bridge existed before this start
+ */
+public record HostSide(
+        String tapName,
+        List<TapPort> tap,
+        Tuning tuning,
+        NodeUplink uplink,
+        Optional<NodeDatapath> datapath,
+        Optional<BridgeWatch> watch,
+        Optional<ConfinementService> confinement,
+        boolean hasAdoptedBridge) {
+    private static final Logger LOG = System.getLogger("weaved");
+
+    /**
+     * Opens it. The TAP comes first: if another daemon has it, that one's bridge is left alone.
+     *
+     * @param closer is given all that has to be closed
+     * @param onLost told, in a line, of what cannot be restored while the daemon runs
+     * @throws weave.tools.host.HostException if the host is not as needed
+     */
+    public static HostSide open(
+            NodeConfig config, PeerName self, Closer closer, Consumer<String> onLost) {
+        String tapName = WeaveBridge.tapName(config.bridge());
+        Tuning tuning = config.tuning();
+        Tap tap = closer.add(new Tap(tapName, tuning));
+        NodeUplink uplink = NodeUplink.open(config);
+        uplink.uplink().ifPresent(closer::add);
+        int served = uplink.ofQueues().size();
+        if (served > 0 && served < tap.queues.size()) {
+            // Each queue of the dataplane serves one of the card at least.
+            tuning = tuning.withQueues(served);
+            tap.reopen(tuning);
+        }
+        boolean isAdopted = Links.isThere(config.bridge());
+        // Before the datapath: its VXLAN device is the first to listen.
+        Optional<ConfinementService> confinement = ConfinementService.open(config, closer);
+        if (confinement.isPresent() && !isAdopted) {
+            closer.addUndoing(() -> ConfinementService.remove(config.bridge()));
+        }
+        ContainerSwitch bridge = NodeBridge.claim(config, self);
+        closer.addUndoing(bridge::unclaim);
+        NodeDatapath datapath = openDatapath(config, self, tapName, uplink, closer, bridge);
+        OwnLinks links = new OwnLinks(config.bridge(), config.port() + VxlanLayout.PORT_OFFSET);
+        BridgeWatch watch =
+                closer.add(BridgeWatch.start(bridge, datapath.bridgePort(), links, onLost));
+        return new HostSide(
+                tapName,
+                tap.queues,
+                tuning,
+                uplink,
+                Optional.of(datapath),
+                Optional.of(watch),
+                confinement,
+                isAdopted);
+    }
+
+    /** A port alone, without touching the host. */
+    public static HostSide rehearsed(TapPort port, Tuning tuning) {
+        return new HostSide(
+                port.name(),
+                List.of(port),
+                tuning,
+                new NodeUplink(Optional.empty(), ""),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false);
+    }
+
+    private static NodeDatapath openDatapath(
+            NodeConfig config,
+            PeerName self,
+            String tap,
+            NodeUplink uplink,
+            Closer closer,
+            ContainerSwitch bridge) {
+        NodeEncryption.keepOrRemoveDatapath(config);
+        NodeDatapath datapath =
+                bridge instanceof WeaveBridge
+                        ? NodeDatapath.onBridge(config, self, tap, uplink.uplink().isPresent())
+                        : NodeDatapath.inPlaceOfBridge(config, tap);
+        LOG.log(Level.INFO, "Bridge type is " + datapath.type().text());
+        closer.add(datapath.bypass());
+        bridge.attach(datapath.bridgePort());
+        LOG.log(Level.INFO, "Bridge " + config.bridge() + ", MTU " + config.mtu());
+        return datapath;
+    }
+
+    /** The same with other ports of the switch, made of the present ones. */
+    public HostSide withPorts(UnaryOperator<SwitchPorts> other) {
+        return new HostSide(
+                tapName,
+                tap,
+                tuning,
+                uplink,
+                datapath.map(one -> one.withPorts(other.apply(one.ports()))),
+                watch,
+                confinement,
+                hasAdoptedBridge);
+    }
+
+    /** The transport for the mesh: with {@code --refuse-container-peers} it refuses containers. */
+    public Transport screening(Transport transport) {
+        return confinement.map(one -> one.screening(transport)).orElse(transport);
+    }
+
+    /** What of the kernel carries frames; empty if user space carries them all. */
+    public Optional<KernelDatapath> kernel() {
+        return datapath.flatMap(NodeDatapath::kernel);
+    }
+
+    /** The TAP while it may have to be opened again with another number of queues. */
+    private static final class Tap implements AutoCloseable {
+        private final String name;
+        private List<TapPort> queues = List.of();
+
+        Tap(String name, Tuning tuning) {
+            this.name = name;
+            open(tuning);
+        }
+
+        void reopen(Tuning tuning) {
+            close();
+            open(tuning);
+        }
+
+        private void open(Tuning tuning) {
+            try {
+                queues = TapPort.open(name, tuning, Limits.FRAME_SLOT_LENGTH);
+            } catch (LinuxException refused) {
+                throw StartTrouble.ofTap(name, refused);
+            }
+        }
+
+        @Override
+        public void close() {
+            queues.forEach(TapPort::close);
+            queues = List.of();
+        }
+    }
+}

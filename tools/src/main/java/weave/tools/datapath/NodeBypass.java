@@ -1,0 +1,30 @@
+package weave.tools.datapath;
+
+import java.util.Map;
+import java.util.function.LongSupplier;
+import weave.linux.bpf.BpfProgram;
+
+/** The daemon's bridge bypass, as the rest of the daemon sees it. */
+public interface NodeBypass extends AutoCloseable {
+    /** The label of the status line that says how containers reach other hosts. */
+    String CONTAINERS = "Containers";
+
+    /** The paths that frames take and why, by the labels that status shows. */
+    Map<String, String> paths();
+
+    /** Sets network policy's program for frames that are delivered past a container's port. */
+    void guardBy(BpfProgram guard);
+
+    /**
+     * Lets a bypass that runs on demand see the traffic.
+     *
+     * @param frames how many frames user space has carried so far
+     * @return ends the calls of {@code frames}
+     */
+    default AutoCloseable follow(LongSupplier frames) {
+        return () -> {};
+    }
+
+    @Override
+    void close();
+}

@@ -1,0 +1,105 @@
+package weave.tools.datapath;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import weave.linux.bpf.BpfProgram;
+
+/**
+ * Runs the bypass of a host without a kernel datapath only while there is traffic. Watching the
+ * rules, the ports and the bridge costs an idle daemon half as much CPU again, and 5 MB.
+ */
+final class OnDemandBypass implements NodeBypass {
+    private static final Logger LOG = System.getLogger("weaved");
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    /** Frames in one interval from which the bypass is worth its cost. */
+    private static final int BUSY_FRAMES = 100;
+
+    /** Intervals without traffic until the bypass stops, and until a failed start is retried. */
+    private static final int LINGER = 30;
+
+    private static final WatchedBypass IDLE =
+            WatchedBypass.off("too little traffic for the bypass");
+
+    private final Supplier<WatchedBypass> starter;
+    private final Duration interval;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile WatchedBypass current = IDLE;
+    private BpfProgram guard;
+
+    /** Intervals until the bypass is stopped; 0 while it is idle. */
+    private int remaining;
+
+    /**
+     * @param timeScale by which the interval is divided
+     */
+    OnDemandBypass(Supplier<WatchedBypass> starter, int timeScale) {
+        this.starter = starter;
+        interval = INTERVAL.dividedBy(timeScale);
+    }
+
+    @Override
+    public AutoCloseable follow(LongSupplier frames) {
+        Thread thread = Thread.ofPlatform().daemon().name("weaved-bypass").start(() -> run(frames));
+        return () -> {
+            ended.countDown();
+            thread.join();
+        };
+    }
+
+    private void run(LongSupplier frames) {
+        long before = frames.getAsLong();
+        try {
+            while (!ended.await(interval.toNanos(), TimeUnit.NANOSECONDS)) {
+                long now = frames.getAsLong();
+                update(now - before >= BUSY_FRAMES);
+                before = now;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void update(boolean isBusy) {
+        try {
+            if (isBusy && remaining == 0) {
+                remaining = LINGER;
+                current = starter.get();
+                if (guard != null) {
+                    current.guardBy(guard);
+                }
+            } else if (isBusy && current.programs().isPresent()) {
+                remaining = LINGER;
+            } else if (remaining > 0 && --remaining == 0) {
+                close();
+            }
+        } catch (RuntimeException e) {
+            LOG.log(Level.ERROR, "the bridge bypass failed: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Map<String, String> paths() {
+        return current.paths();
+    }
+
+    /** Until the bypass has the program, frames go through the port, where policy applies too. */
+    @Override
+    public synchronized void guardBy(BpfProgram program) {
+        guard = program;
+        current.guardBy(program);
+    }
+
+    @Override
+    public synchronized void close() {
+        WatchedBypass running = current;
+        current = IDLE;
+        running.close();
+    }
+}

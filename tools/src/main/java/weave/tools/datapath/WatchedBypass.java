@@ -1,0 +1,127 @@
+package weave.tools.datapath;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import weave.kernel.vxlan.BridgeBypass;
+import weave.kernel.vxlan.SleeveBypass;
+import weave.kernel.vxlan.VxlanDatapath;
+import weave.linux.LinuxException;
+import weave.linux.bpf.BpfProgram;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.host.firewall.FilterWatch;
+
+/**
+ * A bridge bypass with the watches that turn it off while rules would be skipped.
+ *
+ * @param programs empty if this datapath has no bypass, or it is off
+ * @param watches empty if the bypass is off
+ * @param offReason why it is off; "" if it is not, or if the datapath has none
+ */
+record WatchedBypass(
+        Optional<BridgeBypass> programs, Optional<FilterWatches> watches, String offReason)
+        implements NodeBypass {
+    private static final Logger LOG = System.getLogger("weaved");
+    private static final String NO_BYPASS = "--no-bypass";
+
+    /** For Open vSwitch, which has no bypass. */
+    static WatchedBypass none(NodeConfig config) {
+        removeLeftovers(config);
+        return off("");
+    }
+
+    static WatchedBypass ofVxlan(NodeConfig config, VxlanDatapath vxlan) {
+        return config.datapath().bypass()
+                ? new WatchedBypass(
+                        Optional.of(vxlan), Optional.of(FilterWatches.ofVxlan(config, vxlan)), "")
+                : new WatchedBypass(Optional.of(vxlan), Optional.empty(), NO_BYPASS);
+    }
+
+    /**
+     * For a host on which user space carries all frames. A kernel that refuses only costs speed.
+     */
+    static NodeBypass ofUserSpace(NodeConfig config, String tap) {
+        if (!config.datapath().bypass()) {
+            removeLeftovers(config);
+            return off(NO_BYPASS);
+        }
+        return new OnDemandBypass(() -> startSleeve(config, tap), config.timeScale());
+    }
+
+    private static WatchedBypass startSleeve(NodeConfig config, String tap) {
+        try {
+            SleeveBypass bypass = SleeveBypass.start(config.bridge(), tap);
+            try {
+                FilterWatches watches = FilterWatches.ofBridge(config, bypass);
+                return new WatchedBypass(Optional.of(bypass), Optional.of(watches), "");
+            } catch (RuntimeException failure) {
+                bypass.close();
+                throw failure;
+            }
+        } catch (LinuxException refused) {
+            LOG.log(Level.DEBUG, "containers stay on the bridge: " + refused.getMessage());
+            return off(refused.getMessage());
+        }
+    }
+
+    static WatchedBypass off(String reason) {
+        return new WatchedBypass(Optional.empty(), Optional.empty(), reason);
+    }
+
+    private static void removeLeftovers(NodeConfig config) {
+        try {
+            SleeveBypass.remove(config.bridge());
+        } catch (LinuxException refused) {
+            LOG.log(Level.DEBUG, "cannot remove idle BPF programs: " + refused.getMessage());
+        }
+    }
+
+    @Override
+    public void guardBy(BpfProgram guard) {
+        programs.ifPresent(bypass -> bypass.guardBy(guard));
+    }
+
+    @Override
+    public Map<String, String> paths() {
+        Map<String, String> paths = new LinkedHashMap<>();
+        if (programs.isEmpty() && offReason.isEmpty()) {
+            return paths;
+        }
+        String bridge = watches.map(all -> all.bridge().reason()).orElse(offReason);
+        paths.put(
+                CONTAINERS,
+                bridge.isEmpty()
+                        ? "past the bridge: nobody filters there"
+                        : "over the bridge: " + bridge);
+        if (programs.filter(VxlanDatapath.class::isInstance).isPresent()) {
+            String output =
+                    watches.flatMap(FilterWatches::output)
+                            .map(FilterWatch::reason)
+                            .orElse(offReason);
+            paths.put(
+                    "Sending",
+                    output.isEmpty()
+                            ? "past this host's IP what is in clear: nobody filters there"
+                            : "through this host's IP: " + output);
+        }
+        List<String> exceptions = sleeve().map(SleeveBypass::exceptions).orElse(List.of());
+        if (!exceptions.isEmpty()) {
+            paths.put("Ports", String.join(", ", exceptions));
+        }
+        return paths;
+    }
+
+    private Optional<SleeveBypass> sleeve() {
+        return programs.filter(SleeveBypass.class::isInstance).map(SleeveBypass.class::cast);
+    }
+
+    /** The VXLAN datapath is closed by the dataplane. */
+    @Override
+    public void close() {
+        watches.ifPresent(FilterWatches::close);
+        sleeve().ifPresent(SleeveBypass::close);
+    }
+}

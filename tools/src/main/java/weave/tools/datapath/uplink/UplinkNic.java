@@ -1,0 +1,58 @@
+package weave.tools.datapath.uplink;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import weave.kernel.link.Link;
+import weave.kernel.link.LinkDetails;
+import weave.kernel.uplink.Ethtool;
+import weave.xdp.port.XdpNic;
+
+/**
+ * An interface that AF_XDP sockets are bound to, as it is at the moment.
+ *
+ * @param xdp its queues and rings
+ * @param isActive whether it has a carrier and is no standby member of a bond
+ * @param isCard whether it is on the PCI bus, and no virtual device
+ * @param hidesVlan whether it strips the tags of the uplink's VLAN before XDP programs see them
+ */
+record UplinkNic(Link link, XdpNic xdp, boolean isActive, boolean isCard, boolean hidesVlan) {
+    /** What netlink does not report is read from here. */
+    static final Path SYSTEM = Path.of("/sys/class/net");
+
+    static UplinkNic of(LinkDetails details, boolean isBelowVlan) {
+        Link link = details.link();
+        Path folder = SYSTEM.resolve(link.name());
+        return new UplinkNic(
+                link,
+                new XdpNic(
+                        link.name(),
+                        link.index(),
+                        queues(folder),
+                        details.queuesMax(),
+                        Ethtool.receiveRingSize(link.name())),
+                link.hasCarrier() && !details.isStandby(),
+                isCard(folder),
+                isBelowVlan && Ethtool.stripsVlanTags(link.name()));
+    }
+
+    private static int queues(Path folder) {
+        try (Stream<Path> queues = Files.list(folder.resolve("queues"))) {
+            long count = queues.filter(q -> q.getFileName().toString().startsWith("rx-")).count();
+            return Math.max(1, (int) count);
+        } catch (IOException | UncheckedIOException e) {
+            return 1;
+        }
+    }
+
+    private static boolean isCard(Path folder) {
+        try {
+            Path bus = folder.resolve("device/subsystem").toRealPath();
+            return bus.getFileName().toString().equals("pci");
+        } catch (IOException virtual) {
+            return false;
+        }
+    }
+}

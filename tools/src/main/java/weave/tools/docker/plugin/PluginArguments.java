@@ -1,0 +1,64 @@
+package weave.tools.docker.plugin;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import weave.tools.daemon.config.Arguments;
+import weave.tools.support.http.HttpAddress;
+
+/** What each of the flags about networks of Docker accepts. */
+public final class PluginArguments {
+    private static final String MESH_SOCKET_DEFAULT = "/run/docker/plugins/weavemesh.sock";
+    private static final String SOCKET_DEFAULT = "/run/docker/plugins/weave.sock";
+
+    private PluginArguments() {}
+
+    /**
+     * @return empty if Docker has no driver of ours
+     * @throws weave.tools.daemon.config.UsageException if a flag is wrong
+     */
+    public static Optional<PluginSettings> plugin(PluginOptions options) {
+        if (!options.isOn && !options.isManaged) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new PluginSettings(
+                        socket("--plugin-mesh-socket", options.meshSocket, MESH_SOCKET_DEFAULT),
+                        socket("--plugin-socket", options.socket, SOCKET_DEFAULT),
+                        options.isManaged,
+                        options.hasMulticast));
+    }
+
+    /** One that is given and empty is switched off, as Weave Net has it. */
+    private static Optional<Path> socket(String flag, String given, String byDefault) {
+        String path = given == null ? byDefault : given;
+        if (path.isBlank()) {
+            return Optional.empty();
+        }
+        if (path.startsWith("/")) {
+            try {
+                if (HttpAddress.parse(path) instanceof HttpAddress.Unix(Path file)) {
+                    return Optional.of(file);
+                }
+            } catch (IllegalArgumentException _) {
+                // Refused like one that is no path.
+            }
+        }
+        throw Arguments.wrong(flag, given, "the absolute path of a socket");
+    }
+
+    /**
+     * Whether containers are attached by themselves.
+     *
+     * @throws weave.tools.daemon.config.UsageException if the flag has another value than the only
+     *     one there is
+     */
+    public static boolean attachesByLabel(PluginOptions options) {
+        if (Arguments.isEmpty(options.attach)) {
+            return false;
+        }
+        if (!options.attach.equals("label")) {
+            throw Arguments.wrong("--attach", options.attach, "label, or nothing");
+        }
+        return true;
+    }
+}

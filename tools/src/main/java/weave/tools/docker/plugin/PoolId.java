@@ -1,0 +1,44 @@
+package weave.tools.docker.plugin;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import weave.gossip.ipam.Cidr;
+
+/**
+ * A pool of addresses as Docker keeps it, in Weave Net's words: {@code
+ * weave-10.32.0.0/12-10.32.5.0/24}. Nothing else of it has to be remembered.
+ *
+ * @param subnet of the network
+ * @param range within it, of which addresses are handed out
+ */
+record PoolId(Cidr subnet, Cidr range) {
+    private static final Pattern TEXT = Pattern.compile("weave-([^-]+)-([^-]+)");
+
+    /** The only pool of Weave Net's first plugins. */
+    private static final String OLD = "weavepool";
+
+    /**
+     * @throws PluginException if it is none of ours
+     */
+    static PoolId parse(String text, Cidr defaultSubnet) {
+        if (text.equals(OLD)) {
+            return new PoolId(defaultSubnet, defaultSubnet);
+        }
+        Matcher parts = TEXT.matcher(text);
+        if (parts.matches()) {
+            try {
+                return new PoolId(
+                        Cidr.parseIpv4(parts.group(1)).network(),
+                        Cidr.parseIpv4(parts.group(2)).network());
+            } catch (IllegalArgumentException _) {
+                // Refused like any other text.
+            }
+        }
+        throw new PluginException("Unrecognized pool ID: " + text);
+    }
+
+    @Override
+    public String toString() {
+        return "weave-" + subnet + "-" + range;
+    }
+}

@@ -1,0 +1,78 @@
+package weave.tools.docker.proxy;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What a client asks Docker to do, as far as that matters here.
+ *
+ * @param container its name or id, as the client has it; empty if none is meant, or Docker is to
+ *     choose a name
+ */
+record Call(Kind kind, String container) {
+    private static final Pattern CONTAINERS =
+            Pattern.compile("(?:/v[0-9.]+)?/containers/([^/]+)(?:/([a-z]+))?");
+
+    private static final Pattern COMMIT = Pattern.compile("(?:/v[0-9.]+)?/commit");
+
+    enum Kind {
+        /** Passed on. */
+        OTHER,
+        CREATE,
+        START,
+        INSPECT,
+        EXEC,
+        COMMIT
+    }
+
+    /**
+     * @param target a path, maybe with a query, or a whole URL
+     */
+    static Call of(String method, String target) {
+        String path = target.replaceFirst("^http://[^/?]*", "").replaceFirst("\\?.*", "");
+        if (method.equals("POST") && COMMIT.matcher(path).matches()) {
+            return new Call(Kind.COMMIT, parameter(target, "container"));
+        }
+        Matcher matcher = CONTAINERS.matcher(path);
+        if (!matcher.matches()) {
+            return new Call(Kind.OTHER, "");
+        }
+        String container = matcher.group(1);
+        String verb = matcher.group(2);
+        if (verb == null) {
+            boolean isCreate = method.equals("POST") && container.equals("create");
+            return isCreate
+                    ? new Call(Kind.CREATE, parameter(target, "name"))
+                    : new Call(Kind.OTHER, "");
+        }
+        Kind kind =
+                switch (method + " " + verb) {
+                    case "POST start", "POST restart" -> Kind.START;
+                    case "GET json" -> Kind.INSPECT;
+                    case "POST exec" -> Kind.EXEC;
+                    default -> Kind.OTHER;
+                };
+        return new Call(kind, decoded(container));
+    }
+
+    private static String parameter(String target, String name) {
+        String query = target.replaceFirst("^[^?]*\\??", "");
+        for (String pair : query.split("&")) {
+            if (pair.startsWith(name + "=")) {
+                return decoded(pair.substring(name.length() + 1));
+            }
+        }
+        return "";
+    }
+
+    private static String decoded(String part) {
+        try {
+            return URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException _) {
+            // Docker says what it thinks of it.
+            return part;
+        }
+    }
+}

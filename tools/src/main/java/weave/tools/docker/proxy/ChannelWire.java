@@ -1,0 +1,76 @@
+package weave.tools.docker.proxy;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import weave.tools.support.http.HttpAddress;
+
+/** A unix or TCP socket. */
+record ChannelWire(SocketChannel channel) implements Wire {
+    /** A host that is there answers at once. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Connects to {@code address}. */
+    static ChannelWire to(HttpAddress address) throws IOException {
+        return switch (address) {
+            case HttpAddress.Unix unix -> {
+                SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+                try {
+                    channel.connect(UnixDomainSocketAddress.of(unix.path()));
+                } catch (IOException e) {
+                    channel.close();
+                    throw e;
+                }
+                yield new ChannelWire(channel);
+            }
+            case HttpAddress.Tcp tcp -> {
+                SocketChannel channel = SocketChannel.open();
+                try {
+                    channel.socket().connect(tcp.address(), (int) CONNECT_TIMEOUT.toMillis());
+                    becomePrompt(channel);
+                } catch (IOException e) {
+                    channel.close();
+                    throw e;
+                }
+                yield new ChannelWire(channel);
+            }
+            case HttpAddress.Off _ -> throw new IOException("there is no Docker to ask");
+        };
+    }
+
+    /**
+     * Keystrokes and lines of logs go at once; and who went without a word is noticed, though
+     * nothing may be said for days.
+     */
+    static void becomePrompt(SocketChannel tcp) throws IOException {
+        tcp.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        tcp.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+    }
+
+    @Override
+    public int read(byte[] into) throws IOException {
+        return channel.read(ByteBuffer.wrap(into));
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) throws IOException {
+        ByteBuffer rest = ByteBuffer.wrap(bytes, from, length);
+        while (rest.hasRemaining()) {
+            channel.write(rest);
+        }
+    }
+
+    @Override
+    public void end() throws IOException {
+        channel.shutdownOutput();
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

@@ -1,0 +1,162 @@
+package weave.tools.docker.proxy;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import weave.tools.daemon.Service;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.report.Report;
+import weave.tools.host.HostException;
+import weave.tools.support.http.HttpAddress;
+import weave.tools.support.http.Routes;
+import weave.tools.weaved.NodeParts;
+
+/** The proxy in front of Docker. */
+public final class ProxyService implements Service {
+    private static final Logger LOG = System.getLogger("weaved");
+
+    private final ProxySettings settings;
+    private final HttpAddress docker;
+    private final Changes changes;
+    private final List<HttpAddress.Tcp> tcp;
+
+    /** Empty if the flags decide about TLS, or there is no TCP address. */
+    private final Optional<DockerdTls> dockerd;
+
+    private volatile DockerProxy proxy;
+    private volatile String trouble;
+
+    private ProxyService(ProxySettings settings, HttpAddress docker, Changes changes) {
+        this.settings = settings;
+        this.docker = docker;
+        this.changes = changes;
+        this.tcp =
+                settings.addresses().stream()
+                        .filter(HttpAddress.Tcp.class::isInstance)
+                        .map(HttpAddress.Tcp.class::cast)
+                        .toList();
+        Optional<InetAddress> implied =
+                tcp.stream()
+                        .findFirst()
+                        .filter(_ -> !settings.isAddressGiven())
+                        .map(one -> one.address().getAddress());
+        this.dockerd =
+                settings.tls().isDetected() && !tcp.isEmpty()
+                        ? Optional.of(new DockerdTls(docker, implied))
+                        : Optional.empty();
+    }
+
+    /**
+     * Makes it.
+     *
+     * @param changes what becomes of the calls that are not just passed on
+     * @return empty if there is none
+     */
+    public static Optional<ProxyService> of(NodeParts parts, Changes changes) {
+        return parts.config()
+                .proxy()
+                .map(settings -> new ProxyService(settings, parts.config().docker(), changes));
+    }
+
+    @Override
+    public String name() {
+        return "proxy";
+    }
+
+    /**
+     * {@code weave launch} asks for it wherever there is Docker: where nobody has chosen an
+     * address, the daemon does without it.
+     */
+    @Override
+    public void begin() {
+        try {
+            proxy =
+                    dockerd.isPresent()
+                            ? DockerProxy.listen(
+                                    settings.addresses(), docker, dockerd.get(), changes)
+                            : DockerProxy.listen(settings.addresses(), docker, tls(), changes);
+        } catch (IOException refused) {
+            if (!settings.listensByDefault()) {
+                throw new HostException("--proxy: " + refused.getMessage(), refused);
+            }
+            trouble = refused.getMessage();
+            LOG.log(Level.WARNING, "no proxy for Docker: " + trouble);
+            return;
+        }
+        LOG.log(
+                Level.INFO,
+                "Listening for Docker's clients at " + String.join(", ", proxy.addresses()));
+        unauthenticated().forEach(one -> LOG.log(Level.WARNING, "proxy: " + one.message()));
+    }
+
+    private Optional<ClientTls> tls() throws IOException {
+        ProxySettings.Tls tls = settings.tls();
+        return tls.isOn() && !tcp.isEmpty()
+                ? Optional.of(ClientTls.of(tls.certificate(), tls.key(), tls.authority()))
+                : Optional.empty();
+    }
+
+    @Override
+    public List<Finding> findings() {
+        List<Finding> all = new ArrayList<>(unauthenticated());
+        dockerd.flatMap(DockerdTls::refusal)
+                .ifPresent(reason ->
+                        all.add(
+                                Finding.warn(
+                                        "ProxyTlsUnknown",
+                                        "tcp://" + tcp.getFirst(),
+                                        "TCP clients are refused until Docker's TLS settings are"
+                                                + " known: "
+                                                + reason,
+                                        "start dockerd, or give weaved --tlsverify with its"
+                                                + " certificates, or --no-detect-tls for plain"
+                                                + " TCP")));
+        return all;
+    }
+
+    private List<Finding> unauthenticated() {
+        boolean isOpen =
+                dockerd.map(DockerdTls::isUnauthenticated)
+                        .orElse(!settings.tls().verifiesClients());
+        return tcp.stream()
+                .filter(one -> isOpen && !one.address().getAddress().isLoopbackAddress())
+                .map(one ->
+                        Finding.warn(
+                                "ProxyUnauthenticated",
+                                "tcp://" + one,
+                                "any client that reaches tcp://" + one + " has root on this host",
+                                "use --tlsverify"))
+                .toList();
+    }
+
+    @Override
+    public void addRoutes(Routes routes) {
+        ProxyRoutes.addTo(routes, this::addresses);
+    }
+
+    @Override
+    public Report addTo(Report report) {
+        return proxy == null ? report : report.withProxy(new ProxyReport(addresses()));
+    }
+
+    @Override
+    public Optional<String> trouble() {
+        return Optional.ofNullable(trouble);
+    }
+
+    private List<String> addresses() {
+        DockerProxy listening = proxy;
+        return listening == null ? List.of() : listening.addresses();
+    }
+
+    @Override
+    public void close() {
+        if (proxy != null) {
+            proxy.close();
+        }
+    }
+}

@@ -1,2 +1,0 @@
-/** The daemon's one list of problems, which status, the page, metrics and events render. COLD. */
-package weave.tools.findings;

@@ -1,2 +1,0 @@
-/** The daemon's flags, as they are typed, checked, and understood. COLD. */
-package weave.tools.flags;

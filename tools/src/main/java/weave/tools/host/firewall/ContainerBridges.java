@@ -1,0 +1,68 @@
+package weave.tools.host.firewall;
+
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import weave.kernel.link.Link;
+import weave.kernel.link.Links;
+import weave.kernel.link.Route;
+import weave.kernel.link.Routes;
+
+/**
+ * The bridges that containers are attached to: ours, Docker's, and those that Docker and Podman
+ * create for further networks. They are recognised by name, because any other bridge may be the
+ * host's path to its peers. A refusal by the kernel is a {@link weave.linux.LinuxException}.
+ *
+ * @param bridge ours
+ * @param dockerBridge the name of Docker's default bridge, which need not exist yet
+ */
+public record ContainerBridges(String bridge, String dockerBridge) {
+    private static final Pattern GENERATED =
+            Pattern.compile("br-[0-9a-f]{12}|docker_gwbridge|(cni-)?podman[0-9]+");
+
+    private static final Pattern INTERFACE_NAME = Pattern.compile("[^/:\\s]{1,15}");
+
+    /** Their names, ours first. */
+    List<String> names() {
+        Set<String> names = new LinkedHashSet<>(List.of(bridge));
+        if (INTERFACE_NAME.matcher(dockerBridge).matches()) {
+            names.add(dockerBridge);
+        }
+        try (Links links = new Links()) {
+            links.all().stream().map(Link::name).filter(this::has).sorted().forEach(names::add);
+        }
+        return List.copyOf(names);
+    }
+
+    /** The one by which a connection's remote end is reached; empty if it is elsewhere. */
+    public Optional<String> leadingTo(InetAddress remote, InetAddress local) {
+        try (Links links = new Links()) {
+            return linkIndex(remote, local)
+                    .flatMap(links::byIndex)
+                    .map(Link::name)
+                    .filter(this::has);
+        }
+    }
+
+    private static Optional<Integer> linkIndex(InetAddress remote, InetAddress local) {
+        if (remote instanceof Inet4Address to && local instanceof Inet4Address from) {
+            try (Routes routes = new Routes()) {
+                return routes.to(to, Optional.of(from)).map(Route::linkIndex);
+            }
+        }
+        return remote instanceof Inet6Address scoped && scoped.getScopeId() > 0
+                ? Optional.of(scoped.getScopeId())
+                : Optional.empty();
+    }
+
+    private boolean has(String name) {
+        return name.equals(bridge)
+                || name.equals(dockerBridge)
+                || GENERATED.matcher(name).matches();
+    }
+}

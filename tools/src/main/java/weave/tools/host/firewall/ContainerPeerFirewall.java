@@ -1,0 +1,150 @@
+package weave.tools.host.firewall;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import weave.gossip.channel.TokenBucket;
+
+/**
+ * Installs the {@link ContainerPeerRules} and restores them when they are flushed. They stay when
+ * the daemon exits: the kernel's VXLAN device and the other hosts still listen.
+ */
+public final class ContainerPeerFirewall implements AutoCloseable {
+    private static final Logger LOG = System.getLogger("weaved.host");
+    private static final Path IPV6 = Path.of("/proc/thread-self/net/if_inet6");
+
+    /** For iptables-legacy, whose changes the kernel does not announce, and for retries. */
+    private static final Duration POLL = Duration.ofSeconds(5);
+
+    /** On hosts whose rules change all the time, they are read once in this time. */
+    private static final long CHECK_INTERVAL_NANOS = 1_000_000_000;
+
+    /** So many checks follow each other without a pause, so that a flush is repaired at once. */
+    private static final int BURST = 8;
+
+    private final ContainerBridges bridges;
+    private final int port;
+    private final RuleNotices notices = new RuleNotices();
+    private final Thread thread =
+            Thread.ofPlatform().name("weaved-peer-rules").daemon().unstarted(this::watch);
+
+    private List<Iptables> programs = List.of();
+    private long mark;
+    private volatile Optional<String> failure = Optional.empty();
+
+    private ContainerPeerFirewall(ContainerBridges bridges, int port) {
+        this.bridges = bridges;
+        this.port = port;
+    }
+
+    /** Returns after the first attempt to install the rules; see {@link #failure}. */
+    public static ContainerPeerFirewall start(ContainerBridges bridges, int port) {
+        ContainerPeerFirewall firewall = new ContainerPeerFirewall(bridges, port);
+        firewall.install();
+        firewall.thread.start();
+        return firewall;
+    }
+
+    /** Why the last attempt to install the rules failed; empty if it succeeded. Any thread. */
+    public Optional<String> failure() {
+        return failure;
+    }
+
+    private void watch() {
+        TokenBucket checks = new TokenBucket(BURST, CHECK_INTERVAL_NANOS, System.nanoTime());
+        try {
+            while (notices.await(POLL)) {
+                notices.haveCome();
+                boolean isUnmarked = !Iptables.legacyTablesOfIpv6().isEmpty();
+                if (failure.isPresent() || isUnmarked || RulesMark.now() != mark) {
+                    install();
+                    TimeUnit.NANOSECONDS.sleep(checks.take(System.nanoTime()));
+                }
+            }
+        } catch (InterruptedException end) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void install() {
+        try {
+            // Read first, so that a change during the installation causes another one.
+            mark = RulesMark.now();
+            if (programs.isEmpty() || failure.isPresent()) {
+                programs = programs();
+            }
+            if (programs.isEmpty()) {
+                throw new FirewallException("iptables is not installed");
+            }
+            WantedTable table =
+                    new ContainerPeerRules(bridges.bridge(), bridges.names(), port).table();
+            boolean isWritten = false;
+            for (Iptables program : programs) {
+                isWritten |= program.establish(table);
+            }
+            if (isWritten) {
+                // iptables-legacy has the old mark again if these rules are flushed at once.
+                mark = ~mark;
+                LOG.log(Level.INFO, "Packet filter: containers are refused at the mesh's ports");
+            }
+            failure = Optional.empty();
+        } catch (RuntimeException refused) {
+            Optional<String> reason = Optional.of(String.valueOf(refused.getMessage()));
+            if (!reason.equals(failure) && !Thread.currentThread().isInterrupted()) {
+                LOG.log(Level.ERROR, "--refuse-container-peers: " + reason.get() + "; retrying");
+            }
+            failure = reason;
+        }
+    }
+
+    /** iptables, and ip6tables if the kernel has IPv6; empty if iptables is not installed. */
+    private static List<Iptables> programs() {
+        return Iptables.ofHost()
+                .map(ipv4 -> Files.exists(IPV6) ? List.of(ipv4, ipv4.forIpv6()) : List.of(ipv4))
+                .orElse(List.of());
+    }
+
+    /**
+     * Removes the rules of the daemon of this bridge.
+     *
+     * @return what is left nevertheless, and why, a line each
+     * @throws FirewallException if the rules cannot be read or changed
+     */
+    public static List<String> remove(String bridge) {
+        ContainerPeerRules rules = new ContainerPeerRules(bridge, List.of(), 0);
+        List<Iptables> programs = programs();
+        // IPv4 is installed first and removed last, so without it there is nothing to remove.
+        if (programs.isEmpty() || !saved(programs.getFirst()).chains().contains(rules.chain())) {
+            return List.of();
+        }
+        WantedTable table = rules.table();
+        List<String> left = new ArrayList<>();
+        for (Iptables program : programs.reversed()) {
+            try {
+                table.removal(saved(program)).ifPresent(program::restore);
+                SavedRules rest = saved(program);
+                table.deletion(rest).ifPresent(program::restore);
+                left.addAll(table.needed(rest));
+            } catch (FirewallException refused) {
+                left.add(refused.getMessage());
+            }
+        }
+        return left;
+    }
+
+    private static SavedRules saved(Iptables program) {
+        return program.save(ContainerPeerRules.TABLE);
+    }
+
+    /** Stops watching, and leaves the rules. */
+    @Override
+    public void close() {
+        notices.closeAfter(thread);
+    }
+}

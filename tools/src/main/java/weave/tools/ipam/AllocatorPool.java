@@ -1,0 +1,272 @@
+package weave.tools.ipam;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import weave.gossip.ipam.Allocator;
+import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.IpamException;
+import weave.gossip.ipam.IpamStatus;
+import weave.gossip.mesh.ControlLoop;
+import weave.tools.workload.AddressPool;
+import weave.tools.workload.AttachException;
+import weave.tools.workload.AttachException.Kind;
+
+/**
+ * The mesh's addresses as the host's work has them: asked on the control loop, waited for aside.
+ */
+final class AllocatorPool implements AddressPool {
+    private static final Cidr EVERYTHING = new Cidr(0, 0);
+    private static final Duration MOMENT = Duration.ofSeconds(1);
+    private static final Duration CHECK_POLL = Duration.ofMillis(20);
+    private static final Duration FOR_EVER = Duration.ofDays(365);
+
+    private final ControlLoop loop;
+    private final Allocator allocator;
+    private final Supplier<Optional<String>> hold;
+    private final UnaryOperator<String> names;
+    private final Duration patience;
+
+    /**
+     * @param hold what this peer waits for before it may use its name; asked on the loop
+     * @param names puts what people call containers into refusals
+     */
+    AllocatorPool(
+            ControlLoop loop,
+            Allocator allocator,
+            Supplier<Optional<String>> hold,
+            UnaryOperator<String> names) {
+        this(loop, allocator, hold, names, FOR_EVER);
+    }
+
+    private AllocatorPool(
+            ControlLoop loop,
+            Allocator allocator,
+            Supplier<Optional<String>> hold,
+            UnaryOperator<String> names,
+            Duration patience) {
+        this.loop = loop;
+        this.allocator = allocator;
+        this.hold = hold;
+        this.names = names;
+        this.patience = patience;
+    }
+
+    @Override
+    public Cidr allocate(String ident, Optional<Cidr> subnet) {
+        return beginAllocation(ident, subnet).get();
+    }
+
+    @Override
+    public Supplier<Cidr> beginAllocation(String ident, Optional<Cidr> subnet) {
+        Cidr within = subnet(subnet);
+        return begin(ident, () -> allocator.allocate(ident, within, isContainer(ident)));
+    }
+
+    @Override
+    public void claim(String ident, Cidr address) {
+        if (address.isIpv4()) {
+            await(ident, () -> allocator.claim(ident, address, isContainer(ident), true));
+        }
+    }
+
+    @Override
+    public void restore(String ident, Cidr address) {
+        await(ident, () -> allocator.claim(ident, address, isContainer(ident), false));
+    }
+
+    @Override
+    public void adopt(String ident, Cidr address) {
+        if (address.isIpv4()) {
+            loop.execute(() -> allocator.adopt(ident, address, isContainer(ident)));
+        }
+    }
+
+    @Override
+    public List<Cidr> within(String ident, Optional<Cidr> subnet) {
+        Cidr within = subnet(subnet);
+        return ask(() -> allocator.lookup(ident, within.range()));
+    }
+
+    @Override
+    public List<Cidr> all(String ident) {
+        return ask(() -> allocator.lookup(ident, EVERYTHING.range()));
+    }
+
+    @Override
+    public void handOver(String from, String to, Cidr address) {
+        if (address.isIpv4()) {
+            await(from, () -> allocator.handOver(from, to, address.number()));
+        }
+    }
+
+    @Override
+    public void free(String ident, InetAddress address) {
+        if (address instanceof Inet4Address) {
+            // Also without a claim: one may be pending, with the address in use meanwhile.
+            long number = Cidr.ofOne(address).number();
+            await(ident, () -> allocator.release(ident, number).exceptionally(_ -> null));
+        }
+    }
+
+    @Override
+    public void started(String ident) {
+        loop.execute(() -> allocator.containerStarted(ident));
+    }
+
+    @Override
+    public void died(String ident) {
+        loop.execute(() -> allocator.containerDied(ident));
+    }
+
+    @Override
+    public void destroyed(String ident) {
+        loop.execute(() -> allocator.containerDestroyed(ident));
+    }
+
+    @Override
+    public Set<String> containers() {
+        return ask(allocator::containers);
+    }
+
+    @Override
+    public List<Cidr> own() {
+        return ask(allocator::own);
+    }
+
+    @Override
+    public Optional<Cidr> range() {
+        return Optional.of(allocator.range());
+    }
+
+    @Override
+    public Optional<Cidr> defaultSubnet() {
+        return Optional.of(allocator.defaultSubnet());
+    }
+
+    @Override
+    public Optional<Cidr> formerRange() {
+        while (ask(allocator::isChecking)) {
+            try {
+                Thread.sleep(CHECK_POLL);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new AttachException(Kind.FAILED, "given up", e);
+            }
+        }
+        return ask(allocator::formerRange);
+    }
+
+    @Override
+    public AddressPool within(Duration atMost) {
+        return new AllocatorPool(loop, allocator, hold, names, atMost);
+    }
+
+    private String waitingFor(String ident) {
+        IpamStatus status = ask(allocator::status);
+        return Stream.concat(status.allocations().stream(), status.claims().stream())
+                .filter(waiting -> waiting.ident().equals(ident))
+                .map(IpamStatus.Waiting::reason)
+                .findFirst()
+                .orElse("an answer of the address pool");
+    }
+
+    /**
+     * Reports only what affects the whole host. A short wait for another peer does not, nor does a
+     * container that waits for an address of a subnet of its own.
+     */
+    @Override
+    public Optional<String> trouble() {
+        Optional<String> held = ask(hold);
+        if (held.isPresent()) {
+            return held.map(reason -> "weaved waits for " + reason);
+        }
+        IpamStatus before = ask(allocator::status);
+        if (before.trouble() != null) {
+            return Optional.of("addresses cannot be saved: " + before.trouble());
+        }
+        if (hostWide(before).isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            Thread.sleep(MOMENT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return hostWide(ask(allocator::status)).stream()
+                .filter(before.allocations()::contains)
+                .findFirst()
+                .map(waiting -> "an address is waited for: " + waiting.reason());
+    }
+
+    private static List<IpamStatus.Waiting> hostWide(IpamStatus status) {
+        String subnet = status.defaultSubnet().toString();
+        return status.allocations().stream()
+                .filter(waiting -> status.entries().isEmpty() || waiting.cidr().equals(subnet))
+                .toList();
+    }
+
+    private static boolean isContainer(String ident) {
+        return !ident.equals(EXPOSE);
+    }
+
+    private Cidr subnet(Optional<Cidr> subnet) {
+        if (subnet.isPresent() && !subnet.get().isIpv4()) {
+            throw new AttachException(
+                    Kind.MISUSE, subnet.get() + ": addresses of IPv6 are not handed out");
+        }
+        return subnet.orElseGet(allocator::defaultSubnet);
+    }
+
+    private <T> T ask(Supplier<T> question) {
+        return CompletableFuture.supplyAsync(question, loop).join();
+    }
+
+    private <T> T await(String ident, Supplier<CompletableFuture<T>> operation) {
+        return begin(ident, operation).get();
+    }
+
+    private <T> Supplier<T> begin(String ident, Supplier<CompletableFuture<T>> operation) {
+        CompletableFuture<CompletableFuture<T>> begun =
+                CompletableFuture.supplyAsync(operation, loop);
+        return () -> await(ident, begun);
+    }
+
+    /** Whoever is interrupted gives up, and so does whoever has lost patience. */
+    private <T> T await(String ident, CompletableFuture<CompletableFuture<T>> begun) {
+        try {
+            return begun.thenCompose(Function.identity())
+                    .get(patience.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException _) {
+            String reason = waitingFor(ident);
+            begun.thenAcceptAsync(answer -> answer.cancel(false), loop);
+            throw new AttachException(Kind.FAILED, "no address yet: weaved waits for " + reason);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            begun.thenAcceptAsync(answer -> answer.cancel(false), loop);
+            throw new AttachException(Kind.FAILED, "given up");
+        } catch (ExecutionException e) {
+            throw switch (e.getCause()) {
+                case IpamException refused ->
+                        new AttachException(
+                                refused.isTransient() ? Kind.FAILED : Kind.CONFLICT,
+                                names.apply(refused.getMessage()),
+                                refused);
+                case CancellationException _ -> new AttachException(Kind.FAILED, "cancelled", e);
+                default -> new IllegalStateException(e.getCause());
+            };
+        }
+    }
+}

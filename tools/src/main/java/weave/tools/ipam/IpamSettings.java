@@ -1,0 +1,21 @@
+package weave.tools.ipam;
+
+import weave.core.peer.PeerName;
+import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.IpamConfig;
+import weave.gossip.ipam.IpamInit;
+
+/**
+ * What the flags say about addresses.
+ *
+ * @param chosen whether somebody gave the range
+ * @param showsCallers whether containers of this host see who calls them from outside
+ */
+public record IpamSettings(
+        Cidr range, boolean chosen, Cidr defaultSubnet, IpamInit init, boolean showsCallers) {
+    public static final String RANGE_DEFAULT = "10.32.0.0/12";
+
+    public IpamConfig config(PeerName name, String nickname) {
+        return new IpamConfig(name, nickname, range, defaultSubnet, init);
+    }
+}

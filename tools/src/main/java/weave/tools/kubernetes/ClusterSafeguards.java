@@ -1,0 +1,160 @@
+package weave.tools.kubernetes;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import weave.kernel.link.Links;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.kubernetes.ClusterSafeguardsCache.Entry;
+
+/**
+ * {@code --cluster-safeguards}: finds the flags that the cluster's installation began with.
+ *
+ * <pre>
+ *   the API server responds       its record; without a ConfigMap, this node's proposal:
+ *                                   all safeguards, or none if a network has run here before
+ *   it does not, a copy exists    the copy
+ *   neither                       all safeguards, until the record can be read
+ * </pre>
+ */
+public final class ClusterSafeguards {
+    private static final Logger LOG = System.getLogger("weaved.kubernetes");
+
+    /** How long the start waits for an API server that drops packets. */
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The same on a node that has a copy. */
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final Duration RETRY = Duration.ofSeconds(5);
+
+    /** The state files of weaved and of Weave Net's pods, after {@code --db-prefix}. */
+    private static final List<String> STATE_FILES = List.of("state.db", "-netdata.db");
+
+    private final InstallationRecord record;
+    private final ClusterSafeguardsCache cache;
+    private volatile Entry entry;
+    private volatile String failure = "no response from the API server";
+
+    /**
+     * @param isUsedNode whether Weave Net or an earlier release has run on this node
+     */
+    ClusterSafeguards(InstallationRecord record, String databasePrefix, boolean isUsedNode) {
+        this.record = record;
+        this.cache = new ClusterSafeguardsCache(databasePrefix);
+        Optional<Entry> copy = cache.read();
+        this.entry = copy.orElse(new Entry(false, isUsedNode ? "" : Safeguards.ALL));
+        if (copy.isEmpty()) {
+            // Saved now: at the next start, this run's bridge and state would look like an upgrade.
+            cache.write(entry);
+        }
+    }
+
+    /**
+     * @return empty without the flag
+     * @throws weave.tools.host.HostException if the API server's address is unknown
+     */
+    public static Optional<ClusterSafeguards> of(NodeConfig config) {
+        return config.kubernetes()
+                .filter(KubernetesSettings::hasSafeguards)
+                .map(settings ->
+                        new ClusterSafeguards(
+                                new InstallationRecord(KubernetesService.client(settings)),
+                                config.databasePrefix(),
+                                isUsed(config)));
+    }
+
+    private static boolean isUsed(NodeConfig config) {
+        return Links.isThere(config.bridge())
+                || STATE_FILES.stream()
+                        .anyMatch(file -> Files.exists(Path.of(config.databasePrefix() + file)));
+    }
+
+    /**
+     * The flags to start with.
+     *
+     * @param outdated completes if they are provisional and the record turns out to differ
+     */
+    public record Choice(List<String> flags, CompletableFuture<Void> outdated) {}
+
+    /** Consults the API server, for a few seconds at most. */
+    public Choice choose() throws InterruptedException {
+        FutureTask<Void> first = new FutureTask<>(this::refresh, null);
+        Thread.ofVirtual().name("weaved-safeguards").start(first);
+        try {
+            Duration timeout = entry.isRecorded() ? RESTART_TIMEOUT : START_TIMEOUT;
+            first.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException _) {
+            first.cancel(true);
+        }
+        Entry known = entry;
+        CompletableFuture<Void> outdated = new CompletableFuture<>();
+        if (!known.isRecorded()) {
+            LOG.log(Level.WARNING, provisional().message());
+            Thread.ofVirtual().name("weaved-safeguards").start(() -> awaitRecord(outdated));
+            return new Choice(Safeguards.flags(Safeguards.ALL), outdated);
+        }
+        List<String> flags = Safeguards.flags(known.safeguards());
+        LOG.log(Level.INFO, "Safeguards of this cluster: " + (flags.isEmpty() ? "none" : flags));
+        for (String name : Safeguards.unknown(known.safeguards())) {
+            LOG.log(Level.WARNING, InstallationRecord.ANNOTATION + ": ignoring unknown " + name);
+        }
+        return new Choice(flags, outdated);
+    }
+
+    private void awaitRecord(CompletableFuture<Void> outdated) {
+        try {
+            while (!entry.isRecorded()) {
+                Thread.sleep(RETRY);
+                refresh();
+            }
+        } catch (InterruptedException end) {
+            return;
+        }
+        if (!Safeguards.flags(entry.safeguards()).equals(Safeguards.flags(Safeguards.ALL))) {
+            outdated.complete(null);
+        }
+    }
+
+    /** Reads the record, creates or restores it if necessary, and updates the node's copy. */
+    void refresh() {
+        Entry known = entry;
+        try {
+            String safeguards =
+                    known.isRecorded()
+                            ? record.readOrRestore(known.safeguards())
+                            : record.readOrCreate(known.safeguards());
+            Entry recorded = new Entry(true, safeguards.strip());
+            cache.write(recorded);
+            entry = recorded;
+        } catch (IOException | RuntimeException e) {
+            failure = String.valueOf(e.getMessage());
+        }
+    }
+
+    /** Does not block. */
+    List<Finding> findings() {
+        return entry.isRecorded() ? List.of() : List.of(provisional());
+    }
+
+    private Finding provisional() {
+        return Finding.warn(
+                "SafeguardsProvisional",
+                "kube-system/weave-net",
+                "all safeguards of a new installation apply until the ConfigMap weave-net can be"
+                        + " read: "
+                        + failure,
+                "check the API server, and the Role weave-net of weave.yaml");
+    }
+}

@@ -1,0 +1,44 @@
+package weave.tools.kubernetes;
+
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import weave.tools.policy.PolicyControl;
+
+/** Reads the labels of namespaces, of which one is always the namespace's name. */
+final class NamespaceLabels {
+    /** More than Kubernetes is made for. */
+    private static final int NAMESPACES_MAX = 50_000;
+
+    private NamespaceLabels() {}
+
+    /** All namespaces of the cluster. */
+    static ObjectWatch.Kind<Map<String, String>> kind(Twins twins) {
+        return new ObjectWatch.Kind<>(
+                "namespaces",
+                "/api/v1/namespaces",
+                "",
+                ObjectWatch.Kind.PAGE_USUAL,
+                NAMESPACES_MAX,
+                in -> read(in, twins));
+    }
+
+    private static ObjectWatch.Item<Map<String, String>> read(JsonParser in, Twins twins)
+            throws IOException {
+        Metadata[] metadata = {Metadata.NONE};
+        Fields.of(
+                in,
+                field -> {
+                    if (field.equals("metadata")) {
+                        metadata[0] = Metadata.read(in, twins);
+                    }
+                });
+        String name = metadata[0].name();
+        Map<String, String> labels = new HashMap<>(metadata[0].labels());
+        labels.put(PolicyControl.NAMESPACE_LABEL, name);
+        return new ObjectWatch.Item<>(
+                "", name, metadata[0].version(), Optional.of(Map.copyOf(labels)));
+    }
+}

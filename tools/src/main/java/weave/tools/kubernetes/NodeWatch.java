@@ -1,0 +1,95 @@
+package weave.tools.kubernetes;
+
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Knows all nodes of a cluster. */
+public final class NodeWatch implements AutoCloseable {
+    /** More nodes than Kubernetes is made for. */
+    private static final int NODES_MAX = 20_000;
+
+    private static final ObjectWatch.Kind<ClusterNode> NODES =
+            new ObjectWatch.Kind<>("nodes", "/api/v1/nodes", "", 0, NODES_MAX, NodeWatch::read);
+
+    private final ObjectWatch<ClusterNode> watch;
+
+    NodeWatch(ApiClient api, ObjectWatch.Times times, Consumer<Map<String, ClusterNode>> listener) {
+        this.watch = new ObjectWatch<>(api, NODES, times, new Nodes(listener));
+    }
+
+    /**
+     * Begins to watch.
+     *
+     * @param listener hears of all nodes by their names after each change, on the watch's own
+     *     thread; the map is never changed
+     */
+    public static NodeWatch start(ApiClient api, Consumer<Map<String, ClusterNode>> listener) {
+        NodeWatch watch = new NodeWatch(api, ObjectWatch.Times.USUAL, listener);
+        watch.start();
+        return watch;
+    }
+
+    void start() {
+        watch.start();
+    }
+
+    /** Why the list may be old, in one line; empty if it is not. */
+    public Optional<String> trouble() {
+        return watch.trouble();
+    }
+
+    private static ObjectWatch.Item<ClusterNode> read(JsonParser in) throws IOException {
+        ClusterNode.Parser read = new ClusterNode.Parser(in);
+        String name = read.node().map(ClusterNode::name).orElse("");
+        return new ObjectWatch.Item<>("", name, read.version(), read.node());
+    }
+
+    /** The nodes as they were told last. */
+    private static final class Nodes implements ObjectWatch.Keeper<ClusterNode> {
+        private final Consumer<Map<String, ClusterNode>> listener;
+        private Map<String, ClusterNode> nodes = new TreeMap<>();
+
+        Nodes(Consumer<Map<String, ClusterNode>> listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public void replace(List<ObjectWatch.Item<ClusterNode>> all) {
+            Map<String, ClusterNode> listed = new TreeMap<>();
+            all.forEach(item -> item.object().ifPresent(node -> listed.put(item.name(), node)));
+            tell(listed);
+        }
+
+        @Override
+        public void change(ObjectWatch.Item<ClusterNode> item) {
+            if (!Objects.equals(nodes.get(item.name()), item.object().orElse(null))) {
+                Map<String, ClusterNode> changed = new TreeMap<>(nodes);
+                changed.remove(item.name());
+                item.object().ifPresent(node -> changed.put(item.name(), node));
+                tell(changed);
+            }
+        }
+
+        private void tell(Map<String, ClusterNode> changed) {
+            nodes = changed;
+            listener.accept(changed);
+        }
+
+        @Override
+        public int size() {
+            return nodes.size();
+        }
+    }
+
+    /** Ends the watch; the listener hears nothing more, or only what it is hearing now. */
+    @Override
+    public void close() {
+        watch.close();
+    }
+}

@@ -1,0 +1,96 @@
+package weave.tools.mesh;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import weave.gossip.mesh.IdentityStatus;
+import weave.gossip.mesh.MeshRouter;
+import weave.tools.daemon.Service;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
+import weave.tools.weaved.NodeParts;
+
+/** Reports whether another running host has this peer's name. */
+public final class IdentityService implements Service {
+    private final MeshRouter mesh;
+    private final String remedy;
+
+    public IdentityService(NodeParts parts) {
+        this.mesh = parts.mesh();
+        String rename =
+                parts.config().name() != null
+                        ? "restart weaved with a --name that no other host has"
+                        : ("stop weaved, run 'rm /etc/machine-id; systemd-machine-id-setup', delete"
+                                        + " the bridge and %sstate.db, and start weaved; or"
+                                        + " restart it with a --name that no other host has")
+                                .formatted(parts.config().databasePrefix());
+        this.remedy = rename + ". If that host is gone for good, restart weaved here";
+    }
+
+    @Override
+    public String name() {
+        return "identity";
+    }
+
+    @Override
+    public List<Finding> findings() {
+        IdentityStatus status = mesh.identity();
+        List<Finding> findings = new ArrayList<>();
+        status.yieldedTo().map(this::excluded).ifPresent(findings::add);
+        status.clones().stream().map(IdentityService::refused).forEach(findings::add);
+        return findings;
+    }
+
+    /** A host that has joined the mesh stays ready while a further neighbour verifies it. */
+    @Override
+    public boolean isReady() {
+        return mesh.identity().yieldedTo().isEmpty() && !mesh.awaitsFirstAdmission();
+    }
+
+    /**
+     * Why this peer may not use the address ranges of its name; empty if it may. On the control
+     * loop.
+     */
+    public Optional<String> allocationHold() {
+        IdentityStatus status = mesh.identity();
+        if (status.yieldedTo().isPresent()) {
+            String incumbent = status.yieldedTo().get().describe();
+            return Optional.of("a peer name of its own: " + incumbent + " has the same");
+        }
+        return status.verifying()
+                ? Optional.of("a peer to verify that no other running host has its name")
+                : Optional.empty();
+    }
+
+    /** Why this host will allocate nothing until it is restarted. On the control loop. */
+    public Optional<String> exclusion() {
+        return mesh.identity()
+                .yieldedTo()
+                .map(incumbent ->
+                        incumbent.describe()
+                                + " is running with this host's peer name: see "
+                                + Reasons.DUPLICATE_PEER_NAME
+                                + " in weave status");
+    }
+
+    @Override
+    public void close() {}
+
+    private Finding excluded(IdentityStatus.Host incumbent) {
+        return Finding.fail(
+                Reasons.DUPLICATE_PEER_NAME,
+                incumbent.name().toString(),
+                incumbent.describe()
+                        + " is already running with this host's peer name, so this host stays"
+                        + " out of the mesh and allocates no addresses",
+                remedy);
+    }
+
+    private static Finding refused(IdentityStatus.Host clone) {
+        return Finding.warn(
+                Reasons.DUPLICATE_PEER_NAME,
+                clone.name().toString(),
+                clone.describe() + " has the name of the running peer " + clone.name(),
+                "give that host a peer name of its own; 'weave status' there shows how");
+    }
+}

@@ -1,0 +1,165 @@
+package weave.tools.mesh;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import weave.core.peer.PeerName;
+import weave.gossip.crypto.SessionListener;
+import weave.tools.host.FileTrouble;
+import weave.tools.host.HostException;
+
+/**
+ * Appends a line to a file for each key that a capture of this host's traffic needs:
+ *
+ * <pre>
+ *   features PUBLIC-KEY FEATURES-KEY
+ *   session PUBLIC-KEY SESSION-KEY DIALLER ACCEPTOR
+ *   "IPv4","FROM","TO","0xSPI","AES-GCM with 16 octet ICV [RFC4106]","0xKEY","NULL",""
+ * </pre>
+ *
+ * The last form is that of Wireshark's own file {@code esp_sa}. Whatever happens to the file later,
+ * connections do not notice.
+ */
+public final class KeyLog implements SessionListener, AutoCloseable {
+    private static final Logger LOG = System.getLogger("weaved");
+
+    private static final String TITLE =
+            """
+            # Keys of weaved's connections, for Wireshark: see docs/operating/wireshark.md. Who has
+            # them can read what was said between these hosts.
+            """;
+
+    /** While a disk hangs; with a line for each of 200 neighbours there is room for more. */
+    private static final int WAITING_MAX = 1000;
+
+    private static final int CLOSE_SECONDS = 1;
+    private static final HexFormat HEX = HexFormat.of();
+
+    private final Path file;
+    private final FileChannel channel;
+    private final ThreadPoolExecutor disk =
+            new ThreadPoolExecutor(
+                    1,
+                    1,
+                    0,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(WAITING_MAX),
+                    Thread.ofVirtual().name("weaved-key-log").factory(),
+                    new ThreadPoolExecutor.DiscardPolicy());
+
+    /**
+     * Why the last line is not in the file; {@code null} if it is. Written by the disk's thread.
+     */
+    private volatile String failure;
+
+    private KeyLog(Path file, FileChannel channel) {
+        this.file = file;
+        this.channel = channel;
+    }
+
+    /**
+     * Opens the file and writes what it is into it.
+     *
+     * @throws HostException if that cannot be
+     */
+    public static KeyLog open(Path file) {
+        try {
+            FileChannel channel = SecretFile.append(file);
+            try {
+                SecretFile.write(channel, TITLE.getBytes(StandardCharsets.US_ASCII));
+            } catch (IOException e) {
+                channel.close();
+                throw new FileSystemException(file.toString(), null, e.getMessage());
+            }
+            return new KeyLog(file, channel);
+        } catch (FileSystemException e) {
+            throw FileTrouble.explained("cannot write", "--key-log", e);
+        } catch (IOException e) {
+            throw new HostException("cannot write " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void begun(byte[] publicKey, byte[] sessionKey, PeerName dialler, PeerName acceptor) {
+        append(
+                "session %s %s %s %s\n"
+                        .formatted(
+                                HEX.formatHex(publicKey),
+                                HEX.formatHex(sessionKey),
+                                dialler,
+                                acceptor));
+    }
+
+    @Override
+    public void featuresSealed(byte[] publicKey, byte[] featuresKey) {
+        append("features %s %s\n".formatted(HEX.formatHex(publicKey), HEX.formatHex(featuresKey)));
+    }
+
+    /**
+     * Frames from one address to another are encrypted by the kernel.
+     *
+     * @param key of AES-256, and its salt
+     */
+    void esp(String from, String to, int spi, byte[] key) {
+        append(
+                Stream.of(
+                                "IPv4",
+                                from,
+                                to,
+                                "0x" + HEX.toHexDigits(spi),
+                                "AES-GCM with 16 octet ICV [RFC4106]",
+                                "0x" + HEX.formatHex(key),
+                                "NULL",
+                                "")
+                        .collect(Collectors.joining("\",\"", "\"", "\"\n")));
+    }
+
+    private void append(String line) {
+        disk.execute(() -> write(line));
+    }
+
+    private void write(String line) {
+        try {
+            // A line that was cut off stays alone.
+            String start = failure == null ? "" : "\n";
+            SecretFile.write(channel, (start + line).getBytes(StandardCharsets.US_ASCII));
+            failure = null;
+        } catch (IOException e) {
+            if (failure == null) {
+                LOG.log(Level.WARNING, "keys are missing in " + file + ": " + e.getMessage());
+            }
+            failure = e.getMessage();
+        }
+    }
+
+    /** What an operator should not forget, in one line. */
+    public String warning() {
+        return "the keys of all connections are written to "
+                + file
+                + ": who has it can read what this host sends and receives"
+                + Optional.ofNullable(failure).map(why -> "; some are missing: " + why).orElse("");
+    }
+
+    /** Writes what is still to be written, unless the disk hangs. */
+    @Override
+    public void close() throws IOException {
+        disk.shutdown();
+        try {
+            disk.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        channel.close();
+    }
+}

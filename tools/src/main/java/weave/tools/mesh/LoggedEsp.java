@@ -1,0 +1,78 @@
+package weave.tools.mesh;
+
+import io.netty.util.NetUtil;
+import weave.core.fastdp.EspException;
+import weave.core.fastdp.EspKernel;
+import weave.core.fastdp.EspPath;
+
+/** Has the keys that a kernel encrypts by written down, and leaves the rest to that kernel. */
+public final class LoggedEsp implements EspKernel {
+    private final EspKernel kernel;
+    private final KeyLog log;
+
+    public LoggedEsp(EspKernel kernel, KeyLog log) {
+        this.kernel = kernel;
+        this.log = log;
+    }
+
+    @Override
+    public String trouble() {
+        return kernel.trouble();
+    }
+
+    @Override
+    public int receive(EspPath path, byte[] key) throws EspException {
+        int spi = kernel.receive(path, key);
+        log.esp(
+                NetUtil.intToIpAddress(path.remoteIp()),
+                NetUtil.intToIpAddress(path.localIp()),
+                spi,
+                key);
+        return spi;
+    }
+
+    @Override
+    public long arrived(EspPath path, int spi) throws EspException {
+        return kernel.arrived(path, spi);
+    }
+
+    @Override
+    public void stopReceiving(EspPath path, int spi) {
+        kernel.stopReceiving(path, spi);
+    }
+
+    @Override
+    public void send(EspPath path, int spi, byte[] key) throws EspException {
+        kernel.send(path, spi, key);
+        log.esp(
+                NetUtil.intToIpAddress(path.localIp()),
+                NetUtil.intToIpAddress(path.remoteIp()),
+                spi,
+                key);
+    }
+
+    @Override
+    public void stopSending(EspPath path, int spi) {
+        kernel.stopSending(path, spi);
+    }
+
+    @Override
+    public void close(EspPath path) {
+        kernel.close(path);
+    }
+
+    @Override
+    public void dropPredecessors() {
+        kernel.dropPredecessors();
+    }
+
+    @Override
+    public void look() {
+        kernel.look();
+    }
+
+    @Override
+    public void close() {
+        kernel.close();
+    }
+}

@@ -1,0 +1,137 @@
+package weave.tools.mesh;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import weave.gossip.crypto.Keyring;
+import weave.gossip.crypto.Password;
+import weave.gossip.mesh.MeshRouter;
+import weave.tools.daemon.Service;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.host.HostException;
+import weave.tools.support.http.Response;
+import weave.tools.support.http.Routes;
+
+/** Keeps the mesh's keyring in step with the configured passwords. */
+public final class PasswordService implements Service {
+    private final boolean isTransition;
+    private final List<Password> initial;
+    private final Optional<PasswordWatch> watch;
+    private MeshRouter mesh;
+
+    /**
+     * Reads the passwords. Call it before the daemon changes anything on the host.
+     *
+     * @throws HostException if the password file is unusable
+     */
+    public PasswordService(NodeConfig config) {
+        isTransition = config.passwords().isTransition();
+        watch = config.passwords().file().map(PasswordService::open);
+        initial =
+                watch.map(file -> file.current().passwords())
+                        .orElseGet(() -> Keyring.of(config.password()).passwords());
+    }
+
+    private static PasswordWatch open(Path path) {
+        try {
+            return new PasswordWatch(path);
+        } catch (IOException e) {
+            String hint =
+                    e.getCause() instanceof NoSuchFileException
+                            ? "; copy it from another host, or for a new mesh run: weave password"
+                                    + " generate"
+                            : "";
+            throw new HostException("--password-file: " + e.getMessage() + hint, e);
+        }
+    }
+
+    /** Gives the passwords to a mesh that has not started yet. */
+    public void protect(MeshRouter router, Executor loop) {
+        mesh = router;
+        use(initial);
+        watch.ifPresent(file -> file.onChange(next -> loop.execute(() -> use(next))));
+    }
+
+    private void use(List<Password> passwords) {
+        mesh.useKeyring(new Keyring(passwords, isTransition));
+    }
+
+    @Override
+    public String name() {
+        return "passwords";
+    }
+
+    @Override
+    public void begin() {
+        watch.ifPresent(PasswordWatch::start);
+    }
+
+    @Override
+    public void addRoutes(Routes routes) {
+        routes.add(
+                "GET",
+                "/password",
+                request -> {
+                    request.expect();
+                    String page = PasswordPage.of(mesh.keyringStatus());
+                    return CompletableFuture.completedStage(Response.text(Response.OK, page));
+                });
+    }
+
+    @Override
+    public List<Finding> findings() {
+        List<Finding> findings = new ArrayList<>();
+        watch.ifPresent(file -> {
+            file.failure().ifPresent(why -> findings.add(unusable(file.path(), why)));
+            if (file.current().isExposed()) {
+                findings.add(exposed(file.path()));
+            }
+        });
+        if (isTransition) {
+            findings.add(transition());
+        }
+        return findings;
+    }
+
+    private static Finding unusable(Path path, String why) {
+        return Finding.fail(
+                "PasswordFileUnusable",
+                path.toString(),
+                why + "; the previous passwords stay in use, and the daemon would not start again",
+                "repair the file");
+    }
+
+    private static Finding exposed(Path path) {
+        return Finding.warn(
+                "PasswordFileExposed",
+                path.toString(),
+                "every local user can read the passwords in " + path,
+                "chmod -R o= " + path);
+    }
+
+    private Finding transition() {
+        long unencrypted =
+                mesh.keyringStatus().neighbours().stream()
+                        .filter(peer -> peer.labels().isEmpty())
+                        .count();
+        return Finding.warn(
+                "EncryptionTransition",
+                "encryption",
+                "peers without a password are accepted; unencrypted connections: " + unencrypted,
+                unencrypted == 0
+                        ? "when every host has the password, remove --encryption-transition"
+                        : "give the password to the peers that `weave password status` shows as"
+                                + " unencrypted");
+    }
+
+    @Override
+    public void close() {
+        watch.ifPresent(PasswordWatch::close);
+    }
+}

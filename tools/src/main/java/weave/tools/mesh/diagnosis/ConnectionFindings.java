@@ -1,0 +1,182 @@
+package weave.tools.mesh.diagnosis;
+
+import io.netty.util.NetUtil;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import weave.core.fastdp.VxlanLayout;
+import weave.core.overlay.PathFault;
+import weave.core.peer.PeerName;
+import weave.gossip.mesh.MeshStatus;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.FindingReport;
+import weave.tools.daemon.findings.Reasons;
+import weave.tools.daemon.report.ReportBuilder;
+import weave.tools.daemon.report.StatusPage;
+
+/** The findings about this host's connections and targets, at one moment. Looks no name up. */
+final class ConnectionFindings {
+    /** The time of the next attempt would change the message at every attempt. */
+    private static final Pattern RETRY_TIME = Pattern.compile(", retry: \\d.*");
+
+    private static final String BOTH_WAYS = "through between the hosts, both ways";
+
+    private final MeshStatus mesh;
+    private final boolean isUplinkLossy;
+    private final Set<String> targets;
+    private final boolean hasNamedTarget;
+
+    /**
+     * @param isUplinkLossy whether this host's uplink loses traffic; then no firewall is blamed
+     */
+    ConnectionFindings(MeshStatus mesh, boolean isUplinkLossy) {
+        this.mesh = mesh;
+        this.isUplinkLossy = isUplinkLossy;
+        this.targets = new HashSet<>(mesh.targets());
+        this.hasNamedTarget = targets.stream().anyMatch(ConnectionFindings::isName);
+    }
+
+    /** At most one finding for each address. */
+    List<FindingReport> list() {
+        List<FindingReport> findings = new ArrayList<>();
+        Set<String> reported = new HashSet<>();
+        for (MeshStatus.Trouble trouble : mesh.troubles()) {
+            if (reported.add(trouble.address())) {
+                findings.add(entry(refused(trouble), PeerName.NONE, trouble.address()));
+            }
+        }
+        for (MeshStatus.Connection connection : mesh.connections()) {
+            Optional<Finding> finding = of(connection);
+            if (finding.isPresent() && reported.add(connection.address())) {
+                findings.add(entry(finding.get(), connection.remote(), connection.address()));
+            }
+        }
+        return findings;
+    }
+
+    private static FindingReport entry(Finding finding, PeerName peer, String address) {
+        String name = peer.equals(PeerName.NONE) ? "" : peer.toString();
+        return FindingReport.of(FindingReport.CONNECTION, finding, name, List.of(address));
+    }
+
+    /** A target's address is a name for as long as the lookup fails. */
+    private static Finding refused(MeshStatus.Trouble trouble) {
+        String remedy = "";
+        if (trouble.outbound() && isName(trouble.address())) {
+            remedy =
+                    "have this host's nameserver or /etc/hosts know it, or weave forget "
+                            + trouble.peer();
+        } else if (trouble.text().startsWith(MeshStatus.PASSWORD_QUESTION)) {
+            remedy = "give both hosts the same password, or weave forget the peer";
+        }
+        String message = trouble.address() + " is failed: " + trouble.text();
+        return Finding.warn(Reasons.PEER_NOT_CONNECTED, trouble.peer(), message, remedy);
+    }
+
+    private Optional<Finding> of(MeshStatus.Connection connection) {
+        return switch (connection.state()) {
+            case ESTABLISHED, PENDING -> live(connection);
+            case FAILED, RETRYING -> Optional.of(failed(connection));
+            case CONNECTING -> Optional.empty();
+        };
+    }
+
+    private Finding failed(MeshStatus.Connection target) {
+        String address = target.address();
+        String error = RETRY_TIME.matcher(target.info()).replaceFirst("");
+        return Finding.warn(
+                Reasons.CONNECTION_FAILED,
+                address,
+                address + " is " + target.state().text() + ": " + error,
+                "is weaved running there?"
+                        + given(address)
+                                .map(one -> " weave forget " + one + " if it is gone")
+                                .orElse(""));
+    }
+
+    /**
+     * The argument by which {@code weave forget} removes a target; empty if only discovery leads
+     * there. A target that was given by name can be forgotten by its address.
+     */
+    private Optional<String> given(String address) {
+        if (port(address) == mesh.port() && targets.contains(host(address))) {
+            return Optional.of(host(address));
+        }
+        return Optional.of(address).filter(_ -> hasNamedTarget || targets.contains(address));
+    }
+
+    private Optional<Finding> live(MeshStatus.Connection connection) {
+        PathFault fault = connection.overlay().fault();
+        boolean isPending = connection.state() == MeshStatus.State.PENDING;
+        String address = connection.address();
+        if (isUplinkLossy && (isPending || !fault.equals(PathFault.NONE))) {
+            return Optional.of(
+                    Finding.warn(
+                            Reasons.CONNECTION_LOSSY,
+                            address,
+                            address + " is " + connection.state().text() + " and misses datagrams",
+                            "fix this host's uplink loss first"));
+        }
+        return switch (fault.kind()) {
+            case NONE -> Optional.empty();
+            case BLOCKED_INBOUND -> blocked(connection, "in on this host");
+            case BLOCKED_OUTBOUND -> blocked(connection, "in on that host");
+            case BLOCKED_BOTH_WAYS -> blocked(connection, BOTH_WAYS);
+            case PREFERRED_OVERLAY_SILENT -> silent(connection);
+            case MTU_TOO_SMALL ->
+                    finding(
+                            Reasons.PATH_MTU_TOO_SMALL,
+                            connection,
+                            fault.advisedMtu() > 0
+                                    ? "weaved --mtu=" + fault.advisedMtu() + " on every host"
+                                    : "raise the path's MTU, or lower --mtu on every host");
+        };
+    }
+
+    private Optional<Finding> blocked(MeshStatus.Connection connection, String where) {
+        int port = meshPort(connection);
+        String remedy =
+                "let UDP " + port + " and " + (port + VxlanLayout.PORT_OFFSET) + " " + where;
+        return finding(Reasons.UDP_BLOCKED, connection, remedy);
+    }
+
+    private Optional<Finding> silent(MeshStatus.Connection connection) {
+        String protocol =
+                connection.attributes().containsKey("encrypted")
+                        ? "ESP (IP protocol 50)"
+                        : "UDP " + (meshPort(connection) + VxlanLayout.PORT_OFFSET);
+        String remedy = "for the fast datapath let " + protocol + " " + BOTH_WAYS;
+        return finding(Reasons.FAST_DATAPATH_BLOCKED, connection, remedy);
+    }
+
+    private static Optional<Finding> finding(
+            String reason, MeshStatus.Connection connection, String remedy) {
+        String state =
+                connection.state() == MeshStatus.State.PENDING
+                        ? "is pending: TCP passes, no datagram has yet"
+                        : StatusPage.details(ReportBuilder.connection(connection)).strip();
+        String address = connection.address();
+        return Optional.of(Finding.warn(reason, address, address + " " + state, remedy));
+    }
+
+    /** The port at which the neighbour receives; an inbound connection shows an ephemeral one. */
+    private int meshPort(MeshStatus.Connection connection) {
+        return connection.outbound() ? port(connection.address()) : mesh.port();
+    }
+
+    private static int port(String address) {
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    }
+
+    private static String host(String target) {
+        int colon = target.lastIndexOf(':');
+        return colon < 0 ? target : target.substring(0, colon);
+    }
+
+    private static boolean isName(String target) {
+        return !NetUtil.isValidIpV4Address(host(target));
+    }
+}

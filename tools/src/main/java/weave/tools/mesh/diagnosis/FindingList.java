@@ -1,0 +1,107 @@
+package weave.tools.mesh.diagnosis;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import weave.core.peer.PeerName;
+import weave.gossip.mesh.MeshStatus;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.FindingReport;
+import weave.tools.daemon.findings.Reasons;
+
+/** Merges the findings of all sources into one list, in which each problem appears once. */
+public final class FindingList {
+    private static final Comparator<FindingReport> BY_URGENCY =
+            Comparator.comparing((FindingReport finding) -> !finding.fails())
+                    .thenComparing(FindingReport::advises);
+
+    private FindingList() {}
+
+    /**
+     * Builds the list: failures, warnings, advisories; each in the order services, hosts,
+     * connections.
+     *
+     * @param ofServices what the daemon's services report
+     * @param mesh needs no peers and routes
+     * @param peerAt the peer that was last connected at an address
+     */
+    public static List<FindingReport> of(
+            boolean isReady,
+            List<FindingReport> ofServices,
+            MeshStatus mesh,
+            List<AbsentHosts.Host> absent,
+            Function<String, Optional<PeerName>> peerAt) {
+        List<FindingReport> all = new ArrayList<>();
+        if (!isReady && ofServices.stream().noneMatch(FindingReport::fails)) {
+            String daemon = FindingReport.DAEMON;
+            Finding starting = Finding.warn(Reasons.NOT_READY, daemon, "is not ready yet", "");
+            all.add(FindingReport.of(daemon, starting));
+        }
+        all.addAll(ofServices);
+        if (ofServices.stream()
+                .anyMatch(one -> one.fails() && one.reason().equals(Reasons.DUPLICATE_PEER_NAME))) {
+            // A clone reaches no host, and none of them is to blame.
+            all.sort(BY_URGENCY);
+            return List.copyOf(all);
+        }
+        boolean isUplinkLossy =
+                ofServices.stream().anyMatch(one -> one.reason().equals(Reasons.UPLINK_LOSS));
+        ConnectionFindings connections = new ConnectionFindings(mesh, isUplinkLossy);
+
+        // That an absent host accepts no connection is the same problem.
+        Map<PeerName, List<String>> targets = new HashMap<>();
+        absent.forEach(host -> targets.put(host.name(), new ArrayList<>()));
+        for (MeshStatus.Connection target : mesh.connections()) {
+            if (target.overlay() == null) {
+                peerAt.apply(target.address())
+                        .map(targets::get)
+                        .ifPresent(addresses -> addresses.add(target.address()));
+            }
+        }
+        Set<PeerName> refused = refusedByPassword(mesh, peerAt);
+        for (AbsentHosts.Host host : absent) {
+            all.add(unreachable(host, targets.get(host.name()), refused.contains(host.name())));
+        }
+        for (FindingReport finding : connections.list()) {
+            boolean isExplained =
+                    finding.reason().equals(Reasons.CONNECTION_FAILED)
+                            && peerAt.apply(finding.subject()).map(targets::get).isPresent();
+            if (!isExplained) {
+                all.add(finding);
+            }
+        }
+        all.sort(BY_URGENCY);
+        return List.copyOf(all);
+    }
+
+    private static Set<PeerName> refusedByPassword(
+            MeshStatus mesh, Function<String, Optional<PeerName>> peerAt) {
+        return mesh.troubles().stream()
+                .filter(trouble -> trouble.text().startsWith(MeshStatus.PASSWORD_QUESTION))
+                .map(trouble -> trouble.address() + (trouble.outbound() ? "" : ":" + mesh.port()))
+                .flatMap(address -> peerAt.apply(address).stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** A warning: this host works, and {@code weave check} is to succeed on it. */
+    private static FindingReport unreachable(
+            AbsentHosts.Host host, List<String> targets, boolean isRefused) {
+        String name = host.name().toString();
+        String remedy = isRefused ? "give both hosts the same password" : "start weaved there";
+        Finding finding =
+                Finding.warn(
+                        Reasons.HOST_UNREACHABLE,
+                        name,
+                        (host.nickName().isBlank() ? name : host.nickName()) + " is not reachable",
+                        host.ownsAddresses()
+                                ? remedy + "; if the host is gone for good: weave rmpeer " + name
+                                : remedy + ", unless the host is gone for good");
+        return FindingReport.of(FindingReport.HOST, finding, name, targets);
+    }
+}

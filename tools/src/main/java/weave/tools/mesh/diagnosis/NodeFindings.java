@@ -1,0 +1,104 @@
+package weave.tools.mesh.diagnosis;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import weave.core.peer.PeerName;
+import weave.gossip.ipam.IpamStatus;
+import weave.gossip.mesh.MeshRouter;
+import weave.gossip.topology.Peer;
+import weave.tools.daemon.Services;
+import weave.tools.daemon.findings.FindingReport;
+import weave.tools.support.http.Request;
+import weave.tools.support.http.Response;
+import weave.tools.support.http.Routes;
+import weave.tools.weaved.NodeParts;
+
+/**
+ * The daemon's list of findings. It is built when a reader requests it, so it costs nothing while
+ * there is none. Used on the control loop.
+ */
+public final class NodeFindings {
+    private final MeshRouter mesh;
+    private final Executor loop;
+    private final PeerName self;
+    private final Services services;
+    private final BooleanSupplier isReady;
+    private final NeighbourAddresses neighbours;
+    private final AbsentHosts absent;
+    private final DepartureChannel departures;
+
+    /**
+     * Joins a mesh that is about to start.
+     *
+     * @param addresses empty if address allocation is off
+     */
+    public NodeFindings(
+            NodeParts parts,
+            Services services,
+            BooleanSupplier isReady,
+            NeighbourAddresses neighbours,
+            Optional<Supplier<IpamStatus>> addresses) {
+        this.mesh = parts.mesh();
+        this.loop = parts.loop();
+        this.self = parts.name();
+        this.services = services;
+        this.isReady = isReady;
+        this.neighbours = neighbours;
+        this.absent =
+                new AbsentHosts(
+                        peer -> mesh.peers().find(peer).isPresent(),
+                        () -> addresses.map(ipam -> ipam.get().entries()).orElse(List.of()),
+                        parts.loop()::nanoTime);
+        this.departures = new DepartureChannel(absent::left);
+        departures.join(mesh::registerChannel);
+        mesh.onPeersRemoved(absent::lost);
+    }
+
+    public List<FindingReport> list() {
+        return FindingList.of(
+                isReady.getAsBoolean(),
+                services.findings(),
+                mesh.ownStatus(),
+                absent.list(),
+                neighbours::peerAt);
+    }
+
+    /** Notifies the other peers that this host leaves for good. */
+    public void announceReset() {
+        announce(self);
+    }
+
+    /** The same routes, in which a successful {@code weave rmpeer} clears the host's finding. */
+    public Routes observing(Routes routes) {
+        return new Routes(routes).add("DELETE", "/peer/{id}", request -> remove(routes, request));
+    }
+
+    private CompletionStage<Response> remove(Routes routes, Request request) {
+        return routes.answer(request)
+                .thenApply(response -> {
+                    if (response.status() == Response.OK) {
+                        loop.execute(
+                                () -> absent.find(request.part("id")).ifPresent(this::removed));
+                    }
+                    return response;
+                });
+    }
+
+    private void removed(PeerName host) {
+        absent.left(host, self);
+        announce(host);
+    }
+
+    private void announce(PeerName host) {
+        departures.announce(
+                host,
+                mesh.peers().all().stream()
+                        .map(Peer::name)
+                        .filter(peer -> !peer.equals(self))
+                        .toList());
+    }
+}

@@ -1,0 +1,184 @@
+package weave.tools.observe.page;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import weave.tools.support.http.Request;
+import weave.tools.support.http.Response;
+import weave.tools.support.http.Routes;
+
+/**
+ * The live page as browsers load it: a document, style sheets and scripts from the class path. They
+ * are read when somebody first asks for one. All bear one {@link #build}, so that a page that was
+ * loaded from an older daemon notices, and loads itself again.
+ */
+public final class PageFiles {
+    /** Where one looks first: what the daemon has at {@code /}. */
+    private static final String DOCUMENT = "index.html";
+
+    private static final String BUILD = "BUILD";
+
+    /** Where the names of all scripts go, so that browsers ask for them in one go. */
+    private static final String MODULES = "<!-- MODULES -->";
+
+    private static final int BUILD_LENGTH = 16;
+
+    /** Nothing from elsewhere, and no script in the document: names of strangers stay text. */
+    private static final Map<String, String> HEADERS =
+            Map.of(
+                    "content-security-policy",
+                    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
+                            + " connect-src 'self'; base-uri 'none'; form-action 'none';"
+                            + " frame-ancestors 'none'",
+                    "x-content-type-options",
+                    "nosniff",
+                    "referrer-policy",
+                    "no-referrer",
+                    "cache-control",
+                    "no-cache");
+
+    private static final Map<String, String> TYPES =
+            Map.of(
+                    "html", "text/html; charset=utf-8",
+                    "css", "text/css; charset=utf-8",
+                    "js", "text/javascript; charset=utf-8",
+                    "svg", "image/svg+xml");
+
+    /** Class paths have no folders to list. */
+    static final String[] NAMES = {
+        DOCUMENT,
+        "base.css",
+        "page.css",
+        "views.css",
+        "map.css",
+        "matrix.css",
+        "table.css",
+        "ways.css",
+        "icon.svg",
+        "address.js",
+        "dom.js",
+        "findings.js",
+        "health.js",
+        "host.js",
+        "layout.js",
+        "lines.js",
+        "list.js",
+        "main.js",
+        "map.js",
+        "matrix.js",
+        "mesh.js",
+        "model.js",
+        "names.js",
+        "news.js",
+        "relation.js",
+        "scale.js",
+        "search.js",
+        "store.js",
+        "stream.js",
+        "table.js",
+        "top.js",
+        "way.js",
+        "words.js"
+    };
+
+    private PageFiles() {}
+
+    /** What was read, once. */
+    private static final class Files {
+        private static final Map<String, byte[]> ALL = read();
+        private static final String ID = id(ALL);
+
+        static {
+            String scripts =
+                    ALL.keySet().stream()
+                            .filter(name -> name.endsWith(".js"))
+                            .map(name -> "<link rel=\"modulepreload\" href=\"/page/" + name + "\">")
+                            .collect(Collectors.joining("\n"));
+            String document = new String(ALL.get(DOCUMENT), StandardCharsets.UTF_8);
+            ALL.put(
+                    DOCUMENT,
+                    document.replace(MODULES, scripts)
+                            .replace(BUILD, ID)
+                            .getBytes(StandardCharsets.UTF_8));
+        }
+
+        private static Map<String, byte[]> read() {
+            Map<String, byte[]> files = new LinkedHashMap<>();
+            for (String name : NAMES) {
+                try (InputStream file = PageFiles.class.getResourceAsStream(name)) {
+                    files.put(name, file.readAllBytes());
+                } catch (IOException e) {
+                    throw new UncheckedIOException("cannot read " + name, e);
+                }
+            }
+            return files;
+        }
+
+        private static String id(Map<String, byte[]> files) {
+            try {
+                MessageDigest digest = MessageDigest.getInstance("SHA-256");
+                files.values().forEach(digest::update);
+                return HexFormat.of().formatHex(digest.digest()).substring(0, BUILD_LENGTH);
+            } catch (NoSuchAlgorithmException e) {
+                throw new AssertionError(e);
+            }
+        }
+    }
+
+    /** Another one whenever a file has changed; the page compares it with its own. */
+    public static String build() {
+        return Files.ID;
+    }
+
+    /** Adds {@code /page/<file>}. */
+    public static void addTo(Routes routes) {
+        routes.add(
+                "GET",
+                "/page/{file}",
+                request -> {
+                    request.expect();
+                    return done(file(request, request.part("file")));
+                });
+    }
+
+    /** Whether it is a browser that asks for {@code /}; programs get what they always got there. */
+    public static boolean isWanted(Request request) {
+        return request.header("accept").orElse("").contains("text/html");
+    }
+
+    /** The page itself. */
+    public static Response document(Request request) {
+        return file(request, DOCUMENT);
+    }
+
+    private static Response file(Request request, String name) {
+        byte[] content = Files.ALL.get(name);
+        if (content == null) {
+            return Response.refusal(Response.NOT_FOUND, "404 page not found");
+        }
+        String tag = '"' + build() + '"';
+        boolean isKnown = request.header("if-none-match").orElse("").contains(tag);
+        String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
+        Response response =
+                isKnown
+                        ? new Response(Response.NOT_MODIFIED, type, "")
+                        : new Response(Response.OK, type, content);
+        for (Map.Entry<String, String> header : HEADERS.entrySet()) {
+            response = response.with(header.getKey(), header.getValue());
+        }
+        return response.with("etag", tag);
+    }
+
+    private static CompletionStage<Response> done(Response response) {
+        return CompletableFuture.completedStage(response);
+    }
+}

@@ -1,0 +1,68 @@
+package weave.tools.policy;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Supplier;
+import weave.tools.support.metrics.MetricGroup;
+import weave.tools.support.metrics.Samples;
+import weave.tools.support.metrics.Series;
+
+/** What network policy does, in part under the names of Weave Net's controller. */
+public final class PolicyMetrics implements MetricGroup {
+    private static final Series BLOCKED =
+            Series.counter(
+                    "weavenpc_blocked_connections_total",
+                    "Packets that policy has kept from passing, by the port that they were for; 0"
+                            + " stands for the rest.",
+                    "protocol",
+                    "dport");
+    private static final Series ERRORS =
+            Series.gauge(
+                    "weavenpc_policy_enforcement_errors",
+                    "Whether policies are not in force as wished: 1, else 0.");
+    private static final Series POLICIES =
+            Series.gauge("weave_policies", "Network policies that are in force.");
+    private static final Series APPLIED =
+            Series.gauge(
+                    "weave_policy_apply_seconds",
+                    "How long it took to bring the last change into force.");
+
+    private final Supplier<Numbers> numbers;
+
+    /** The numbers at one moment. */
+    public record Numbers(
+            int policies,
+            boolean hasTrouble,
+            double appliedSeconds,
+            Map<DropWatch.Blocked, Long> blocked) {}
+
+    public PolicyMetrics(Supplier<Numbers> numbers) {
+        this.numbers = numbers;
+    }
+
+    @Override
+    public String title() {
+        return "Network policy";
+    }
+
+    @Override
+    public List<Series> series() {
+        return List.of(BLOCKED, ERRORS, POLICIES, APPLIED);
+    }
+
+    @Override
+    public void collect(Samples samples) {
+        Numbers now = numbers.get();
+        now.blocked()
+                .forEach((target, packets) ->
+                        samples.add(
+                                BLOCKED,
+                                packets,
+                                target.protocol().toLowerCase(Locale.ROOT),
+                                Integer.toString(target.port())));
+        samples.add(ERRORS, now.hasTrouble() ? 1 : 0);
+        samples.add(POLICIES, now.policies());
+        samples.add(APPLIED, now.appliedSeconds());
+    }
+}

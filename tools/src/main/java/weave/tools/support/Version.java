@@ -1,0 +1,20 @@
+package weave.tools.support;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+
+/** The version of these programs. */
+public final class Version {
+    private Version() {}
+
+    /** Such as {@code 1.2.3}. */
+    public static String current() {
+        try (InputStream resource = Version.class.getResourceAsStream("version.txt")) {
+            return new String(resource.readAllBytes(), StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

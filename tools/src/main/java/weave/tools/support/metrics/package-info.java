@@ -1,0 +1,2 @@
+/** Prometheus series, and the route that serves them. COLD. */
+package weave.tools.support.metrics;

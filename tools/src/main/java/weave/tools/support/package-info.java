@@ -1,0 +1,2 @@
+/** Utilities that know nothing about the daemon. COLD. */
+package weave.tools.support;

@@ -1,2 +1,0 @@
-/** Text comparison for several features. COLD. */
-package weave.tools.text;

@@ -1,0 +1,146 @@
+package weave.tools.weaved;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import weave.tools.daemon.Service;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.FindingReport;
+import weave.tools.docker.plugin.PluginSettings;
+import weave.tools.support.http.HttpAddress;
+
+/**
+ * Reports the security settings that the configuration leaves open, each with the line that closes
+ * it. A finding's subject is the flag, so that all nodes of a cluster share one event.
+ */
+final class HardeningService implements Service {
+    private static final Logger LOG = System.getLogger("weaved");
+
+    private final NodeConfig config;
+    private final Deployment deployment;
+
+    /** Where the operator sets the daemon's flags and password. */
+    private enum Deployment {
+        HOST(
+                "add the line %s to /etc/weave/weaved.conf and restart weaved",
+                "run weave password generate once, store the password in /etc/weave/passwords"
+                        + " (mode 600) on every host, add the line"
+                        + " --password-file=/etc/weave/passwords to /etc/weave/weaved.conf and"
+                        + " restart weaved"),
+        KUBERNETES(
+                "add %s to EXTRA_ARGS of the DaemonSet weave-net",
+                "store the output of weave password generate in the Secret weave-passwd, key"
+                        + " weave-passwd, and restart the DaemonSet weave-net"),
+        DOCKER_PLUGIN(
+                "add %s to the plugin's EXTRA_ARGS with docker plugin set",
+                "run weave password generate once, and set the plugin's WEAVE_PASSWORD to that"
+                        + " password on every host");
+
+        private final String flagRemedy;
+        private final String passwordRemedy;
+
+        Deployment(String flagRemedy, String passwordRemedy) {
+            this.flagRemedy = flagRemedy;
+            this.passwordRemedy = passwordRemedy;
+        }
+
+        static Deployment of(NodeConfig config) {
+            if (config.kubernetes().isPresent()) {
+                return KUBERNETES;
+            }
+            return config.plugin().filter(PluginSettings::isManaged).isPresent()
+                    ? DOCKER_PLUGIN
+                    : HOST;
+        }
+    }
+
+    HardeningService(NodeConfig config) {
+        this.config = config;
+        this.deployment = Deployment.of(config);
+    }
+
+    /** Also logs a missing password. The other settings are less urgent and stay out of the log. */
+    static HardeningService of(NodeConfig config) {
+        HardeningService hardening = new HardeningService(config);
+        if (!config.isEncrypted()) {
+            Finding finding = hardening.noPassword();
+            LOG.log(Level.WARNING, finding.message() + ": " + finding.remedy());
+        }
+        return hardening;
+    }
+
+    @Override
+    public String name() {
+        return FindingReport.HARDENING;
+    }
+
+    @Override
+    public List<Finding> findings() {
+        List<Finding> open = new ArrayList<>();
+        if (config.isPasswordEmpty()) {
+            open.add(
+                    Finding.warn(
+                            "PasswordEmpty",
+                            "--password",
+                            "--password or WEAVE_PASSWORD is given but empty, so it protects"
+                                    + " nothing",
+                            "give it its value, or remove it"));
+        }
+        if (!config.isEncrypted()) {
+            open.add(noPassword());
+        } else if (config.minProtocolVersion() == 1) {
+            open.add(
+                    missingFlag(
+                            "ProtocolVersion1Allowed",
+                            "--min-protocol-version=2",
+                            "protocol version 1 is accepted, which allows offline password"
+                                    + " guessing and downgrades"));
+        }
+        if (config.httpAddress() instanceof HttpAddress.Tcp tcp
+                && !config.control().isHttpReadOnly()) {
+            open.add(controlApiOpen(tcp));
+        }
+        if (!config.confinement().refusesPeers()) {
+            open.add(
+                    missingFlag(
+                            "ContainerPeersAllowed",
+                            "--refuse-container-peers",
+                            config.isEncrypted()
+                                    ? "containers can reach this host's mesh and tunnel ports"
+                                    : "containers can join the mesh through this host"));
+        }
+        return open;
+    }
+
+    private Finding noPassword() {
+        return Finding.warn(
+                "NoPassword",
+                "--password-file",
+                "no password is set, so traffic is unencrypted and any host can join the mesh",
+                deployment.passwordRemedy + "; for a running mesh see docs/operating/passwords.md");
+    }
+
+    private Finding controlApiOpen(HttpAddress.Tcp tcp) {
+        String clients;
+        if (!tcp.address().getAddress().isLoopbackAddress()) {
+            clients = "any client on the network";
+        } else if (deployment == Deployment.KUBERNETES) {
+            clients = "any local user or hostNetwork pod";
+        } else {
+            clients = "any local user";
+        }
+        return missingFlag(
+                "ControlApiOpen",
+                "--http-read-only",
+                clients + " can control this daemon through " + tcp);
+    }
+
+    private Finding missingFlag(String reason, String flag, String message) {
+        return Finding.warn(reason, flag, message, deployment.flagRemedy.replace("%s", flag));
+    }
+
+    @Override
+    public void close() {}
+}

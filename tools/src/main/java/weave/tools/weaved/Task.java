@@ -1,0 +1,11 @@
+package weave.tools.weaved;
+
+/** What {@code weaved} was started for. */
+public enum Task {
+    SHOW_HELP,
+    SHOW_VERSION,
+    REHEARSE,
+    SHOW_PEER_NAME,
+    RESET,
+    RUN
+}

@@ -1,0 +1,191 @@
+package weave.tools.workload;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import weave.gossip.ipam.Cidr;
+import weave.tools.daemon.Service;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.report.Report;
+import weave.tools.datapath.NodeDatapath;
+import weave.tools.docker.DockerClient;
+import weave.tools.host.BridgeType;
+import weave.tools.host.BridgeWatch;
+import weave.tools.host.firewall.Firewall;
+import weave.tools.ipam.IpamSettings;
+import weave.tools.support.http.HttpAddress;
+import weave.tools.support.http.Routes;
+import weave.tools.support.metrics.MetricsRoutes;
+import weave.tools.weaved.NodeParts;
+
+/** What the daemon does on its host beside moving frames: containers, exposed addresses, rules. */
+public final class AttachService implements Service {
+    /** The longest that the start waits for running containers to be identified. */
+    private static final Duration NOTING_MAX = Duration.ofSeconds(10);
+
+    private final String bridge;
+    private final BridgeType type;
+    private final DockerClient docker;
+    private final Firewall firewall;
+    private final Attendance attendance;
+    private final Attacher attacher;
+    private final Roster roster;
+    private final Exposures exposures;
+    private final Optional<BridgeWatch> bridgeWatch;
+    private Optional<HostWatch> watch = Optional.empty();
+
+    private AttachService(
+            NodeParts parts,
+            NodeDatapath datapath,
+            AddressPool pool,
+            NameRegistry names,
+            ContainerListener listener) {
+        NodeConfig config = parts.config();
+        this.bridge = config.bridge();
+        this.type = datapath.type();
+        this.bridgeWatch = parts.host().watch();
+        this.docker = parts.docker().orElse(null);
+        this.firewall = firewall(config);
+        if (config.ipam().filter(IpamSettings::showsCallers).isPresent()) {
+            firewall.showCallersTo(() -> pool.own().stream().map(Cidr::toString).toList());
+        }
+        ContainerFinder finder = new ContainerFinder(docker);
+        this.attendance = new Attendance(parts.store(), pool, listener);
+        this.attacher =
+                new Attacher(
+                        bridge,
+                        datapath.ports(),
+                        config.mtu(),
+                        finder,
+                        pool,
+                        attendance,
+                        names,
+                        listener);
+        this.roster = new Roster(bridge, finder);
+        this.exposures = new Exposures(bridge, parts.store(), pool, firewall, names);
+    }
+
+    /**
+     * Makes them.
+     *
+     * @param listener hears of containers
+     * @return empty if the host is left alone
+     */
+    public static Optional<AttachService> of(
+            NodeParts parts, AddressPool pool, NameRegistry names, ContainerListener listener) {
+        return parts.host()
+                .datapath()
+                .map(datapath -> new AttachService(parts, datapath, pool, names, listener));
+    }
+
+    @Override
+    public String name() {
+        return "containers";
+    }
+
+    /** Begins with what the last run left; the bridge is there. */
+    @Override
+    public void begin() {
+        HostWatch begun = HostWatch.start(exposures, attacher, attendance, docker);
+        watch = Optional.of(begun);
+        begun.awaitNoted(NOTING_MAX);
+    }
+
+    /** The rules that go with a configuration. */
+    public static Firewall firewall(NodeConfig config) {
+        return new Firewall(
+                config.bridge(),
+                controlPort(config.httpAddress()),
+                config.dockerBridge(),
+                config.port());
+    }
+
+    @Override
+    public void addNumbers(Routes routes) {
+        MetricsRoutes.addContainersTo(routes, new ContainerMetrics(roster::talkers));
+    }
+
+    @Override
+    public void addRoutes(Routes routes) {
+        AttachRoutes.addTo(routes, attacher, roster, exposures);
+    }
+
+    /** Who attaches containers. */
+    public Attacher attacher() {
+        return attacher;
+    }
+
+    /** The host's own addresses. */
+    public Exposures exposures() {
+        return exposures;
+    }
+
+    /** Whether somebody attached here, or the host itself, is called so or has such an address. */
+    public boolean isHere(String place) {
+        return roster.isHere(place);
+    }
+
+    @Override
+    public Report addTo(Report report) {
+        return report.withHost(
+                new HostReport(
+                        bridge,
+                        type.text(),
+                        attendance.present(),
+                        exposures.list().stream().map(AttachService::report).toList(),
+                        firewall.description()));
+    }
+
+    private static HostReport.Exposed report(Exposed one) {
+        return new HostReport.Exposed(one.cidr().toString(), one.masqueraded(), one.names());
+    }
+
+    /** What cuts containers off. */
+    @Override
+    public Optional<String> trouble() {
+        return bridgeWatch.flatMap(BridgeWatch::trouble);
+    }
+
+    @Override
+    public List<Finding> findings() {
+        return Stream.concat(withheld().stream(), missingRules().stream()).toList();
+    }
+
+    private Optional<Finding> missingRules() {
+        String remedy = "install or repair iptables; the daemon retries every 5 s";
+        return firewall.trouble()
+                .map(why -> Finding.warn("FirewallRulesMissing", "iptables", why, remedy));
+    }
+
+    private List<Finding> withheld() {
+        return exposures.refusals().entrySet().stream()
+                .map(one ->
+                        Finding.fail(
+                                "ExposeWithheld",
+                                one.getKey().addressText(),
+                                one.getKey() + " is not put back on the bridge: " + one.getValue(),
+                                "release it there, or weave hide "
+                                        + one.getKey()
+                                        + " and expose another"))
+                .toList();
+    }
+
+    /** Leaves everything as it is. */
+    @Override
+    public void close() {
+        watch.ifPresent(HostWatch::close);
+    }
+
+    private static int controlPort(HttpAddress address) {
+        if (address instanceof HttpAddress.Tcp tcp) {
+            InetAddress listening = tcp.address().getAddress();
+            if (listening.isLoopbackAddress() || listening.isAnyLocalAddress()) {
+                return tcp.address().getPort();
+            }
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,135 @@
+package weave.tools.workload;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import weave.gossip.ipam.Cidr;
+import weave.kernel.link.Link;
+import weave.kernel.link.VethEnd;
+import weave.linux.Errno;
+import weave.linux.LinuxException;
+import weave.tools.host.OwnLinks;
+import weave.tools.workload.AttachException.Kind;
+
+/**
+ * A container's plug on the switch as {@code weave attach} makes it.
+ *
+ * <pre>
+ *   container │ host
+ *       ethwe ─┼─ vethwepl1234 ─ bridge
+ * </pre>
+ */
+final class ContainerPlug {
+    private static final String NAME = "ethwe";
+
+    /** Looked for by {@code wait.c}. */
+    private static final String READY = "weave";
+
+    private final Container container;
+    private final HostEnds host;
+    private final int mtu;
+    private final ContainerInterface member;
+
+    /**
+     * @param mtu in bytes
+     */
+    ContainerPlug(Container container, HostEnds host, int mtu) {
+        this.container = container;
+        this.host = host;
+        this.mtu = mtu;
+        this.member = new ContainerInterface(container.namespace(), NAME);
+    }
+
+    /**
+     * Plugs the container in unless it is, and gives it those addresses that it has not.
+     *
+     * @param multicastRoute whether multicast that the container sends goes to the switch
+     * @return the addresses that it had not
+     * @throws LinuxException if the kernel refuses; all is then as before
+     */
+    List<Cidr> attach(List<Cidr> addresses, boolean multicastRoute) {
+        boolean isNew = plugIn();
+        List<Cidr> added = List.of();
+        try {
+            added =
+                    member.configure(
+                            new ContainerInterface.Settings(
+                                    addresses,
+                                    multicastRoute ? List.of(ContainerRoute.MULTICAST) : List.of(),
+                                    true));
+            host.awaitReady(port());
+            member.announce(added);
+            return added;
+        } catch (LinuxException refused) {
+            member.remove(added);
+            if (isNew) {
+                member.delete();
+            }
+            throw refused;
+        }
+    }
+
+    /** Has programs begin that wait in the container for all that belongs to its plug. */
+    void markReady() {
+        member.describe(READY);
+    }
+
+    /**
+     * Takes addresses away; without any left, the plug, too.
+     *
+     * @return whether that was so
+     */
+    boolean detach(Collection<Cidr> addresses) {
+        boolean isLast = member.remove(addresses).isEmpty();
+        if (isLast) {
+            member.delete();
+        }
+        return isLast;
+    }
+
+    List<Cidr> addresses() {
+        return member.addresses();
+    }
+
+    /** The index of the port on the switch. */
+    int port() {
+        return portIfThere().orElseThrow(() -> new LinuxException("find " + NAME, Errno.ENODEV));
+    }
+
+    /** The same; empty as long as the container is not plugged in. */
+    OptionalInt portIfThere() {
+        return member.find().stream().mapToInt(Link::peerIndex).findFirst();
+    }
+
+    /** Whether that was necessary. */
+    private boolean plugIn() {
+        Optional<Link> present = member.find();
+        if (present.isPresent()) {
+            if (!present.get().kind().equals("veth")) {
+                throw new AttachException(
+                        Kind.CONFLICT,
+                        container.asked() + " has an interface " + NAME + " that is not ours");
+            }
+            host.plugInAgain(present.get().peerIndex());
+            return false;
+        }
+        try {
+            host.plugIn(cable(container.linkId()));
+        } catch (LinuxException refused) {
+            if (refused.errno() != Errno.EEXIST) {
+                throw refused;
+            }
+            host.plugIn(cable(container.otherLinkId()));
+        }
+        return true;
+    }
+
+    private Cable cable(String id) {
+        return new Cable(
+                new VethEnd(OwnLinks.PORT_PREFIX + id),
+                new VethEnd(NAME).in(container.namespace()),
+                mtu,
+                true);
+    }
+}

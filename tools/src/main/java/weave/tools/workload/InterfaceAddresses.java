@@ -1,0 +1,59 @@
+package weave.tools.workload;
+
+import java.util.Collection;
+import java.util.List;
+import weave.gossip.ipam.Cidr;
+import weave.kernel.link.Addresses;
+import weave.kernel.link.Link;
+import weave.linux.Errno;
+import weave.linux.LinuxException;
+import weave.tools.host.InterfaceSettings;
+
+/**
+ * Adds and removes single addresses of an interface, in the namespace that the calling thread is
+ * in. A refusal by the kernel is a {@link LinuxException}.
+ */
+final class InterfaceAddresses {
+    private InterfaceAddresses() {}
+
+    static void add(Addresses addresses, Link link, Cidr cidr) {
+        if (!cidr.isIpv4()) {
+            // Docker switches IPv6 off in its containers, administrators do on hosts.
+            InterfaceSettings.withIpv6(link.name());
+        }
+        addresses.add(link, cidr.address(), cidr.prefixLength());
+    }
+
+    /**
+     * Removes those that it has, and no others: the first address of a subnet takes the later ones
+     * with it, unless the kernel is told otherwise.
+     *
+     * @return those that are left
+     */
+    static List<Cidr> remove(Addresses addresses, Link link, Collection<Cidr> unwanted) {
+        List<Cidr> before = ContainerInterface.of(addresses, link);
+        List<Cidr> wanted = before.stream().filter(cidr -> !unwanted.contains(cidr)).toList();
+        InterfaceSettings.keepingLaterAddresses(link.name());
+        for (Cidr cidr : before) {
+            if (unwanted.contains(cidr)) {
+                delete(addresses, link, cidr);
+            }
+        }
+        // Where settings of the kernel are read-only, they have gone all the same.
+        List<Cidr> left = ContainerInterface.of(addresses, link);
+        wanted.stream()
+                .filter(cidr -> !left.contains(cidr))
+                .forEach(cidr -> add(addresses, link, cidr));
+        return wanted;
+    }
+
+    private static void delete(Addresses addresses, Link link, Cidr cidr) {
+        try {
+            addresses.delete(link, cidr.address(), cidr.prefixLength());
+        } catch (LinuxException refused) {
+            if (refused.errno() != Errno.EADDRNOTAVAIL) {
+                throw refused;
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package weave.tools.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import weave.tools.weaved.Flags;
+
+class ManualPageTest {
+    @Test
+    void shouldDescribeEachCommandThatHelpNames() {
+        String page = ManualPage.of(WeaveCommand.commandLine(Map.of()).getCommandSpec(), 1);
+        assertTrue(page.startsWith(".TH WEAVE 1 \"\" \"weaved "), page);
+        WeaveCommand.commandLine(Map.of())
+                .getSubcommands()
+                .forEach((name, command) -> {
+                    boolean isHidden = command.getCommandSpec().usageMessage().hidden();
+                    String heading = ".SS \"weave " + name + "\"\n";
+                    assertEquals(!isHidden, page.contains(heading), name);
+                });
+        assertTrue(page.contains(".SS \"weave ipam check\"\n"), page);
+    }
+
+    @Test
+    void shouldDescribeTheFlagsOfTheDaemon() {
+        String page = ManualPage.of(Flags.spec(), 8);
+        assertTrue(page.contains("\n.TP\n.B \\-\\-peers=<peer>,...\nPeers to connect to"), page);
+        assertTrue(page.contains("\n  weaved \\-\\-peers=host1,host2 "), page);
+    }
+
+    /** A line that begins with a dot is a request, and a backslash begins one. */
+    @Test
+    void shouldHaveNoRequestsThatNobodyMeant() {
+        List<String> meant = List.of(".TH", ".SH", ".SS", ".PP", ".TP", ".B", ".nf", ".fi");
+        ManualPage.of(Flags.spec(), 8)
+                .lines()
+                .filter(line -> line.startsWith("."))
+                .forEach(line -> assertTrue(meant.contains(line.split(" ")[0]), line));
+    }
+}

@@ -1,0 +1,55 @@
+package weave.tools.docker.autoattach;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import weave.gossip.ipam.Cidr;
+import weave.tools.workload.AddressRequest;
+
+class WishTest {
+    @Test
+    void shouldReadWhatAttachTakes() {
+        assertEquals(new Wish(false, List.of()), Wish.parse("none"));
+        assertEquals(Wish.ANY, Wish.parse(""));
+        assertEquals(
+                new Wish(
+                        true,
+                        List.of(
+                                new AddressRequest.InDefaultSubnet(),
+                                new AddressRequest.InSubnet(Cidr.parse("10.2.1.0/24")),
+                                new AddressRequest.Given(Cidr.parse("10.2.1.5/24")))),
+                Wish.parse(" net:default net:10.2.1.0/24, ip:10.2.1.5/24"));
+    }
+
+    @Test
+    void shouldSayInOneLineWhatIsNoWish() {
+        for (String nonsense : List.of("10.2.1.5", "none 10.2.1.5/24", "net:10.0.0.0/31", "a\nb")) {
+            String message =
+                    assertThrows(IllegalArgumentException.class, () -> Wish.parse(nonsense))
+                            .getMessage();
+            assertTrue(message.startsWith("WEAVE_CIDR: "), message);
+        }
+    }
+
+    @Test
+    void shouldPreferTheEnvironmentAndTheContainer() throws Exception {
+        JsonNode bare = tree("{\"Env\":null,\"Labels\":null}");
+        JsonNode label = tree("{\"Env\":[\"WEAVE_CIDR\"],\"Labels\":{\"WEAVE_CIDR\":\"b\"}}");
+        JsonNode both = tree("{\"Env\":[\"WEAVE_CIDR=\"],\"Labels\":{\"WEAVE_CIDR\":\"c\"}}");
+        assertEquals(Optional.empty(), Wish.textIn(bare));
+        assertEquals(Optional.of("b"), Wish.textIn(bare, label));
+        assertEquals(Optional.of(""), Wish.textIn(both));
+        assertEquals(Optional.of(""), Wish.textIn(label, both));
+    }
+
+    private static JsonNode tree(String json) throws JsonProcessingException {
+        return new ObjectMapper().readTree(json);
+    }
+}

@@ -1,0 +1,94 @@
+package weave.tools.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.IpamInit;
+import weave.gossip.testkit.VirtualLoop;
+import weave.tools.ipam.AddressReclaim;
+
+class AllocatorReclaimTest {
+    private static final double ABSENCE_SECONDS = 21;
+
+    private final VirtualLoop loop = new VirtualLoop();
+    private final AddressMesh mesh = new AddressMesh(loop, new Random(1));
+    private final Machine one = new Machine(mesh, 1, "one");
+    private final Machine two = new Machine(mesh, 2, "two");
+    private final Machine three = new Machine(mesh, 3, "three");
+
+    @BeforeEach
+    void start() {
+        for (Machine machine : List.of(one, two, three)) {
+            start(machine);
+        }
+        loop.runSeconds(1);
+    }
+
+    private void start(Machine machine) {
+        machine.start(new IpamInit(IpamInit.Mode.SEED, 0, List.of(one.name, two.name, three.name)));
+    }
+
+    /** One finds out that three is away. */
+    private AddressReclaim lose() throws Exception {
+        three.die();
+        AddressReclaim heritage = one.heritage(Runnable::run);
+        assertFalse(heritage.isGone(three.name.toString()));
+        loop.runSeconds(ABSENCE_SECONDS);
+        assertTrue(heritage.isGone(three.name.toString()));
+        return heritage;
+    }
+
+    @Test
+    void shouldTakeOverWhatAPeerThatIsGoneHad() throws Exception {
+        long size = three.owned().stream().mapToLong(Cidr::size).sum();
+        AddressReclaim heritage = lose();
+
+        assertEquals(OptionalLong.of(size), heritage.takeOver(three.name.toString()));
+    }
+
+    @Test
+    void shouldLeaveWhatAPeerHasThatCameBackInTheMeantime() throws Exception {
+        AddressReclaim heritage = lose();
+        start(three);
+
+        assertEquals(OptionalLong.empty(), heritage.takeOver(three.name.toString()));
+    }
+
+    @Test
+    void shouldHandOutNothingOfWhatAnHeirHasByNow() throws Exception {
+        lose().takeOver(three.name.toString());
+        loop.runSeconds(1);
+        start(three);
+        CompletableFuture<Cidr> address = three.allocator().allocate("pod", Machine.UNIVERSE, true);
+        loop.runSeconds(1);
+
+        assertTrue(three.owned().stream().anyMatch(own -> contains(own, address.join())));
+        for (Machine other : List.of(one, two)) {
+            assertFalse(other.owned().stream().anyMatch(own -> contains(own, address.join())));
+        }
+    }
+
+    @Test
+    void shouldBelieveItsDiskWhenNobodyIsThere() {
+        List.of(one, two, three).forEach(Machine::die);
+        start(three);
+        CompletableFuture<Cidr> address = three.allocator().allocate("pod", Machine.UNIVERSE, true);
+
+        loop.runSeconds(1);
+        assertFalse(address.isDone());
+        loop.runSeconds(10);
+        assertTrue(address.isDone());
+    }
+
+    private static boolean contains(Cidr range, Cidr address) {
+        return range.range().contains(address.number());
+    }
+}

@@ -1,0 +1,256 @@
+package weave.tools.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import weave.tools.support.http.PrivateKeys;
+
+class ApiClientTest {
+    private static final Duration SHORT = Duration.ofMillis(300);
+
+    private static String name(JsonParser in) throws IOException {
+        in.nextToken();
+        return Fields.text(in, "name").orElse("none");
+    }
+
+    @Test
+    void shouldReadWhatComesInChunksOrWhole() throws IOException {
+        try (PlayedApi api =
+                PlayedApi.start((request, answer) -> {
+                    if (request.path().equals("/whole")) {
+                        answer.whole(200, "{\"name\":\"é\"}");
+                    } else {
+                        answer.begin().chunk("{\"na").chunk("me\":\"in chunks\"").chunk("}").end();
+                    }
+                })) {
+            ApiClient client = new ApiClient(api.access());
+
+            assertEquals("é", client.get("/whole", ApiClientTest::name));
+            assertEquals("in chunks", client.get("/chunks", ApiClientTest::name));
+            assertEquals("Bearer secret", api.asked().getFirst().headers().get("authorization"));
+        }
+    }
+
+    @Test
+    void shouldUnzipALongAnswer() throws IOException {
+        String name = "é".repeat(200_000);
+        String body = "{\"name\":\"" + name + "\"}";
+        PlayedApi.Player player =
+                (request, answer) -> {
+                    if (request.headers().containsKey("accept-encoding")) {
+                        answer.zipped(body);
+                    } else {
+                        answer.whole(200, body);
+                    }
+                };
+        try (PlayedApi api = PlayedApi.start(player)) {
+            ApiClient client = new ApiClient(api.access());
+
+            assertEquals(name, client.get("/", ApiClientTest::name));
+            assertEquals("gzip", api.asked().getFirst().headers().get("accept-encoding"));
+            // What goes on for minutes has to be read as it comes.
+            Duration patience = Duration.ofSeconds(10);
+            assertEquals(name, client.follow("/", patience, patience, ApiClientTest::name));
+            assertEquals(null, api.asked().getLast().headers().get("accept-encoding"));
+        }
+    }
+
+    @Test
+    void shouldSendWhatChangesSomething() throws IOException {
+        try (PlayedApi api =
+                PlayedApi.start((_, answer) -> answer.whole(201, "{\"name\":\"x\"}"))) {
+            String made =
+                    new ApiClient(api.access())
+                            .send(
+                                    "POST",
+                                    "/y",
+                                    "application/json",
+                                    "{\"é\":1}",
+                                    ApiClientTest::name);
+
+            assertEquals("x", made);
+            PlayedApi.Asked asked = api.asked().getFirst();
+            assertEquals(
+                    "POST /y {\"é\":1}", asked.method() + " " + asked.path() + " " + asked.body());
+            assertEquals("application/json", asked.headers().get("content-type"));
+        }
+    }
+
+    @Test
+    void shouldUseTheTokenThatTheFileHasNow(@TempDir Path folder) throws IOException {
+        Path token = folder.resolve("token");
+        try (PlayedApi api = PlayedApi.start((_, answer) -> answer.whole(200, "{}"))) {
+            ApiClient client = new ApiClient(api.access(Material.in(token)));
+            for (String each : List.of("first", "second\n")) {
+                Files.writeString(token, each);
+                client.get("/", ApiClientTest::name);
+            }
+            assertEquals(
+                    List.of("Bearer first", "Bearer second"),
+                    api.asked().stream().map(a -> a.headers().get("authorization")).toList());
+        }
+    }
+
+    @Test
+    void shouldSayInALineWhyItWasRefused() throws IOException {
+        try (PlayedApi api =
+                PlayedApi.start((request, answer) -> {
+                    boolean isOurs = request.path().equals("/status");
+                    answer.whole(
+                            isOurs ? 403 : 502,
+                            isOurs
+                                    ? "{\"kind\":\"Status\",\"message\":\"nodes is\\nforbidden\"}"
+                                    : "<html>no</html>");
+                })) {
+            ApiClient client = new ApiClient(api.access());
+
+            ApiException refused =
+                    assertThrows(
+                            ApiException.class, () -> client.get("/status", ApiClientTest::name));
+            assertEquals("the API server answers 403: nodes is forbidden", refused.getMessage());
+            assertEquals(403, refused.status());
+            assertEquals(
+                    "the API server answers 502: <html>no</html>",
+                    assertThrows(ApiException.class, () -> client.get("/", ApiClientTest::name))
+                            .getMessage());
+        }
+    }
+
+    @Test
+    void shouldGiveUpOnAServerThatFallsSilent() throws IOException {
+        try (PlayedApi api =
+                PlayedApi.start((_, answer) -> {
+                    answer.begin().chunk("{\"name\":");
+                    sleep(SHORT.multipliedBy(20));
+                })) {
+            IOException silent =
+                    assertThrows(
+                            IOException.class,
+                            () -> new ApiClient(api.access(), SHORT).get("/", ApiClientTest::name));
+            assertTrue(
+                    silent.getMessage().endsWith("does not go on answering"), silent.getMessage());
+        }
+    }
+
+    @Test
+    void shouldGiveUpOnAServerThatNeverComesToAnEnd() throws IOException {
+        try (PlayedApi api =
+                PlayedApi.start((_, answer) -> {
+                    for (answer.begin(); ; sleep(SHORT.dividedBy(10))) {
+                        answer.chunk(" ");
+                    }
+                })) {
+            assertThrows(
+                    IOException.class,
+                    () ->
+                            new ApiClient(api.access())
+                                    .follow(
+                                            "/",
+                                            SHORT,
+                                            SHORT.multipliedBy(2),
+                                            ApiClientTest::name));
+        }
+    }
+
+    @Test
+    void shouldRefuseWhatIsNoProperAnswer() throws IOException {
+        List<String> answers =
+                List.of(
+                        "SSH-2.0-x\r\n",
+                        "HTTP/1.1 200 OK\r\n",
+                        "HTTP/1.1 200 OK\r\nX: " + "y".repeat(70_000) + "\r\n\r\n",
+                        "HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n",
+                        "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{",
+                        "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nffffffff\r\n{}",
+                        "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n{}\r\n0\r\n\r\n",
+                        "HTTP/1.1 200 OK\r\n\r\n{\"a\":" + "[".repeat(1000),
+                        "HTTP/1.1 200 OK\r\n\r\n<html>");
+        for (String each : answers) {
+            try (PlayedApi api = PlayedApi.start((_, answer) -> answer.raw(each))) {
+                IOException refused =
+                        assertThrows(
+                                IOException.class,
+                                () -> new ApiClient(api.access()).get("/", ApiClientTest::name),
+                                each);
+                assertEquals(1, refused.getMessage().lines().count());
+            }
+        }
+    }
+
+    @Test
+    void shouldBelieveOnlyTheClustersAuthorities() throws IOException {
+        try (PlayedApi api = PlayedApi.start((_, answer) -> answer.whole(200, "{}"))) {
+            ClusterAccess right = api.access();
+            ClusterAccess wrong =
+                    new ClusterAccess(
+                            right.host(),
+                            right.port(),
+                            Material.of(ServerCertificate.make().certificate()),
+                            right.token(),
+                            Optional.empty());
+
+            IOException refused =
+                    assertThrows(
+                            IOException.class,
+                            () -> new ApiClient(wrong).get("/", ApiClientTest::name));
+
+            assertTrue(
+                    refused.getMessage().startsWith("no secure connection to the API server at "),
+                    refused.getMessage());
+            assertEquals(List.of(), api.asked());
+        }
+    }
+
+    @Test
+    void shouldFindTheServerAsPodsAreToldIt(@TempDir Path account) throws IOException {
+        Map<String, String> environment =
+                Map.of("KUBERNETES_SERVICE_HOST", "fd00::1", "KUBERNETES_SERVICE_PORT", "6443");
+
+        ClusterAccess access = ClusterAccess.ofPod(environment, account);
+
+        assertEquals("[fd00::1]:6443", access.toString());
+        assertTrue(
+                assertThrows(IOException.class, () -> access.authorities().read())
+                        .getMessage()
+                        .endsWith("ca.crt: no such file or directory"));
+        assertThrows(IOException.class, () -> ClusterAccess.ofPod(Map.of(), account));
+    }
+
+    @Test
+    void shouldReadKeysInBothForms() throws Exception {
+        byte[] usual = PlayedApi.ownCertificate().key();
+        byte[] expected = PrivateKeys.parse(usual).getEncoded();
+        // PKCS #8 of an RSA key is its PKCS #1 after 26 bytes.
+        byte[] inner = Arrays.copyOfRange(expected, 26, expected.length);
+
+        assertArrayEquals(
+                expected,
+                PrivateKeys.parse(ServerCertificate.pem("RSA PRIVATE KEY", inner)).getEncoded());
+        assertThrows(
+                GeneralSecurityException.class,
+                () -> PrivateKeys.parse("none".getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    static void sleep(Duration time) {
+        try {
+            Thread.sleep(time);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

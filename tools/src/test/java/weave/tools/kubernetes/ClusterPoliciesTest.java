@@ -1,0 +1,304 @@
+package weave.tools.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.tools.kubernetes.ApiObject.namespace;
+import static weave.tools.kubernetes.ApiObject.pod;
+import static weave.tools.kubernetes.ApiObject.policy;
+import static weave.tools.kubernetes.NodeWatchTest.until;
+import static weave.tools.kubernetes.PolicyStage.NAMESPACES;
+import static weave.tools.kubernetes.PolicyStage.PODS;
+import static weave.tools.kubernetes.PolicyStage.POLICIES;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import weave.core.policy.AddressPrefix;
+import weave.core.policy.Direction;
+import weave.core.policy.NamespacePolicy;
+import weave.core.policy.Protocol;
+import weave.core.policy.Selector;
+import weave.core.policy.Workload;
+import weave.tools.policy.PolicySource;
+import weave.tools.policy.Tenant;
+
+class ClusterPoliciesTest {
+    private static final ObjectWatch.Times TIMES =
+            new ObjectWatch.Times(
+                    Duration.ofSeconds(60),
+                    Duration.ofSeconds(20),
+                    Duration.ofMillis(10),
+                    Duration.ofMillis(50));
+
+    private static final String CLOSED = "{\"podSelector\":{},\"policyTypes\":[\"Ingress\"]}";
+
+    private final PolicyStage stage = new PolicyStage().with(NAMESPACES, namespace("shop"));
+
+    /** When it was told of changes. */
+    private final Queue<Long> changes = new ConcurrentLinkedQueue<>();
+
+    private ClusterPolicies follow(PlayedApi api) throws IOException {
+        ClusterPolicies policies = new ClusterPolicies(new ApiClient(api.access()), TIMES);
+        policies.begin(() -> changes.add(System.nanoTime()));
+        return policies;
+    }
+
+    private void untilTold() throws InterruptedException {
+        until(() -> !changes.isEmpty());
+        changes.clear();
+    }
+
+    private static AddressPrefix address(String text) {
+        return AddressPrefix.parse(text).orElseThrow();
+    }
+
+    private static Map<String, Workload> pods(PolicySource source) {
+        return source.now().workloads().stream()
+                .collect(Collectors.toMap(Workload::name, pod -> pod));
+    }
+
+    private static Map<String, NamespacePolicy> policies(PolicySource source) {
+        return source.now().policies().stream()
+                .collect(Collectors.toMap(NamespacePolicy::name, policy -> policy));
+    }
+
+    private static Tenant tenant(String who) {
+        return new Tenant(7, "container", who, List.of(address("10.32.0.77")));
+    }
+
+    @Test
+    void shouldKnowPodsNamespacesAndPoliciesWhenAllAreListed() throws Exception {
+        ApiObject first = pod("web-1", "10.32.0.1");
+        stage.with(
+                PODS,
+                first.with("/status/podIPs", "[{\"ip\":\"10.32.0.1\"},{\"ip\":\"fd00::1\"}]"),
+                pod("web-2", "10.32.0.2"),
+                pod("host", "192.0.2.11").with("/spec/hostNetwork", "true"),
+                pod("done", "10.32.0.1").with("/status/phase", "\"Succeeded\""),
+                pod("next", "10.32.0.3").with("/status", "{\"phase\":\"Pending\"}"));
+        stage.with(POLICIES, policy("closed", CLOSED));
+        try (PlayedApi api = PlayedApi.start(stage);
+                ClusterPolicies source = follow(api)) {
+            untilTold();
+            until(() -> source.trouble().isEmpty());
+            assertEquals(Set.of("web-1", "web-2"), pods(source).keySet());
+            Workload web = pods(source).get("web-1");
+            assertEquals("shop/web-1", web.fullName());
+            assertEquals("web", web.labels().get("app"));
+            assertEquals(List.of(address("10.32.0.1"), address("fd00::1")), web.addresses());
+            assertEquals(
+                    List.of(
+                            new Workload.NamedPort("mesh", Protocol.TCP, 15_001),
+                            new Workload.NamedPort("http", Protocol.TCP, 8080),
+                            new Workload.NamedPort("dns", Protocol.UDP, 53)),
+                    web.ports());
+            assertSame(web.labels(), pods(source).get("web-2").labels());
+            assertEquals(
+                    Map.of("shop", Map.of("kubernetes.io/metadata.name", "shop")),
+                    source.now().namespaces());
+            assertEquals(Set.of(Direction.INGRESS), policies(source).get("closed").directions());
+        }
+    }
+
+    @Test
+    void shouldLeaveOutPortsOfContainersThatRunBeforeTheOthers() throws Exception {
+        ApiObject pod = pod("web-1", "10.32.0.1");
+        String once = pod.json().at("/spec/initContainers").toString().replace("Always", "Never");
+        stage.with(PODS, pod.with("/spec/initContainers", once));
+        try (PlayedApi api = PlayedApi.start(stage);
+                ClusterPolicies source = follow(api)) {
+            untilTold();
+            assertEquals(
+                    List.of("http", "dns"),
+                    pods(source).get("web-1").ports().stream()
+                            .map(Workload.NamedPort::name)
+                            .toList());
+        }
+    }
+
+    @Test
+    void shouldFollowChangesOfEachKind() throws Exception {
+        stage.with(PODS, pod("web-1", "10.32.0.1")).with(POLICIES, policy("closed", CLOSED));
+        try (PlayedApi api = PlayedApi.start(stage);
+                ClusterPolicies source = follow(api)) {
+            untilTold();
+            PolicySource.Snapshot before = source.now();
+            stage.tell(PODS, "MODIFIED", pod("web-1", "10.32.0.5"));
+            until(() -> pods(source).get("web-1").addresses().contains(address("10.32.0.5")));
+            // An ended pod may change once more before the server has it leave the selection.
+            stage.tell(
+                    PODS,
+                    "MODIFIED",
+                    pod("web-1", "10.32.0.5").with("/status/phase", "\"Failed\""));
+            until(() -> pods(source).isEmpty());
+            stage.tell(
+                    NAMESPACES,
+                    "MODIFIED",
+                    namespace("shop").with("/metadata/labels", "{\"team\":\"a\"}"));
+            until(() -> "a".equals(source.now().namespaces().get("shop").get("team")));
+            assertEquals(
+                    "shop",
+                    source.now().namespaces().get("shop").get("kubernetes.io/metadata.name"));
+            stage.tell(POLICIES, "DELETED", policy("closed", CLOSED));
+            until(() -> policies(source).isEmpty());
+            assertEquals(1, before.workloads().size());
+            assertEquals(1, before.policies().size());
+        }
+    }
+
+    @Test
+    void shouldTellManyChangesTogether() throws Exception {
+        try (PlayedApi api = PlayedApi.start(stage);
+                ClusterPolicies source = follow(api)) {
+            untilTold();
+            for (int i = 0; i < 300; i++) {
+                stage.tell(PODS, "ADDED", pod("web-" + i, "10.32.1." + i % 250));
+            }
+            until(() -> source.now().workloads().size() == 300);
+            until(() -> !changes.isEmpty());
+            List<Long> told = List.copyOf(changes);
+            for (int i = 1; i < told.size(); i++) {
+                assertTrue(told.get(i) - told.get(i - 1) >= 20_000_000, told.toString());
+            }
+        }
+    }
+
+    @Test
+    void shouldIsolateWhomAPolicyMeansThatIsNotUnderstood() throws Exception {
+        String strange =
+                """
+                {"podSelector":{"matchLabels":{"app":"web"}},"policyTypes":["Ingress"],
+                 "ingress":[{"from":[{"serviceSelector":{}}]}]}
+                """;
+        stage.with(
+                POLICIES,
+                policy("closed", CLOSED),
+                policy("strange", strange),
+                policy("who", strange.replace("matchLabels", "matchAnnotations")),
+                policy("way", strange.replace("Ingress\"]", "Ingress\",\"Transit\"]")));
+        try (PlayedApi api = PlayedApi.start(stage);
+                ClusterPolicies source = follow(api)) {
+            untilTold();
+            assertEquals(Set.of("closed", "strange", "who", "way"), policies(source).keySet());
+            NamespacePolicy closed = policies(source).get("strange");
+            assertEquals(Map.of("app", "web"), closed.selector().labels());
+            assertEquals(Set.of(Direction.INGRESS), closed.directions());
+            assertTrue(closed.rules().isEmpty());
+            assertEquals(Selector.ALL, policies(source).get("who").selector());
+            assertEquals(Set.of(Direction.values()), policies(source).get("way").directions());
+            until(() -> source.trouble().orElse("").contains("shop/strange"));
+            assertTrue(source.trouble().get().endsWith("(and 2 more)"), source.trouble().get());
+            stage.tell(POLICIES, "MODIFIED", policy("strange", CLOSED));
+            until(() -> !source.trouble().orElse("").contains("shop/strange"));
+        }
+    }
+
+    @Test
+    void shouldKnowAPodByItsNameWhenItStarts() throws Exception {
+        stage.with(PODS, pod("web-1", "10.32.0.3").with("/status", "{\"phase\":\"Pending\"}"));
+        PlayedApi.Player player =
+                (request, answer) -> {
+                    if (request.path().equals("/api/v1/namespaces/shop/pods/web-2")) {
+                        answer.whole(200, pod("web-2", "10.32.0.4").toString());
+                    } else if (request.path().endsWith("/slow")) {
+                        ApiClientTest.sleep(Duration.ofSeconds(30));
+                    } else {
+                        stage.play(request, answer);
+                    }
+                };
+        try (PlayedApi api = PlayedApi.start(player);
+                ClusterPolicies source = follow(api)) {
+            untilTold();
+            int asked = api.asked().size();
+            Workload web = source.identify(tenant("shop/web-1")).orElseThrow();
+            assertEquals("web", web.labels().get("app"));
+            assertEquals(List.of(address("10.32.0.77")), web.addresses());
+            assertEquals(Optional.empty(), source.identify(tenant("")));
+            assertEquals(Optional.empty(), source.identify(tenant("shop/../nodes/n1")));
+            assertEquals(asked, api.asked().size(), "the server was asked in vain");
+            web = source.identify(tenant("shop/web-2")).orElseThrow();
+            assertEquals("shop/web-2", web.fullName());
+            assertEquals(List.of(address("10.32.0.77")), web.addresses());
+            assertEquals(Optional.empty(), source.identify(tenant("shop/nobody")));
+            long began = System.nanoTime();
+            assertEquals(Optional.empty(), source.identify(tenant("shop/slow")));
+            assertTrue(System.nanoTime() - began < 10_000_000_000L, "waited for ever");
+            asked = api.asked().size();
+            assertEquals(Optional.empty(), source.identify(tenant("shop/web-2")));
+            assertEquals(asked, api.asked().size(), "each pod waits for a server that is away");
+        }
+    }
+
+    @Test
+    void shouldListInPagesAndAsAWholeWhenTheServerHasForgottenThem() throws Exception {
+        for (int i = 0; i < 1200; i++) {
+            stage.with(PODS, pod("web-" + i, "10.32." + i / 250 + "." + i % 250));
+        }
+        for (boolean isForgotten : List.of(false, true)) {
+            PlayedApi.Player player =
+                    (request, answer) -> {
+                        if (isForgotten && request.path().contains("continue=%3D1000")) {
+                            answer.whole(
+                                    410, "{\"message\":\"the continue parameter is too old\"}");
+                        } else {
+                            stage.play(request, answer);
+                        }
+                    };
+            changes.clear();
+            try (PlayedApi api = PlayedApi.start(player);
+                    ClusterPolicies source = follow(api)) {
+                untilTold();
+                assertEquals(1200, source.now().workloads().size());
+                long pages =
+                        api.asked().stream()
+                                .filter(request -> request.place().equals(PODS))
+                                .filter(request -> request.path().contains("limit=500"))
+                                .count();
+                assertEquals(3, pages);
+            }
+        }
+    }
+
+    @Test
+    void shouldSayWhyNothingIsKnownWhenAListIsRefused() throws Exception {
+        PlayedApi.Player player =
+                (request, answer) -> {
+                    if (request.place().equals(POLICIES)) {
+                        answer.whole(403, "{\"message\":\"networkpolicies is forbidden\"}");
+                    } else {
+                        stage.play(request, answer);
+                    }
+                };
+        try (PlayedApi api = PlayedApi.start(player);
+                ClusterPolicies source = follow(api)) {
+            until(() -> source.trouble().orElse("").contains("networkpolicies is forbidden"));
+            assertSame(PolicySource.Snapshot.NOTHING, source.now());
+            assertTrue(changes.isEmpty());
+        }
+    }
+
+    @Test
+    void shouldAskForNothingThatTheAddOnHasNoRightTo() throws Exception {
+        Rights rights = Rights.in(Path.of("src/main/dist/share/kubernetes/weave.yaml"));
+        try (PlayedApi api = PlayedApi.start(stage);
+                ClusterPolicies source = follow(api)) {
+            untilTold();
+            source.identify(tenant("shop/nobody"));
+            until(() -> api.asked().stream().filter(PlayedApi.Asked::isWatch).count() == 5);
+            for (PlayedApi.Asked request : api.asked()) {
+                assertTrue(rights.allow(request), request.path());
+            }
+            assertFalse(api.asked().isEmpty());
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package weave.tools.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.tools.kubernetes.ApiObject.service;
+import static weave.tools.kubernetes.ApiObject.slice;
+import static weave.tools.kubernetes.NodeWatchTest.until;
+import static weave.tools.kubernetes.PolicyStage.SERVICES;
+import static weave.tools.kubernetes.PolicyStage.SLICES;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import weave.core.policy.Service;
+import weave.core.policy.Service.Backend;
+
+class ClusterServicesTest {
+    private final PolicyStage stage = new PolicyStage();
+
+    /** Like {@code 10.96.0.10 UDP/53} and {@code 10.32.0.1:5353}. */
+    private static Map<String, Set<String>> read(ClusterPolicies source) {
+        Map<String, Set<String>> services = new TreeMap<>();
+        for (Service one : source.now().services()) {
+            services.put(
+                    one.address() + " " + one.protocol() + "/" + one.port(),
+                    one.backends().stream()
+                            .map(ClusterServicesTest::text)
+                            .collect(Collectors.toSet()));
+        }
+        return services;
+    }
+
+    private static String text(Backend backend) {
+        return backend.address() + ":" + backend.port();
+    }
+
+    @Test
+    void shouldKnowWhoAnswersForEachAddressAndPort() throws Exception {
+        String endpoints =
+                """
+                [{"addresses":["10.32.0.1"],"conditions":{"ready":true}},
+                 {"addresses":["10.32.0.2"],"conditions":{}},
+                 {"addresses":["10.32.0.3"],
+                  "conditions":{"ready":false,"serving":true,"terminating":true}},
+                 {"addresses":["10.32.0.4"],"conditions":{"ready":false,"serving":false}}]
+                """;
+        stage.with(
+                SERVICES,
+                service("web")
+                        .with("/spec/clusterIPs", "[\"10.96.0.7\",\"fd96::7\"]")
+                        .with(
+                                "/status/loadBalancer",
+                                "{\"ingress\":[{\"ip\":\"203.0.113.1\",\"ipMode\":\"VIP\"},"
+                                        + "{\"ip\":\"203.0.113.2\",\"ipMode\":\"Proxy\"},"
+                                        + "{\"hostname\":\"lb.example.org\"}]}"),
+                service("headless")
+                        .with("/spec/clusterIPs", "[\"None\"]")
+                        .with("/spec/externalIPs", "[]"));
+        stage.with(
+                SLICES,
+                slice("web-1").with("/endpoints", endpoints),
+                slice("web-2").with("/endpoints", "[{\"addresses\":[\"fd32::1\"]}]"));
+        try (PlayedApi api = PlayedApi.start(stage);
+                ClusterPolicies source = new ClusterPolicies(new ApiClient(api.access()))) {
+            source.begin(() -> {});
+            until(source::isReady);
+            Set<String> web = Set.of("10.32.0.1:8080", "10.32.0.2:8080", "10.32.0.3:8080");
+            Set<String> dns = Set.of("10.32.0.1:53", "10.32.0.2:53", "10.32.0.3:53");
+            assertEquals(
+                    Map.of(
+                            "10.96.0.7 TCP/80", web,
+                            "10.96.0.7 UDP/53", dns,
+                            "198.51.100.7 TCP/80", web,
+                            "198.51.100.7 UDP/53", dns,
+                            "203.0.113.1 TCP/80", web,
+                            "203.0.113.1 UDP/53", dns,
+                            "fd96::7 TCP/80", Set.of("fd32::1:8080"),
+                            "fd96::7 UDP/53", Set.of("fd32::1:53")),
+                    read(source));
+            stage.tell(SLICES, "DELETED", slice("web-2"));
+            until(() -> read(source).get("fd96::7 TCP/80").isEmpty());
+            Rights rights = Rights.in(Path.of("src/main/dist/share/kubernetes/weave.yaml"));
+            for (PlayedApi.Asked request : api.asked()) {
+                assertTrue(rights.allow(request), request.path());
+            }
+        }
+    }
+}

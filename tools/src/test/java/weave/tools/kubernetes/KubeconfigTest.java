@@ -1,0 +1,135 @@
+package weave.tools.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KubeconfigTest {
+    /** As kubeadm writes it, with another cluster before it. */
+    private static final String USUAL =
+            """
+            apiVersion: v1
+            clusters:
+            - cluster:
+                server: https://192.0.2.1
+              name: other
+            - cluster:
+                certificate-authority-data: Q0E=
+                server: https://10.0.0.1:6443
+              name: kubernetes
+            contexts:
+            - context:
+                cluster: kubernetes
+                user: "weaved"
+              name: weaved@kubernetes
+            current-context: weaved@kubernetes  # this one
+            kind: Config
+            preferences: {}
+            users:
+            - name: weaved
+              user:
+                client-certificate: own.crt
+                client-key-data: S0VZ
+                token: 'abc'
+            """;
+
+    @TempDir private Path folder;
+
+    private ClusterAccess read(String text) throws IOException {
+        Path file = folder.resolve("config");
+        Files.writeString(file, text);
+        return ClusterAccess.ofFile(file);
+    }
+
+    private static String text(Material material) throws IOException {
+        return new String(material.read(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void shouldFollowTheCurrentContext() throws IOException {
+        Files.writeString(folder.resolve("own.crt"), "CERTIFICATE");
+
+        ClusterAccess access = read(USUAL);
+
+        assertEquals("10.0.0.1:6443", access.toString());
+        assertEquals("CA", text(access.authorities()));
+        assertEquals("abc", text(access.token().orElseThrow()));
+        assertEquals("CERTIFICATE", text(access.identity().orElseThrow().certificate()));
+        assertEquals("KEY", text(access.identity().orElseThrow().key()));
+    }
+
+    @Test
+    void shouldReadJsonToo() throws IOException {
+        ClusterAccess access =
+                read(
+                        """
+                        {"current-context": "c", "contexts": [{"name": "c", "context":
+                         {"cluster": "k", "user": "u"}}],
+                         "clusters": [{"name": "k", "cluster": {"server": "https://[fd00::1]",
+                         "certificate-authority": "/ca"}}],
+                         "users": [{"name": "u", "user": {"tokenFile": "/token"}}]}
+                        """);
+
+        assertEquals("[fd00::1]:443", access.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void shouldReadFilesAsWindowsSavesThem(String charset) throws IOException {
+        String json = new YAMLMapper().readTree(USUAL).toPrettyString().replace("  ", "\t");
+        Path file = folder.resolve("config");
+        for (String text : List.of(USUAL, json)) {
+            Files.writeString(
+                    file, "\uFEFF" + text.replace("\n", "\r\n"), Charset.forName(charset));
+
+            assertEquals("abc", text(ClusterAccess.ofFile(file).token().orElseThrow()));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'[',5000,nested deeper than 100 levels",
+        "'{a: ',5000,nested deeper than 100 levels",
+        "'- ',5000,nested deeper than 100 levels",
+        "'1',1100000,has more than 1 MB"
+    })
+    void shouldRefuseInALineWhenPastALimit(String part, int times, String complaint) {
+        IOException refused =
+                assertThrows(IOException.class, () -> read(USUAL + "x:\n  " + part.repeat(times)));
+
+        assertTrue(refused.getMessage().contains(complaint), refused.getMessage());
+        assertEquals(1, refused.getMessage().lines().count());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "':6443',':99999','port is no port'",
+        "'current-context: weaved@kubernetes','current-context: x','no \"x\" among its contexts'",
+        "'https://10.0.0.1:6443','http://10.0.0.1:80','no https://host:port'",
+        "'certificate-authority-data','x','no certificate-authority'",
+        "'client-key-data: S0VZ\n    token','x','neither a token nor a certificate'",
+        "'kind: Config','kind Config','no YAML around line 15'"
+    })
+    void shouldSayWhatIsWrongInALine(String part, String instead, String complaint) {
+        assertTrue(USUAL.contains(part), part);
+
+        IOException refused =
+                assertThrows(IOException.class, () -> read(USUAL.replace(part, instead)));
+
+        assertTrue(refused.getMessage().contains(complaint), refused.getMessage());
+        assertEquals(1, refused.getMessage().lines().count());
+    }
+}

@@ -1,0 +1,62 @@
+package weave.tools.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What the add-on's file lets the daemon do: its roles, as the API server reads them. */
+public record Rights(List<JsonNode> rules) {
+    private static final Pattern PATH =
+            Pattern.compile(
+                    "/api(?:s/([^/]+))?/v1(?:/namespaces/[^/]+)?/([a-z]+)(?:/([^/]+))?(/status)?");
+
+    public static Rights in(Path file) throws IOException {
+        List<JsonNode> rules = new ArrayList<>();
+        var documents =
+                new YAMLMapper().readerFor(JsonNode.class).<JsonNode>readValues(file.toFile());
+        while (documents.hasNext()) {
+            documents.next().path("rules").forEach(rules::add);
+        }
+        return new Rights(rules);
+    }
+
+    /** Whether a request is allowed. */
+    public boolean allow(PlayedApi.Asked request) {
+        Matcher path = PATH.matcher(request.place());
+        if (!path.matches()) {
+            return false;
+        }
+        String group = path.group(1) == null ? "" : path.group(1);
+        String resource = path.group(2) + (path.group(4) == null ? "" : path.group(4));
+        String name = path.group(3);
+        return rules.stream()
+                .anyMatch(rule ->
+                        has(rule, "apiGroups", group)
+                                && has(rule, "resources", resource)
+                                && has(rule, "verbs", verb(request, name))
+                                && (!rule.has("resourceNames")
+                                        || has(rule, "resourceNames", name)));
+    }
+
+    private static String verb(PlayedApi.Asked request, String name) {
+        return switch (request.method()) {
+            case "GET" -> request.isWatch() ? "watch" : name == null ? "list" : "get";
+            case "POST" -> "create";
+            default -> "patch";
+        };
+    }
+
+    private static boolean has(JsonNode rule, String field, String wanted) {
+        for (JsonNode each : rule.path(field)) {
+            if (each.asText().equals(wanted)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,101 @@
+package weave.tools.observe.page;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import weave.core.policy.AddressPrefix;
+import weave.core.policy.Workload;
+import weave.gossip.containers.Entry;
+import weave.gossip.dns.NameEntry;
+import weave.gossip.dns.RecordData;
+
+/** Who tells of containers, and what the page says of them. */
+class ContainersTest {
+    private static final String HOST1 = "container/" + SomeMesh.name(1) + "/";
+    private static final String HOST2 = "container/" + SomeMesh.name(2) + "/";
+    private static final String HOST3 = "container/" + SomeMesh.name(3) + "/";
+
+    private final SomeMesh mesh = new SomeMesh(4);
+
+    private Map<String, Object> tell() {
+        Map<String, Object> state = new TreeMap<>();
+        Containers.addTo(state, mesh.known());
+        return state;
+    }
+
+    private static Values.Container container(
+            String name, String namespace, String address, String... names) {
+        return new Values.Container(name, namespace, List.of(address), List.of(names), false);
+    }
+
+    @Test
+    void shouldKnowContainersByWhateverTellsOfThem() {
+        announce(1, "late", "found out later", "10.32.0.4");
+        announce(2, "c1", "box", "10.32.0.1");
+        mesh.here.add(new Known.Resident("weave:expose", "", List.of("10.32.0.9"), true));
+        mesh.here.add(new Known.Resident("p1", "default/web-1", List.of("10.32.0.2"), false));
+        mesh.here.add(new Known.Resident("late", "", List.of("10.32.0.4"), false));
+        name("c1", 2, "www", "10.32.0.1");
+        name("c1", 2, "box", "10.32.0.1");
+        name("of-weave-net", 3, "old", "10.32.0.3");
+        name("weave:extern", 3, "outside", "192.0.2.1");
+        assertEquals(
+                Map.of(
+                        HOST1 + "weave:expose",
+                        new Values.Container("", "", List.of("10.32.0.9"), List.of(), true),
+                        HOST1 + "p1",
+                        container("web-1", "default", "10.32.0.2"),
+                        HOST1 + "late",
+                        container("found out later", "", "10.32.0.4"),
+                        HOST2 + "c1",
+                        container("box", "", "10.32.0.1", "box.weave.local.", "www.weave.local."),
+                        HOST3 + "of-weave-net",
+                        container("of-weave-net", "", "10.32.0.3", "old.weave.local.")),
+                tell());
+    }
+
+    private void announce(int host, String ident, String name, String address) {
+        mesh.containers.put(
+                SomeMesh.name(host),
+                List.of(new Entry(ident, "", name, Map.of(), List.of(address))));
+    }
+
+    private void name(String ident, int host, String name, String address) {
+        mesh.names.add(
+                new NameEntry(
+                        ident,
+                        SomeMesh.name(host),
+                        RecordData.address(address).orElseThrow(),
+                        name + ".weave.local.",
+                        0,
+                        0));
+    }
+
+    /** The range is divided among four hosts. */
+    @Test
+    void shouldKnowThePodsOfAClusterByTheirAddresses() {
+        mesh.here.add(new Known.Resident("p1", "default/web-1", List.of("10.32.0.2"), false));
+        mesh.cluster.add(pod("web-1", "10.32.0.2"));
+        mesh.cluster.add(pod("web-2", "10.40.0.7"));
+        mesh.cluster.add(pod("outside", "192.0.2.7"));
+        assertEquals(
+                Map.of(
+                        HOST1 + "p1",
+                        container("web-1", "default", "10.32.0.2"),
+                        HOST3 + "default/web-2",
+                        container("web-2", "default", "10.40.0.7")),
+                tell());
+    }
+
+    private static Workload pod(String name, String address) {
+        return new Workload(
+                "default",
+                name,
+                Map.of(),
+                List.of(AddressPrefix.parse(address).orElseThrow()),
+                List.of());
+    }
+}

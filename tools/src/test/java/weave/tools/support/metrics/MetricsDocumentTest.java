@@ -1,0 +1,72 @@
+package weave.tools.support.metrics;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+import weave.tools.datapath.DataplaneMetrics;
+import weave.tools.workload.ContainerMetrics;
+
+/**
+ * Keeps docs/operating/metrics.md as the code has it. With {@code -Dmetrics.write=true} it writes
+ * the page anew.
+ */
+class MetricsDocumentTest {
+    private static final Path PAGE = Path.of("../docs/operating/metrics.md");
+
+    @Test
+    void shouldBeAsTheCodeHasIt() throws IOException {
+        String page = page();
+        if (Boolean.getBoolean("metrics.write")) {
+            Files.writeString(PAGE, page);
+        }
+        assertEquals(page, Files.readString(PAGE), "write it anew with -Dmetrics.write=true");
+    }
+
+    private static String page() {
+        StringBuilder page =
+                new StringBuilder(
+                        """
+                        # Metrics
+
+                        The daemon serves them at `/metrics`, in Prometheus' text format, at both
+                        of its HTTP addresses: `curl http://127.0.0.1:6782/metrics`. Series that
+                        Weave Net had keep their names and labels. This page is made from the code.
+                        """);
+        for (MetricGroup group : AllMetrics.GROUPS) {
+            page.append("\n## ").append(group.title()).append("\n\n");
+            if (group instanceof ContainerMetrics) {
+                page.append("On a page of their own, `" + ContainerMetrics.PATH);
+                page.append("`: they are many, and each container is looked into for them.\n\n");
+            }
+            page.append("| series | type | labels | |\n|---|---|---|---|\n");
+            group.series().forEach(series -> page.append(row(series)));
+        }
+        page.append("\n## Why frames are dropped\n\n");
+        page.append("Values of the label `reason` of `weave_dataplane_drops_total`:\n\n");
+        page.append("| reason | |\n|---|---|\n");
+        DataplaneMetrics.dropReasons()
+                .forEach((reason, help) ->
+                        page.append("| `")
+                                .append(reason)
+                                .append("` | ")
+                                .append(help)
+                                .append(" |\n"));
+        return page.toString();
+    }
+
+    private static String row(Series series) {
+        String labels =
+                String.join(
+                        ", ", series.labels().stream().map(label -> "`" + label + "`").toList());
+        return "| `%s` | %s | %s | %s |\n"
+                .formatted(
+                        series.name(),
+                        series.kind().name().toLowerCase(Locale.ROOT),
+                        labels,
+                        series.help());
+    }
+}
