@@ -322,6 +322,11 @@ public final class MeshRouter implements Mesh {
                 && (status.verifying() || (starting && connectionMaker.hasUnfailedPeer()));
     }
 
+    /** This peer's name. May be called on any thread. */
+    public PeerName name() {
+        return config.name();
+    }
+
     /** Whether a peer is connected to us. */
     public boolean isNeighbour(PeerName peer) {
         return neighbours.find(peer).isPresent();

@@ -7,17 +7,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import weave.gossip.store.StateStore;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
+import weave.tools.host.LocalSwitch;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
-import weave.tools.weaved.NodeParts;
 import weave.tools.workload.AddressPool;
-import weave.tools.workload.AttachService;
 import weave.tools.workload.ContainerListener;
+import weave.tools.workload.Exposures;
 import weave.tools.workload.HostEnds;
+import weave.tools.workload.HostReport;
 
 /**
  * The network of container runtimes, by CNI. It is off until {@code weave setup-cni} switches it
@@ -28,8 +30,11 @@ public final class CniService implements Service {
     private static final String KEY = "cni";
     private static final Duration BETWEEN_TRIES = Duration.ofSeconds(2);
 
-    private final NodeParts parts;
-    private final AttachService host;
+    private final LocalSwitch target;
+    private final StateStore store;
+    private final Exposures exposures;
+    private final boolean isKubernetesNode;
+    private final boolean hasLimits;
     private final AddressPool pool;
     private final PodNames pods;
     private final ContainerListener listener;
@@ -43,17 +48,23 @@ public final class CniService implements Service {
      * @param listener hears of containers
      */
     public CniService(
-            NodeParts parts,
-            AttachService host,
+            Optional<AnnotationLimits> limits,
+            boolean isKubernetesNode,
+            LocalSwitch target,
+            StateStore store,
+            Exposures exposures,
             AddressPool pool,
             PodNames pods,
             ContainerListener listener) {
-        this.parts = parts;
-        this.host = host;
+        this.hasLimits = limits.isPresent();
+        this.isKubernetesNode = isKubernetesNode;
+        this.target = target;
+        this.store = store;
+        this.exposures = exposures;
         this.pool = pool;
         this.pods = pods;
         this.listener = listener;
-        this.annotations = new AnnotationCheck(parts.config().confinement().annotations());
+        this.annotations = new AnnotationCheck(limits);
     }
 
     @Override
@@ -63,7 +74,7 @@ public final class CniService implements Service {
 
     @Override
     public void begin() {
-        if (parts.store().get(KEY).isPresent() && !isOpen()) {
+        if (store.get(KEY).isPresent() && !isOpen()) {
             LOG.log(Level.ERROR, "no container runtime is served yet: " + trouble);
             Thread.ofVirtual().name("weaved-cni-start").start(this::openAtLast);
         }
@@ -106,7 +117,7 @@ public final class CniService implements Service {
     private Response switchedOn() {
         try {
             open();
-            parts.store().put(KEY, new byte[] {1});
+            store.put(KEY, new byte[] {1});
             return Response.text(Response.OK, CniServer.SOCKET + "\n");
         } catch (IOException refused) {
             return Response.refusal(Response.INTERNAL_SERVER_ERROR, refused.getMessage());
@@ -117,30 +128,28 @@ public final class CniService implements Service {
         if (server.isPresent() || isClosed) {
             return;
         }
-        String bridge = parts.config().bridge();
-        HostEnds ports = new HostEnds(bridge, parts.host().datapath().orElseThrow().ports());
+        String bridge = target.bridge();
+        HostEnds ports = new HostEnds(bridge, target.ports());
         server =
                 Optional.of(
                         CniServer.listen(
-                                new CniServer.Switch(
-                                        bridge, ports, parts.config().mtu(), annotations),
+                                new CniServer.Switch(bridge, ports, target.mtu(), annotations),
                                 pool,
                                 pods,
-                                host.exposures(),
+                                exposures,
                                 listener));
         LOG.log(Level.INFO, "Container runtimes are served at " + CniServer.SOCKET);
     }
 
     @Override
     public Report addTo(Report report) {
-        return report.withHost(report.host().with(pods.all()));
+        return report.with(report.section(HostReport.class).orElseThrow().with(pods.all()));
     }
 
     @Override
     public List<Finding> findings() {
-        boolean hasPods =
-                parts.config().kubernetes().isPresent() || annotations.hasSeenAnnotations();
-        if (!hasPods || parts.config().confinement().annotations().isPresent()) {
+        boolean hasPods = isKubernetesNode || annotations.hasSeenAnnotations();
+        if (!hasPods || hasLimits) {
             return List.of();
         }
         return List.of(

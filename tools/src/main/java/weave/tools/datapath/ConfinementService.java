@@ -40,7 +40,7 @@ public final class ConfinementService implements Service {
      * @param closer stops the watch over the rules
      */
     static Optional<ConfinementService> open(NodeConfig config, Closer closer) {
-        if (!config.confinement().refusesPeers()) {
+        if (!config.refusesContainerPeers()) {
             remove(config.bridge()).forEach(line -> LOG.log(Level.WARNING, line));
             return Optional.empty();
         }

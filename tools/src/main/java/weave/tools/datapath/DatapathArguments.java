@@ -15,7 +15,7 @@ import weave.tools.datapath.uplink.UplinkSettings;
 import weave.tools.host.OdpNames;
 
 /** Checks the flags about the fast datapath. */
-public final class DatapathArguments {
+final class DatapathArguments {
     private static final int NAME_LENGTH_MAX = 15;
     private static final Duration ESP_REKEY_DEFAULT = Duration.ofHours(1);
     private static final Duration ESP_REKEY_MAX = Duration.ofHours(24);
@@ -34,7 +34,7 @@ public final class DatapathArguments {
      * @param bridge whose datapath it is
      * @throws UsageException if one of them is wrong
      */
-    public static DatapathSettings datapath(
+    static DatapathSettings datapath(
             DatapathOptions options, String bridge, Environment environment) {
         DatapathSettings.Choice choice = choice(options.datapath);
         boolean noFastdp = isOn(options.noFastdp, "WEAVE_NO_FASTDP", environment);

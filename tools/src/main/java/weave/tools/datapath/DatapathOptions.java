@@ -1,9 +1,12 @@
 package weave.tools.datapath;
 
 import picocli.CommandLine.Option;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.FlagGroup;
+import weave.tools.daemon.config.NodeConfig;
 
 /** The flags about the fast datapath, as they were given; {@code null} if not. */
-public final class DatapathOptions {
+public final class DatapathOptions implements FlagGroup<DatapathSettings> {
     @Option(
             names = "--datapath",
             paramLabel = "<which>",
@@ -80,4 +83,9 @@ public final class DatapathOptions {
             paramLabel = "<time>",
             description = "How old the keys of the encrypted fast datapath get, 10s to 24h. [1h]")
     String espRekey;
+
+    @Override
+    public DatapathSettings settings(NodeConfig node, Environment environment) {
+        return DatapathArguments.datapath(this, node.bridge(), environment);
+    }
 }

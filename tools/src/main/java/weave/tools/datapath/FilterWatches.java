@@ -5,7 +5,6 @@ import java.lang.System.Logger.Level;
 import java.util.Optional;
 import weave.kernel.vxlan.BridgeBypass;
 import weave.kernel.vxlan.VxlanDatapath;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.firewall.BridgeFilters;
 import weave.tools.host.firewall.FilterThread;
 import weave.tools.host.firewall.FilterWatch;
@@ -26,7 +25,7 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
     private static final String ON_BRIDGE = "containers stay on the bridge: ";
     private static final String THROUGH_IP = "VXLAN leaves through this host's IP: ";
 
-    static FilterWatches ofVxlan(NodeConfig config, VxlanDatapath vxlan) {
+    static FilterWatches ofVxlan(DatapathConfig config, VxlanDatapath vxlan) {
         FilterWatch bridge = watchBridge(config, vxlan);
         FilterWatch output =
                 new FilterWatch(new OutputFilters(), reason -> heedOutput(vxlan, reason));
@@ -40,16 +39,16 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
                 FilterThread.start(vxlan::lookForGuests, bridge, output));
     }
 
-    static FilterWatches ofBridge(NodeConfig config, BridgeBypass bypass) {
+    static FilterWatches ofBridge(DatapathConfig config, BridgeBypass bypass) {
         FilterWatch bridge = watchBridge(config, bypass);
         return new FilterWatches(
                 bridge, Optional.empty(), FilterThread.start(bypass::lookForGuests, bridge));
     }
 
-    private static FilterWatch watchBridge(NodeConfig config, BridgeBypass bypass) {
+    private static FilterWatch watchBridge(DatapathConfig config, BridgeBypass bypass) {
         FilterWatch bridge =
                 new FilterWatch(
-                        new BridgeFilters(config.bridge(), config.dockerBridge()),
+                        new BridgeFilters(config.bridge(), config.node().dockerBridge()),
                         reason -> heedBridge(bypass, reason));
         if (!bridge.reason().isEmpty()) {
             LOG.log(Level.INFO, ON_BRIDGE + bridge.reason());

@@ -5,7 +5,6 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import weave.core.engine.Limits;
 import weave.core.fastdp.KernelDatapath;
 import weave.core.fastdp.VxlanLayout;
@@ -17,11 +16,9 @@ import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.tools.daemon.Closer;
 import weave.tools.daemon.StartTrouble;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.BridgeWatch;
 import weave.tools.host.ContainerSwitch;
 import weave.tools.host.OwnLinks;
-import weave.tools.host.SwitchPorts;
 import weave.tools.host.WeaveBridge;
 
 /**
@@ -55,7 +52,7 @@ public record HostSide(
      * @throws weave.tools.host.HostException if the host is not as needed
      */
     public static HostSide open(
-            NodeConfig config, PeerName self, Closer closer, Consumer<String> onLost) {
+            DatapathConfig config, PeerName self, Closer closer, Consumer<String> onLost) {
         String tapName = WeaveBridge.tapName(config.bridge());
         Tuning tuning = config.tuning();
         Tap tap = closer.add(new Tap(tapName, tuning));
@@ -69,14 +66,15 @@ public record HostSide(
         }
         boolean isAdopted = Links.isThere(config.bridge());
         // Before the datapath: its VXLAN device is the first to listen.
-        Optional<ConfinementService> confinement = ConfinementService.open(config, closer);
+        Optional<ConfinementService> confinement = ConfinementService.open(config.node(), closer);
         if (confinement.isPresent() && !isAdopted) {
             closer.addUndoing(() -> ConfinementService.remove(config.bridge()));
         }
         ContainerSwitch bridge = NodeBridge.claim(config, self);
         closer.addUndoing(bridge::unclaim);
         NodeDatapath datapath = openDatapath(config, self, tapName, uplink, closer, bridge);
-        OwnLinks links = new OwnLinks(config.bridge(), config.port() + VxlanLayout.PORT_OFFSET);
+        OwnLinks links =
+                new OwnLinks(config.bridge(), config.node().port() + VxlanLayout.PORT_OFFSET);
         BridgeWatch watch =
                 closer.add(BridgeWatch.start(bridge, datapath.bridgePort(), links, onLost));
         return new HostSide(
@@ -104,7 +102,7 @@ public record HostSide(
     }
 
     private static NodeDatapath openDatapath(
-            NodeConfig config,
+            DatapathConfig config,
             PeerName self,
             String tap,
             NodeUplink uplink,
@@ -118,21 +116,8 @@ public record HostSide(
         LOG.log(Level.INFO, "Bridge type is " + datapath.type().text());
         closer.add(datapath.bypass());
         bridge.attach(datapath.bridgePort());
-        LOG.log(Level.INFO, "Bridge " + config.bridge() + ", MTU " + config.mtu());
+        LOG.log(Level.INFO, "Bridge " + config.bridge() + ", MTU " + config.node().mtu());
         return datapath;
-    }
-
-    /** The same with other ports of the switch, made of the present ones. */
-    public HostSide withPorts(UnaryOperator<SwitchPorts> other) {
-        return new HostSide(
-                tapName,
-                tap,
-                tuning,
-                uplink,
-                datapath.map(one -> one.withPorts(other.apply(one.ports()))),
-                watch,
-                confinement,
-                hasAdoptedBridge);
     }
 
     /** The transport for the mesh: with {@code --refuse-container-peers} it refuses containers. */

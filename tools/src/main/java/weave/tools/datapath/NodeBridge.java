@@ -8,7 +8,6 @@ import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.odp.OdpDatapath;
 import weave.linux.LinuxException;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.BridgeType;
 import weave.tools.host.ContainerSwitch;
 import weave.tools.host.HostException;
@@ -27,7 +26,7 @@ public final class NodeBridge {
      *
      * @throws HostException if what is there is of another type, or the kernel cannot do it
      */
-    static ContainerSwitch claim(NodeConfig config, PeerName self) {
+    static ContainerSwitch claim(DatapathConfig config, PeerName self) {
         boolean isBridged = config.datapath().bridged() || !isPossible(config);
         existing(config)
                 .filter(type -> type.isBridged() != isBridged)
@@ -35,12 +34,12 @@ public final class NodeBridge {
                     throw new HostException(mismatch(config, type));
                 });
         return isBridged
-                ? WeaveBridge.claim(config.bridge(), self, config.mtu())
-                : WeaveDatapath.claim(config.bridge(), self, config.mtu());
+                ? WeaveBridge.claim(config.bridge(), self, config.node().mtu())
+                : WeaveDatapath.claim(config.bridge(), self, config.node().mtu());
     }
 
     /** Whether this kernel can do without a bridge; told if not. */
-    private static boolean isPossible(NodeConfig config) {
+    private static boolean isPossible(DatapathConfig config) {
         String reason = NodeDatapath.reasonAgainstOdp(config);
         if (reason.isEmpty()) {
             return true;
@@ -55,7 +54,7 @@ public final class NodeBridge {
     }
 
     /** The type of what is there. */
-    private static Optional<BridgeType> existing(NodeConfig config) {
+    private static Optional<BridgeType> existing(DatapathConfig config) {
         try (Links links = new Links()) {
             Optional<Link> present = links.byName(config.bridge());
             if (present.isEmpty()) {
@@ -73,7 +72,7 @@ public final class NodeBridge {
     }
 
     /** As Weave Net says it, and what can be done. */
-    private static String mismatch(NodeConfig config, BridgeType existing) {
+    private static String mismatch(DatapathConfig config, BridgeType existing) {
         boolean isSleeve = config.datapath().choice() == DatapathSettings.Choice.SLEEVE;
         BridgeType bridged = isSleeve ? BridgeType.BRIDGE : BridgeType.BRIDGED_FASTDP;
         BridgeType requested = existing.isBridged() ? BridgeType.FASTDP : bridged;
@@ -91,7 +90,7 @@ public final class NodeBridge {
      * @param portPrefix what those are called
      * @throws LinuxException if the kernel refuses
      */
-    public static void removeDatapath(NodeConfig config, String portPrefix) {
+    public static void removeDatapath(DatapathConfig config, String portPrefix) {
         try (Links links = new Links()) {
             if (!WeaveDatapath.isThere(config.bridge())) {
                 return;

@@ -18,7 +18,6 @@ import weave.kernel.vxlan.VxlanConfig;
 import weave.kernel.vxlan.VxlanDatapath;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.BridgeType;
 import weave.tools.host.HostException;
 import weave.tools.host.InterfaceSettings;
@@ -53,7 +52,8 @@ public record NodeDatapath(
      * @param hasUplink whether user space goes past the kernel, which then carries nothing itself
      * @throws HostException if the operator wants what this kernel cannot do
      */
-    static NodeDatapath onBridge(NodeConfig config, PeerName self, String tap, boolean hasUplink) {
+    static NodeDatapath onBridge(
+            DatapathConfig config, PeerName self, String tap, boolean hasUplink) {
         DatapathSettings.Choice choice =
                 hasUplink ? DatapathSettings.Choice.XDP : config.datapath().choice();
         List<String> refusals = new ArrayList<>();
@@ -112,15 +112,16 @@ public record NodeDatapath(
      *
      * @throws HostException if the kernel refuses
      */
-    static NodeDatapath inPlaceOfBridge(NodeConfig config, String tap) {
+    static NodeDatapath inPlaceOfBridge(DatapathConfig config, String tap) {
         removeVxlan(config);
         // Its tunnels would be in the way.
         removeOdp(config);
         try {
-            openTap(tap, config.mtu());
+            openTap(tap, config.node().mtu());
             OdpDatapath odp =
                     new OdpDatapath(
-                            new OdpSettings(config.bridge(), tap, Optional.empty(), config.mtu()));
+                            new OdpSettings(
+                                    config.bridge(), tap, Optional.empty(), config.node().mtu()));
             return chosen(
                     new NodeDatapath(
                             Optional.of(odp),
@@ -149,9 +150,9 @@ public record NodeDatapath(
     }
 
     private static Optional<NodeDatapath> vxlan(
-            NodeConfig config, PeerName self, String tap, List<String> refusals) {
+            DatapathConfig config, PeerName self, String tap, List<String> refusals) {
         if (!isPortAbove(config)) {
-            refusals.add("no vxlan: there is no port above " + config.port());
+            refusals.add("no vxlan: there is no port above " + config.node().port());
             return Optional.empty();
         }
         try {
@@ -162,7 +163,7 @@ public record NodeDatapath(
                                     config.bridge(),
                                     tap,
                                     WeaveBridge.upcallTapName(config.bridge()),
-                                    config.port() + VxlanLayout.PORT_OFFSET));
+                                    config.node().port() + VxlanLayout.PORT_OFFSET));
             return Optional.of(
                     bridged(
                             Optional.of(vxlan),
@@ -176,12 +177,12 @@ public record NodeDatapath(
     }
 
     /** Whether there is one for VXLAN. */
-    static boolean isPortAbove(NodeConfig config) {
-        return config.port() < PORT_MAX;
+    static boolean isPortAbove(DatapathConfig config) {
+        return config.node().port() < PORT_MAX;
     }
 
     private static Optional<KernelDatapath> odp(
-            NodeConfig config, String tap, List<String> refusals) {
+            DatapathConfig config, String tap, List<String> refusals) {
         String reason = reasonAgainstOdp(config);
         if (!reason.isEmpty()) {
             refusals.add(reason);
@@ -189,14 +190,14 @@ public record NodeDatapath(
         }
         try {
             OdpNames names = OdpNames.of(config.bridge());
-            connect(names, tap, config.mtu());
+            connect(names, tap, config.node().mtu());
             return Optional.of(
                     new OdpDatapath(
                             new OdpSettings(
                                     config.datapath().odpName(),
                                     tap,
                                     Optional.of(names.datapathEnd()),
-                                    config.mtu())));
+                                    config.node().mtu())));
         } catch (LinuxException refused) {
             refusals.add("no odp: " + refused.getMessage());
             return Optional.empty();
@@ -204,9 +205,9 @@ public record NodeDatapath(
     }
 
     /** Why Open vSwitch cannot be used here; empty if it can. */
-    static String reasonAgainstOdp(NodeConfig config) {
+    static String reasonAgainstOdp(DatapathConfig config) {
         if (!isPortAbove(config)) {
-            return "no odp: there is no port above " + config.port();
+            return "no odp: there is no port above " + config.node().port();
         }
         return OdpDatapath.isSupported() ? "" : "no odp: the kernel has no Open vSwitch";
     }
@@ -234,11 +235,6 @@ public record NodeDatapath(
         }
     }
 
-    /** The same, into which containers are plugged in another way. */
-    NodeDatapath withPorts(SwitchPorts other) {
-        return new NodeDatapath(kernel, type, other, bridgePort, bypass);
-    }
-
     /** Which way frames go, and why, as status shows it; nothing where there is no choice. */
     public Map<String, String> ways() {
         return type.isBridged()
@@ -247,7 +243,7 @@ public record NodeDatapath(
     }
 
     /** What nobody tells any more would go on as it was. */
-    private static void removeVxlan(NodeConfig config) {
+    private static void removeVxlan(DatapathConfig config) {
         try {
             VxlanDatapath.remove(config.bridge());
         } catch (LinuxException refused) {
@@ -255,7 +251,7 @@ public record NodeDatapath(
         }
     }
 
-    private static void removeOdp(NodeConfig config) {
+    private static void removeOdp(DatapathConfig config) {
         try {
             takeOdpAway(config);
         } catch (LinuxException refused) {
@@ -269,7 +265,7 @@ public record NodeDatapath(
      *
      * @throws LinuxException if the kernel refuses
      */
-    static void silence(NodeConfig config) {
+    static void silence(DatapathConfig config) {
         VxlanDatapath.remove(config.bridge());
         takeOdpAway(config);
         if (WeaveDatapath.isThere(config.bridge())) {
@@ -282,13 +278,13 @@ public record NodeDatapath(
      *
      * @throws LinuxException if the kernel refuses
      */
-    public static void remove(NodeConfig config) {
+    public static void remove(DatapathConfig config) {
         SleeveBypass.remove(config.bridge());
         VxlanDatapath.remove(config.bridge());
         takeOdpAway(config);
     }
 
-    private static void takeOdpAway(NodeConfig config) {
+    private static void takeOdpAway(DatapathConfig config) {
         String name = config.datapath().odpName();
         try (Links links = new Links()) {
             // To ask the kernel would load its module where nobody needs it.

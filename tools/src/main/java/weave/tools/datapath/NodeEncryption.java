@@ -13,7 +13,6 @@ import weave.gossip.crypto.SecretBoxes;
 import weave.kernel.xfrm.XfrmTunnels;
 import weave.linux.LinuxException;
 import weave.tools.daemon.config.CipherChoice;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.HostException;
 import weave.tools.host.firewall.EspFirewall;
 import weave.tools.host.firewall.FirewallException;
@@ -25,18 +24,18 @@ public final class NodeEncryption {
     private NodeEncryption() {}
 
     /** What encrypts the frames that go by sleeve. */
-    public static NegotiatedFrameCiphers ciphers(NodeConfig config) {
-        if (!config.isEncrypted()) {
+    public static NegotiatedFrameCiphers ciphers(DatapathConfig config) {
+        if (!config.node().isEncrypted()) {
             LOG.log(Level.INFO, "Encryption: off, without a password");
             return NegotiatedFrameCiphers.unused();
         }
         SecretBoxes secretBoxes = SecretBoxes.suited();
         NegotiatedFrameCiphers ciphers =
-                config.frameCipher() == CipherChoice.SECRET_BOX
+                config.node().frameCipher() == CipherChoice.SECRET_BOX
                         ? NegotiatedFrameCiphers.secretBoxesOnly(secretBoxes)
                         : new NegotiatedFrameCiphers(secretBoxes, AesGcmFrameCiphers.suited());
         String note = "";
-        if (config.frameCipher() == CipherChoice.AUTO) {
+        if (config.node().frameCipher() == CipherChoice.AUTO) {
             ciphers = AegisFrameCiphers.ifAvailable().map(ciphers::with).orElse(ciphers);
             note =
                     AegisFrameCiphers.whyUnavailable()
@@ -53,9 +52,9 @@ public final class NodeEncryption {
      *
      * @throws HostException if the kernel refuses
      */
-    static void keepOrRemoveDatapath(NodeConfig config) {
+    static void keepOrRemoveDatapath(DatapathConfig config) {
         boolean wasEncrypted = XfrmTunnels.isLeft(XfrmTunnels.requestId(config.bridge()));
-        if (wasEncrypted != config.isEncrypted()) {
+        if (wasEncrypted != config.node().isEncrypted()) {
             removeDatapath(config);
         }
     }
@@ -65,7 +64,7 @@ public final class NodeEncryption {
      *
      * @throws HostException if the kernel refuses
      */
-    static void removeDatapath(NodeConfig config) {
+    static void removeDatapath(DatapathConfig config) {
         try {
             NodeDatapath.silence(config);
         } catch (LinuxException refused) {
@@ -80,8 +79,8 @@ public final class NodeEncryption {
      *
      * @return empty if nothing is encrypted
      */
-    public static Optional<EspKernel> open(NodeConfig config, EspFirewall rules) {
-        if (!config.isEncrypted()) {
+    public static Optional<EspKernel> open(DatapathConfig config, EspFirewall rules) {
+        if (!config.node().isEncrypted()) {
             clear(config);
             return Optional.empty();
         }
@@ -100,7 +99,7 @@ public final class NodeEncryption {
     }
 
     /** What a predecessor with a password has left would encrypt what nobody decrypts. */
-    public static void clear(NodeConfig config) {
+    public static void clear(DatapathConfig config) {
         remove(config.bridge())
                 .forEach(line -> LOG.log(Level.WARNING, "what encrypted before is left: " + line));
     }

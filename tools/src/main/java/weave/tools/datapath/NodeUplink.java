@@ -12,7 +12,6 @@ import weave.core.overlay.Overlay;
 import weave.gossip.mesh.ControlLoop;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.Services;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.report.ServiceReport;
 import weave.tools.datapath.uplink.HostUplink;
 import weave.tools.datapath.uplink.UplinkDevice;
@@ -37,7 +36,7 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
      *
      * @throws HostException if the operator wants what this host cannot do
      */
-    static NodeUplink open(NodeConfig config) {
+    static NodeUplink open(DatapathConfig config) {
         if (config.datapath().uplink().isEmpty()) {
             return none("");
         }
@@ -65,8 +64,8 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
                             HostUplink.open(
                                     device,
                                     settings,
-                                    config.host(),
-                                    config.port(),
+                                    config.node().host(),
+                                    config.node().port(),
                                     isForVxlan(config),
                                     config.tuning())),
                     "");
@@ -86,7 +85,7 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
     }
 
     /** Has status and {@code weave check} show what is wrong with it. */
-    public void addTo(Services services, NodeConfig config) {
+    public void addTo(Services services, DatapathConfig config) {
         if (uplink.isPresent()) {
             watch(services, "uplink", uplink.get()::trouble);
             watch(services, ServiceReport.UPLINK_LOSS, uplink.get()::loss);
@@ -122,7 +121,7 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
      * @param control runs what overlays tell the mesh
      */
     public List<Overlay> overlays(
-            NodeConfig config, Dataplane dataplane, Overlay sleeve, Executor control) {
+            DatapathConfig config, Dataplane dataplane, Overlay sleeve, Executor control) {
         if (uplink.isPresent()) {
             LOG.log(Level.INFO, "Uplink: fastdp: " + vxlan(config));
         }
@@ -130,14 +129,14 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
     }
 
     /** With whom frames go in VXLAN. */
-    private static String vxlan(NodeConfig config) {
+    private static String vxlan(DatapathConfig config) {
         if (!config.datapath().fastdp()) {
             return "off, as told";
         }
         if (!NodeDatapath.isPortAbove(config)) {
-            return "off, there is no port above " + config.port();
+            return "off, there is no port above " + config.node().port();
         }
-        if (!config.isEncrypted()) {
+        if (!config.node().isEncrypted()) {
             return "with hosts whose kernels carry theirs";
         }
         return (hasTrustedSubnets(config) ? "in trusted subnets alone" : "off")
@@ -145,24 +144,24 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
     }
 
     /** What reports tell of it; empty for nothing. On the control thread. */
-    public Map<String, Object> report(NodeConfig config) {
+    public Map<String, Object> report(DatapathConfig config) {
         return uplink.map(up -> UplinkReport.of(up.status(), vxlan(config)))
                 .orElse(reason.isEmpty() ? Map.of() : UplinkReport.absent(reason));
     }
 
     /** Whether VXLAN is user space's: the kernel carries nothing beside an uplink. */
-    public boolean takesVxlan(NodeConfig config) {
+    public boolean takesVxlan(DatapathConfig config) {
         return uplink.isPresent() && isForVxlan(config);
     }
 
-    private static boolean isForVxlan(NodeConfig config) {
+    private static boolean isForVxlan(DatapathConfig config) {
         return config.datapath().fastdp()
                 && NodeDatapath.isPortAbove(config)
-                && (!config.isEncrypted() || hasTrustedSubnets(config));
+                && (!config.node().isEncrypted() || hasTrustedSubnets(config));
     }
 
-    private static boolean hasTrustedSubnets(NodeConfig config) {
-        return !config.trustedSubnets().texts().isEmpty();
+    private static boolean hasTrustedSubnets(DatapathConfig config) {
+        return !config.node().trustedSubnets().texts().isEmpty();
     }
 
     /** For the queues of the dataplane, which are to be as many; empty for any number. */

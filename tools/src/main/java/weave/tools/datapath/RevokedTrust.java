@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.List;
 import weave.gossip.store.StateStore;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.HostException;
 import weave.tools.host.WeaveBridge;
 
@@ -27,9 +26,9 @@ public final class RevokedTrust {
      *
      * @throws HostException if the kernel refuses
      */
-    public static void enforce(NodeConfig config, StateStore store) {
-        List<String> now = new ArrayList<>(config.trustedSubnets().texts());
-        if (config.passwords().isTransition()) {
+    public static void enforce(DatapathConfig config, StateStore store) {
+        List<String> now = new ArrayList<>(config.node().trustedSubnets().texts());
+        if (config.node().passwords().isTransition()) {
             now.add(TRANSITION);
         }
         List<String> before =
@@ -40,7 +39,7 @@ public final class RevokedTrust {
         if (now.equals(before) || WeaveBridge.isAtWork(config.bridge())) {
             return;
         }
-        if (config.isEncrypted() && !now.containsAll(before)) {
+        if (config.node().isEncrypted() && !now.containsAll(before)) {
             NodeEncryption.removeDatapath(config);
         }
         store.putOrDefer(KEY, String.join("\n", now).getBytes(UTF_8));

@@ -6,7 +6,7 @@ import weave.core.tuning.Tuning;
 import weave.tools.daemon.config.Arguments;
 
 /** What each of the tuning flags accepts. */
-public final class TuningArguments {
+final class TuningArguments {
     private static final int SOCKET_BUFFER_LENGTH_MIN = 64 * 1024;
 
     /** The kernel doubles it, and counts in an int. */
@@ -20,7 +20,7 @@ public final class TuningArguments {
     /**
      * @throws weave.tools.daemon.config.UsageException if one of them is wrong
      */
-    public static Tuning tuning(TuningOptions options) {
+    static Tuning tuning(TuningOptions options) {
         Tuning.Builder tuning = Tuning.builder();
         if (!Arguments.isEmpty(options.batch)) {
             tuning.batch(Arguments.number("--batch", options.batch, 1, Tuning.BATCH_MAX));

@@ -1,9 +1,13 @@
 package weave.tools.datapath;
 
 import picocli.CommandLine.Option;
+import weave.core.tuning.Tuning;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.FlagGroup;
+import weave.tools.daemon.config.NodeConfig;
 
 /** The flags that say how to use the machine, as they were given; {@code null} if not. */
-public final class TuningOptions {
+public final class TuningOptions implements FlagGroup<Tuning> {
     @Option(
             names = "--batch",
             paramLabel = "<count>",
@@ -87,4 +91,9 @@ public final class TuningOptions {
                     "Whether ARP requests are answered on this host when the answer is known."
                             + " [on]")
     String arpAnswers;
+
+    @Override
+    public Tuning settings(NodeConfig node, Environment environment) {
+        return TuningArguments.tuning(this);
+    }
 }

@@ -11,7 +11,6 @@ import weave.kernel.vxlan.SleeveBypass;
 import weave.kernel.vxlan.VxlanDatapath;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfProgram;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.firewall.FilterWatch;
 
 /**
@@ -28,12 +27,12 @@ record WatchedBypass(
     private static final String NO_BYPASS = "--no-bypass";
 
     /** For Open vSwitch, which has no bypass. */
-    static WatchedBypass none(NodeConfig config) {
+    static WatchedBypass none(DatapathConfig config) {
         removeLeftovers(config);
         return off("");
     }
 
-    static WatchedBypass ofVxlan(NodeConfig config, VxlanDatapath vxlan) {
+    static WatchedBypass ofVxlan(DatapathConfig config, VxlanDatapath vxlan) {
         return config.datapath().bypass()
                 ? new WatchedBypass(
                         Optional.of(vxlan), Optional.of(FilterWatches.ofVxlan(config, vxlan)), "")
@@ -43,15 +42,15 @@ record WatchedBypass(
     /**
      * For a host on which user space carries all frames. A kernel that refuses only costs speed.
      */
-    static NodeBypass ofUserSpace(NodeConfig config, String tap) {
+    static NodeBypass ofUserSpace(DatapathConfig config, String tap) {
         if (!config.datapath().bypass()) {
             removeLeftovers(config);
             return off(NO_BYPASS);
         }
-        return new OnDemandBypass(() -> startSleeve(config, tap), config.timeScale());
+        return new OnDemandBypass(() -> startSleeve(config, tap), config.node().timeScale());
     }
 
-    private static WatchedBypass startSleeve(NodeConfig config, String tap) {
+    private static WatchedBypass startSleeve(DatapathConfig config, String tap) {
         try {
             SleeveBypass bypass = SleeveBypass.start(config.bridge(), tap);
             try {
@@ -71,7 +70,7 @@ record WatchedBypass(
         return new WatchedBypass(Optional.empty(), Optional.empty(), reason);
     }
 
-    private static void removeLeftovers(NodeConfig config) {
+    private static void removeLeftovers(DatapathConfig config) {
         try {
             SleeveBypass.remove(config.bridge());
         } catch (LinuxException refused) {

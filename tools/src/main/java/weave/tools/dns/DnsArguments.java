@@ -14,7 +14,7 @@ import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.Durations;
 
 /** What each of the flags about names accepts. */
-public final class DnsArguments {
+final class DnsArguments {
     private static final String DOMAIN = "--dns-domain";
     private static final String TIMEOUT = "--dns-fallback-timeout";
 
@@ -26,7 +26,7 @@ public final class DnsArguments {
     /**
      * @throws weave.tools.daemon.config.UsageException if one of them is wrong
      */
-    public static DnsConfig dns(DnsOptions options) {
+    static DnsConfig dns(DnsOptions options) {
         return new DnsConfig(
                 !options.noDns,
                 address(options.listenAddress),

@@ -3,9 +3,12 @@ package weave.tools.dns;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.FlagGroup;
+import weave.tools.daemon.config.NodeConfig;
 
 /** The flags about names, as they were given; {@code null} if not. */
-public final class DnsOptions {
+public final class DnsOptions implements FlagGroup<DnsConfig> {
     @Option(
             names = "--no-dns",
             arity = "0..1",
@@ -60,4 +63,9 @@ public final class DnsOptions {
             description =
                     "The file that names them; read again when it changes. [/etc/resolv.conf]")
     String resolvConf;
+
+    @Override
+    public DnsConfig settings(NodeConfig node, Environment environment) {
+        return DnsArguments.dns(this);
+    }
 }

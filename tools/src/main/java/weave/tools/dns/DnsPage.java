@@ -29,7 +29,7 @@ public final class DnsPage {
 
     /** A line for each live name; nothing if names are switched off. */
     public static String names(Report report) {
-        DnsReport dns = report.dns();
+        DnsReport dns = report.section(DnsReport.class).orElse(null);
         if (dns == null) {
             return "";
         }

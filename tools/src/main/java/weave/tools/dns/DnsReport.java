@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.List;
 import weave.gossip.dns.NameEntry;
 import weave.gossip.dns.Nameserver;
+import weave.tools.daemon.report.FindingLines;
+import weave.tools.daemon.report.ReportSection;
 
 /**
  * What the report says of names.
@@ -24,7 +26,17 @@ public record DnsReport(
         String address,
         @JsonProperty("TTL") int ttl,
         List<Entry> entries,
-        @JsonInclude(JsonInclude.Include.NON_NULL) List<OtherEntry> records) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) List<OtherEntry> records)
+        implements ReportSection {
+    @Override
+    public String key() {
+        return "DNS";
+    }
+
+    @Override
+    public String overview(FindingLines findings) {
+        return "\n" + DnsPage.overview(this);
+    }
 
     /** A name of an IPv4 address. */
     @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)

@@ -4,6 +4,8 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,15 +14,18 @@ import weave.gossip.dns.Nameserver;
 import weave.gossip.dns.server.DnsServer;
 import weave.gossip.dns.server.UpstreamServers;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.mesh.MeshRouter;
+import weave.gossip.mesh.NettyControlLoop;
+import weave.gossip.store.StateStore;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.StartTrouble;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.report.Report;
+import weave.tools.docker.DockerClient;
 import weave.tools.host.ContainerNetworks;
-import weave.tools.ipam.IpamSettings;
+import weave.tools.host.DockerBridge;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
-import weave.tools.weaved.NodeParts;
 import weave.tools.workload.ContainerListener;
 import weave.tools.workload.ContainerNames;
 import weave.tools.workload.Liveness;
@@ -30,58 +35,56 @@ import weave.tools.workload.NameRegistry;
 public final class DnsService implements Service {
     private static final Logger LOG = System.getLogger("weaved.dns");
     private static final long MILLIS_PER_SECOND = 1_000;
+    private static final int DNS_PORT = 53;
 
     private final Nameserver names;
     private final DnsConfig config;
     private final Liveness liveness;
     private final DnsClients clients;
+    private final String dockerBridge;
     private final List<String> gateways;
     private final NameRegistry registry;
     private final ContainerNames ofContainers;
 
     /** Empty before it begins, and if its address is taken. */
-    private Optional<DnsServer> server = Optional.empty();
+    private volatile Optional<DnsServer> server = Optional.empty();
 
     private Optional<String> trouble = Optional.empty();
 
-    private DnsService(Nameserver names, NodeParts parts) {
-        this.names = names;
-        this.config = parts.config().dns();
-        this.liveness = parts.liveness();
-        this.clients = clients(parts.config());
-        this.gateways = List.of(parts.config().dockerBridge(), parts.config().bridge());
-        this.registry = new NameserverRegistry(parts.loop(), names);
-        this.ofContainers = new ContainerNames(registry, parts.docker().orElse(null));
-    }
-
     /**
-     * Joins the names of a mesh that is about to start.
+     * Joins a mesh that is about to start.
      *
-     * @return empty if names are switched off
+     * @param range the allocation range, whose addresses may always query; empty without IPAM
      */
-    public static Optional<DnsService> join(NodeParts parts) {
-        DnsConfig config = parts.config().dns();
-        if (!config.enabled()) {
-            return Optional.empty();
-        }
-        Nameserver names =
+    public DnsService(
+            DnsConfig config,
+            NodeConfig node,
+            Optional<Cidr> range,
+            MeshRouter mesh,
+            NettyControlLoop loop,
+            StateStore store,
+            Liveness liveness,
+            Optional<DockerClient> docker) {
+        this.names =
                 new Nameserver(
-                        parts.name(),
+                        mesh.name(),
                         config.domain(),
                         config.ttlSeconds(),
-                        parts.loop(),
-                        peer -> parts.mesh().peers().find(peer).isPresent(),
+                        loop,
+                        peer -> mesh.peers().find(peer).isPresent(),
                         () -> System.currentTimeMillis() / MILLIS_PER_SECOND,
-                        new FileNameStore(parts.store(), parts.loop()));
-        names.join(parts.mesh());
-        return Optional.of(new DnsService(names, parts));
-    }
-
-    private static DnsClients clients(NodeConfig config) {
-        List<Cidr> always = new ArrayList<>(config.dns().allowed());
-        config.ipam().map(IpamSettings::range).ifPresent(always::add);
-        return new DnsClients(
-                new ContainerNetworks(config.bridge(), config.dockerBridge()), always);
+                        new FileNameStore(store, loop));
+        names.join(mesh);
+        this.config = config;
+        this.liveness = liveness;
+        List<Cidr> allowed = new ArrayList<>(config.allowed());
+        range.ifPresent(allowed::add);
+        this.clients =
+                new DnsClients(new ContainerNetworks(node.bridge(), node.dockerBridge()), allowed);
+        this.dockerBridge = node.dockerBridge();
+        this.gateways = List.of(node.dockerBridge(), node.bridge());
+        this.registry = new NameserverRegistry(loop, names);
+        this.ofContainers = new ContainerNames(registry, docker.orElse(null));
     }
 
     @Override
@@ -135,6 +138,23 @@ public final class DnsService implements Service {
         return names;
     }
 
+    /** The address for the resolv.conf of Docker's containers; empty if they cannot query here. */
+    public Optional<String> addressForContainers() {
+        InetAddress listening = config.address().getAddress();
+        if (server.isEmpty()
+                || config.address().getPort() != DNS_PORT
+                || listening.isLoopbackAddress()) {
+            return Optional.empty();
+        }
+        try {
+            return listening.isAnyLocalAddress()
+                    ? DockerBridge.address(dockerBridge)
+                    : Optional.of(listening.getHostAddress());
+        } catch (SocketException _) {
+            return Optional.empty();
+        }
+    }
+
     @Override
     public void addRoutes(Routes routes) {
         DnsRoutes.addTo(routes, names, address(), liveness);
@@ -154,7 +174,7 @@ public final class DnsService implements Service {
         List<String> upstream =
                 server.map(dns -> dns.upstream().stream().map(UpstreamServers::text).toList())
                         .orElse(List.of());
-        return report.withDns(DnsReport.of(names, address().orElse(""), upstream));
+        return report.with(DnsReport.of(names, address().orElse(""), upstream));
     }
 
     @Override

@@ -2,6 +2,7 @@ package weave.tools.ipam;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Optional;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.HostException;
 import weave.tools.host.RangeCheck;
@@ -17,9 +18,8 @@ public final class FreeRange {
      *
      * @throws HostException if they are not, and nobody has chosen them
      */
-    public static void require(NodeConfig config) {
-        config.ipam()
-                .flatMap(ipam ->
+    public static void require(Optional<IpamSettings> settings, NodeConfig config) {
+        settings.flatMap(ipam ->
                         RangeCheck.of(
                                 ipam.range(),
                                 config.bridge(),

@@ -9,7 +9,7 @@ import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.UsageException;
 
 /** What each of the flags about addresses accepts. */
-public final class IpamArguments {
+final class IpamArguments {
     private static final String RANGE = "--ipalloc-range";
     private static final String SUBNET = "--ipalloc-default-subnet";
     private static final String INIT = "--ipalloc-init";
@@ -21,7 +21,7 @@ public final class IpamArguments {
      * @return empty if no addresses are handed out
      * @throws UsageException if one of them is wrong
      */
-    public static Optional<IpamSettings> ipam(IpamOptions options) {
+    static Optional<IpamSettings> ipam(IpamOptions options) {
         boolean isOff = options.range != null && options.range.isBlank();
         if (isOff) {
             if (!Arguments.isEmpty(options.defaultSubnet)) {

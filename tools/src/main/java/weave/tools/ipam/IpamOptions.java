@@ -1,9 +1,13 @@
 package weave.tools.ipam;
 
+import java.util.Optional;
 import picocli.CommandLine.Option;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.FlagGroup;
+import weave.tools.daemon.config.NodeConfig;
 
 /** The flags about addresses, as they were given; {@code null} if not. */
-public final class IpamOptions {
+public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
     @Option(
             names = {"--ipalloc-range", "--iprange", "-iprange"},
             paramLabel = "<cidr>",
@@ -51,4 +55,9 @@ public final class IpamOptions {
             description = "The older form of --ipalloc-init=observer.",
             hidden = true)
     boolean observer;
+
+    @Override
+    public Optional<IpamSettings> settings(NodeConfig node, Environment environment) {
+        return IpamArguments.ipam(this);
+    }
 }

@@ -17,11 +17,8 @@ public final class IpamPage {
 
     private IpamPage() {}
 
-    /** The section of the overview; empty where address management is switched off. */
+    /** The section of the overview. */
     public static String overview(IpamReport ipam) {
-        if (ipam == null) {
-            return "";
-        }
         return """
 
                 Service: ipam
@@ -38,7 +35,7 @@ public final class IpamPage {
 
     /** A line for each peer that owns addresses, ours first; then what is wrong. */
     public static String ranges(Report report) {
-        IpamReport ipam = report.ipam();
+        IpamReport ipam = report.section(IpamReport.class).orElse(null);
         if (ipam == null) {
             return DISABLED;
         }

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import weave.gossip.ipam.IpamStatus;
+import weave.tools.daemon.report.FindingLines;
+import weave.tools.daemon.report.ReportSection;
 
 /**
  * Address management, named and ordered as Weave Net's report has it. What the original does not
@@ -29,7 +31,17 @@ public record IpamReport(
         List<String> pendingAllocates,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Waiting> waiting,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Conflict> conflicts,
-        @JsonInclude(JsonInclude.Include.NON_NULL) String trouble) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) String trouble)
+        implements ReportSection {
+    @Override
+    public String key() {
+        return "IPAM";
+    }
+
+    @Override
+    public String overview(FindingLines findings) {
+        return IpamPage.overview(this);
+    }
 
     /** An election. */
     @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)

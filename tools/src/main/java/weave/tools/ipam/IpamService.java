@@ -16,8 +16,11 @@ import weave.gossip.ipam.IpamConfig;
 import weave.gossip.ipam.IpamMesh;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.mesh.MeshRouter;
+import weave.gossip.mesh.NettyControlLoop;
+import weave.gossip.store.StateStore;
 import weave.gossip.topology.Peer;
 import weave.tools.daemon.Service;
+import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
 import weave.tools.mesh.ClusterPeers;
@@ -25,49 +28,53 @@ import weave.tools.mesh.IdentityService;
 import weave.tools.mesh.StartPeers;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
-import weave.tools.weaved.NodeParts;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.BridgeInventory;
 import weave.tools.workload.Identity;
+import weave.tools.workload.Liveness;
 
 /** The addresses of a node. */
 public final class IpamService implements Service {
-    private final NodeParts parts;
+    private final MeshRouter mesh;
+    private final NettyControlLoop loop;
+    private final StateStore store;
     private final IdentityService identity;
+    private final Liveness liveness;
+    private final UnaryOperator<String> names;
+    private final boolean isKubernetesNode;
     private final Ipam ipam;
     private final InventoryWatch watch;
-    private final UnaryOperator<String> names;
-
-    private IpamService(
-            NodeParts parts,
-            IpamSettings settings,
-            IdentityService identity,
-            UnaryOperator<String> names) {
-        this.parts = parts;
-        this.identity = identity;
-        this.names = names;
-        IpamConfig config = settings.config(parts.name(), parts.config().nickname());
-        BridgeInventory found =
-                parts.host().datapath().isPresent()
-                        ? BridgeInventory.read(parts.config().bridge())
-                        : BridgeInventory.EMPTY;
-        HostInventory inventory = new HostInventory(found.addresses(), isStateLost(parts));
-        this.ipam =
-                CompletableFuture.supplyAsync(() -> start(config, inventory), parts.loop()).join();
-        this.watch = new InventoryWatch(found, ipam.allocator(), parts.loop());
-    }
 
     /**
-     * Joins the addresses of a mesh that is about to start. Not on the loop: it waits.
+     * Joins a mesh that is about to start. Blocks, so it must not run on the control loop.
      *
-     * @param names puts what people call containers into texts
-     * @return empty if none are handed out
+     * @param found the addresses that are on the bridge and behind its ports
+     * @param hasAdoptedBridge whether the bridge existed before this start
+     * @param names replaces container ids in a text by the containers' names
      */
-    public static Optional<IpamService> join(
-            NodeParts parts, IdentityService identity, UnaryOperator<String> names) {
-        return parts.config()
-                .ipam()
-                .map(settings -> new IpamService(parts, settings, identity, names));
+    public IpamService(
+            IpamSettings settings,
+            NodeConfig node,
+            MeshRouter mesh,
+            NettyControlLoop loop,
+            StateStore store,
+            IdentityService identity,
+            Liveness liveness,
+            BridgeInventory found,
+            boolean hasAdoptedBridge,
+            UnaryOperator<String> names) {
+        this.mesh = mesh;
+        this.loop = loop;
+        this.store = store;
+        this.identity = identity;
+        this.liveness = liveness;
+        this.names = names;
+        this.isKubernetesNode = node.isKubernetesNode();
+        IpamConfig config = settings.config(mesh.name(), node.nickname());
+        HostInventory inventory =
+                new HostInventory(found.addresses(), isStateLost(hasAdoptedBridge));
+        this.ipam = CompletableFuture.supplyAsync(() -> start(config, inventory), loop).join();
+        this.watch = new InventoryWatch(found, ipam.allocator(), loop);
     }
 
     private Ipam start(IpamConfig config, HostInventory inventory) {
@@ -75,14 +82,11 @@ public final class IpamService implements Service {
                 Ipam.start(
                         config,
                         inventory,
-                        parts.loop(),
+                        loop,
                         new Reach(
-                                parts.mesh(),
-                                () -> isClusterKnown(parts),
-                                ClusterPeers.areThere(parts.store()),
-                                identity),
-                        new FileIpamStore(parts.store(), parts.loop()),
-                        parts.mesh()::registerChannel,
+                                mesh, this::isClusterKnown, ClusterPeers.areThere(store), identity),
+                        new FileIpamStore(store, loop),
+                        mesh::registerChannel,
                         new SecureRandom(),
                         Clock.systemUTC());
         started.allocator().nameHolders(ident -> names.apply(Identity.shown(ident)));
@@ -93,9 +97,8 @@ public final class IpamService implements Service {
      * Whether a router has run here whose state this one does not have. Every run writes its peers
      * down, after this is asked.
      */
-    private static boolean isStateLost(NodeParts parts) {
-        return parts.store().damage().isPresent()
-                || parts.host().hasAdoptedBridge() && !StartPeers.hasRun(parts.store());
+    private boolean isStateLost(boolean hasAdoptedBridge) {
+        return store.damage().isPresent() || hasAdoptedBridge && !StartPeers.hasRun(store);
     }
 
     @Override
@@ -110,15 +113,14 @@ public final class IpamService implements Service {
 
     /** Hands out addresses to threads that may wait. */
     public AddressPool pool() {
-        return new AllocatorPool(parts.loop(), ipam.allocator(), identity::allocationHold, names);
+        return new AllocatorPool(loop, ipam.allocator(), identity::allocationHold, names);
     }
 
     /** Takes over addresses from peers that are gone. */
-    public AddressReclaim heritage() {
-        MeshRouter mesh = parts.mesh();
+    public AddressReclaim reclaim() {
         return new AllocatorReclaim(
-                parts.loop(),
-                parts.loop()::nanoTime,
+                loop,
+                loop::nanoTime,
                 ipam.allocator(),
                 () -> mesh.peers().all().size() <= 1 && mesh.expectedPeerCount() > 0);
     }
@@ -130,17 +132,17 @@ public final class IpamService implements Service {
 
     @Override
     public void addRoutes(Routes routes) {
-        IpamRoutes.addTo(routes, ipam.allocator(), parts.liveness(), parts.loop());
+        IpamRoutes.addTo(routes, ipam.allocator(), liveness, loop);
     }
 
     @Override
     public List<MetricGroup> metrics() {
-        return List.of(new IpamMetrics(parts.name(), ipam.allocator()::status));
+        return List.of(new IpamMetrics(mesh.name(), ipam.allocator()::status));
     }
 
     @Override
     public Report addTo(Report report) {
-        return report.withIpam(IpamReport.of(ipam.allocator().status(), names));
+        return report.with(IpamReport.of(ipam.allocator().status(), names));
     }
 
     @Override
@@ -159,15 +161,15 @@ public final class IpamService implements Service {
     @Override
     public void close() {
         watch.close();
-        parts.loop().execute(ipam::stop);
+        loop.execute(ipam::stop);
     }
 
     /**
      * Whether all peers are given that are to come. A node that did not know the others yet would
      * divide the addresses with nobody, as would each of them.
      */
-    private static boolean isClusterKnown(NodeParts parts) {
-        return parts.config().kubernetes().isEmpty() || ClusterPeers.areKnown(parts.store());
+    private boolean isClusterKnown() {
+        return !isKubernetesNode || ClusterPeers.areKnown(store);
     }
 
     /** The mesh as those who agree on addresses see it. */

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.List;
+import weave.tools.daemon.report.FindingLines;
+import weave.tools.daemon.report.ReportSection;
 
 /**
  * The Kubernetes cluster that the daemon serves.
@@ -14,6 +16,24 @@ import java.util.List;
  */
 @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
 public record ClusterReport(
-        String node,
-        int nodes,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}
+        String node, int nodes, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings)
+        implements ReportSection {
+    @Override
+    public String key() {
+        return "Kubernetes";
+    }
+
+    @Override
+    public String overview(FindingLines findings) {
+        StringBuilder text = new StringBuilder("\n        Service: kubernetes\n");
+        text.append("           Node: ")
+                .append(node.isEmpty() ? "none of them" : node)
+                .append('\n');
+        text.append("          Nodes: ").append(nodes).append('\n');
+        for (String warning : warnings) {
+            text.append("        Warning: ").append(warning).append('\n');
+            text.append(findings.below("kubernetes", warning));
+        }
+        return text.toString();
+    }
+}

@@ -65,8 +65,8 @@ public final class ClusterSafeguards {
      * @return empty without the flag
      * @throws weave.tools.host.HostException if the API server's address is unknown
      */
-    public static Optional<ClusterSafeguards> of(NodeConfig config) {
-        return config.kubernetes()
+    public static Optional<ClusterSafeguards> of(KubernetesSettings cluster, NodeConfig config) {
+        return Optional.of(cluster)
                 .filter(KubernetesSettings::hasSafeguards)
                 .map(settings ->
                         new ClusterSafeguards(

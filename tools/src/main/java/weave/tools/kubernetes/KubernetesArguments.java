@@ -9,7 +9,7 @@ import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.UsageException;
 
 /** What each of the flags about Kubernetes accepts. */
-public final class KubernetesArguments {
+final class KubernetesArguments {
     private static final String FILE = "--kubeconfig";
     private static final String RECLAIM = "--reclaim-after";
 
@@ -19,7 +19,7 @@ public final class KubernetesArguments {
      * @return empty if no cluster is served
      * @throws UsageException if one of them is wrong
      */
-    public static Optional<KubernetesSettings> kubernetes(
+    static Optional<KubernetesSettings> kubernetes(
             KubernetesOptions options, Environment environment) {
         if (!options.isOn) {
             if (!Arguments.isEmpty(options.kubeconfig)) {

@@ -1,9 +1,13 @@
 package weave.tools.kubernetes;
 
+import java.util.Optional;
 import picocli.CommandLine.Option;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.FlagGroup;
+import weave.tools.daemon.config.NodeConfig;
 
 /** The flags about Kubernetes, as they were given. */
-public final class KubernetesOptions {
+public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSettings>> {
     @Option(
             names = "--kubernetes",
             arity = "0..1",
@@ -38,4 +42,9 @@ public final class KubernetesOptions {
                             + " recorded in the ConfigMap weave-net. Flags given here override"
                             + " them.")
     boolean hasSafeguards;
+
+    @Override
+    public Optional<KubernetesSettings> settings(NodeConfig node, Environment environment) {
+        return KubernetesArguments.kubernetes(this, environment);
+    }
 }

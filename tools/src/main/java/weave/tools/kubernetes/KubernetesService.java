@@ -9,7 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.mesh.MeshRouter;
+import weave.gossip.mesh.NettyControlLoop;
+import weave.gossip.store.StateStore;
 import weave.tools.daemon.Service;
+import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.FindingReport;
 import weave.tools.daemon.report.Report;
@@ -17,7 +21,6 @@ import weave.tools.host.HostException;
 import weave.tools.ipam.AddressReclaim;
 import weave.tools.mesh.ClusterPeers;
 import weave.tools.support.metrics.MetricGroup;
-import weave.tools.weaved.NodeParts;
 
 /**
  * The Kubernetes cluster whose node this host is. Its nodes are the daemon's peers. All of it is
@@ -34,55 +37,46 @@ public final class KubernetesService implements Service {
     private volatile Optional<ClusterNode> own = Optional.empty();
     private NodeWatch watch;
 
-    private KubernetesService(
-            NodeParts parts,
+    /**
+     * @param range the allocation range; empty without IPAM
+     * @param reclaim takes over the addresses of deleted nodes; empty without IPAM
+     * @param enforcesPolicy whether the cluster's network policies are enforced
+     * @param findings the daemon's list; called on the control loop
+     * @throws HostException if the API server's address is unknown
+     */
+    public KubernetesService(
             KubernetesSettings settings,
-            ApiClient api,
-            Optional<AddressReclaim> heritage,
+            NodeConfig node,
+            MeshRouter mesh,
+            NettyControlLoop loop,
+            StateStore store,
+            Optional<Cidr> range,
+            Optional<AddressReclaim> reclaim,
+            boolean enforcesPolicy,
             Supplier<List<FindingReport>> findings) {
         this.settings = settings;
-        this.peers = new ClusterPeers(parts.store(), parts.mesh(), parts.loop());
-        this.api = api;
-        this.safeguards = ClusterSafeguards.of(parts.config());
-        String self = parts.name().toString();
+        this.peers = new ClusterPeers(store, mesh, loop);
+        this.api = client(settings);
+        this.safeguards = ClusterSafeguards.of(settings, node);
+        String self = mesh.name().toString();
         NodeVoice voice = new NodeVoice(api, Clock.systemUTC());
-        this.events = new ClusterEvents(voice, findings, parts.loop());
+        this.events = new ClusterEvents(voice, findings, loop);
         this.duties =
                 new ClusterDuties(
                         voice,
-                        heritage.map(addresses ->
+                        reclaim.map(addresses ->
                                 new Reclaimer(api, self, addresses, settings.reclaimAfter())),
-                        () -> look(parts));
+                        () -> checkSettings(range, enforcesPolicy));
     }
 
     /** Compares the daemon's settings with the cluster's. */
-    private List<Finding> look(NodeParts parts) throws IOException {
+    private List<Finding> checkSettings(Optional<Cidr> range, boolean enforcesPolicy)
+            throws IOException {
         // Before the reclaimer, which would recreate a deleted ConfigMap without the record.
         safeguards.ifPresent(ClusterSafeguards::refresh);
-        if (parts.config().ipam().isEmpty()) {
-            return List.of();
-        }
-        Cidr range = parts.config().ipam().get().range();
-        return new ClusterCheckup(api, range, parts.config().policy().ofCluster()).look();
-    }
-
-    /**
-     * Makes it.
-     *
-     * @param heritage the addresses of nodes that are gone; empty if none are handed out
-     * @param findings the daemon's list; called on the control loop
-     * @return empty if no cluster is served
-     * @throws HostException if nobody says where the API server is
-     */
-    public static Optional<KubernetesService> of(
-            NodeParts parts,
-            Optional<AddressReclaim> heritage,
-            Supplier<List<FindingReport>> findings) {
-        return parts.config()
-                .kubernetes()
-                .map(settings ->
-                        new KubernetesService(
-                                parts, settings, client(settings), heritage, findings));
+        return range.isEmpty()
+                ? List.of()
+                : new ClusterCheckup(api, range.get(), enforcesPolicy).look();
     }
 
     /**
@@ -136,7 +130,7 @@ public final class KubernetesService implements Service {
 
     @Override
     public Report addTo(Report report) {
-        return report.withKubernetes(
+        return report.with(
                 new ClusterReport(
                         own.map(ClusterNode::name).orElse(""),
                         nodes.size(),

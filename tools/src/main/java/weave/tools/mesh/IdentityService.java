@@ -6,24 +6,24 @@ import java.util.Optional;
 import weave.gossip.mesh.IdentityStatus;
 import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.Service;
+import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Reasons;
-import weave.tools.weaved.NodeParts;
 
 /** Reports whether another running host has this peer's name. */
 public final class IdentityService implements Service {
     private final MeshRouter mesh;
     private final String remedy;
 
-    public IdentityService(NodeParts parts) {
-        this.mesh = parts.mesh();
+    public IdentityService(NodeConfig node, MeshRouter mesh) {
+        this.mesh = mesh;
         String rename =
-                parts.config().name() != null
+                node.name() != null
                         ? "restart weaved with a --name that no other host has"
                         : ("stop weaved, run 'rm /etc/machine-id; systemd-machine-id-setup', delete"
                                         + " the bridge and %sstate.db, and start weaved; or"
                                         + " restart it with a --name that no other host has")
-                                .formatted(parts.config().databasePrefix());
+                                .formatted(node.databasePrefix());
         this.remedy = rename + ". If that host is gone for good, restart weaved here";
     }
 

@@ -8,10 +8,10 @@ import java.util.concurrent.Executors;
 import weave.gossip.mesh.Mesh;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.MeshStatus;
+import weave.gossip.store.StateStore;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.StateRetry;
 import weave.tools.support.http.Routes;
-import weave.tools.weaved.NodeParts;
 
 /**
  * A mesh whose peers are written down whenever an operator changes them, before that is
@@ -25,10 +25,10 @@ public final class PeersService implements Mesh, Service {
     private final ExecutorService disk =
             Executors.newSingleThreadExecutor(Thread.ofVirtual().name("weaved-peers").factory());
 
-    public PeersService(NodeParts parts) {
-        this.mesh = parts.mesh();
-        this.memory = new StartPeers(parts.store());
-        this.retry = StateRetry.start(parts.store());
+    public PeersService(MeshRouter mesh, StateStore store) {
+        this.mesh = mesh;
+        this.memory = new StartPeers(store);
+        this.retry = StateRetry.start(store);
     }
 
     @Override

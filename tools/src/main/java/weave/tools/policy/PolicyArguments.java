@@ -5,14 +5,14 @@ import java.util.Optional;
 import weave.tools.daemon.config.Arguments;
 
 /** What each of the flags about network policy accepts. */
-public final class PolicyArguments {
+final class PolicyArguments {
     private PolicyArguments() {}
 
     /**
      * @param hasCluster whether one is served; Weave Net's scripts say {@code --expect-npc} without
      * @throws weave.tools.daemon.config.UsageException if one of them is wrong
      */
-    public static PolicySettings policy(PolicyOptions options, boolean hasCluster) {
+    static PolicySettings policy(PolicyOptions options, boolean hasCluster) {
         return new PolicySettings(file(options.file), options.ofCluster && hasCluster);
     }
 

@@ -1,9 +1,12 @@
 package weave.tools.policy;
 
 import picocli.CommandLine.Option;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.FlagGroup;
+import weave.tools.daemon.config.NodeConfig;
 
 /** The flags about network policy, as they were given. */
-public final class PolicyOptions {
+public final class PolicyOptions implements FlagGroup<PolicySettings> {
     @Option(
             names = "--policy",
             paramLabel = "<file>",
@@ -19,4 +22,9 @@ public final class PolicyOptions {
             paramLabel = "true|false",
             description = "With --kubernetes: enforce the cluster's network policies.")
     boolean ofCluster;
+
+    @Override
+    public PolicySettings settings(NodeConfig node, Environment environment) {
+        return PolicyArguments.policy(this, node.isKubernetesNode());
+    }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.List;
 import java.util.Map;
+import weave.tools.daemon.report.ReportSection;
 
 /**
  * Network policy on this host.
@@ -17,7 +18,13 @@ import java.util.Map;
 public record PolicyReport(
         int policies,
         List<Container> containers,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> dropped) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> dropped)
+        implements ReportSection {
+    @Override
+    public String key() {
+        return "Policy";
+    }
+
     /**
      * A container and the policies that isolate it.
      *

@@ -11,11 +11,13 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload;
 import weave.gossip.containers.ContainerDirectory;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.mesh.NettyControlLoop;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.policy.PolicyEnforcer;
@@ -23,16 +25,15 @@ import weave.kernel.policy.PortGuards;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.daemon.Service;
+import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
-import weave.tools.datapath.NodeDatapath;
+import weave.tools.datapath.NodeBypass;
+import weave.tools.docker.DockerClient;
 import weave.tools.host.HostException;
 import weave.tools.host.SwitchPorts;
-import weave.tools.kubernetes.ClusterPolicies;
-import weave.tools.kubernetes.KubernetesService;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
-import weave.tools.weaved.NodeParts;
 import weave.tools.workload.ContainerListener;
 import weave.tools.workload.PluggedIn;
 
@@ -61,9 +62,9 @@ public final class PolicyService implements Service {
 
     private boolean isDeferring = true;
 
-    private PolicyService(NodeParts parts, List<PolicySource> sources) {
-        bridge = parts.config().bridge();
-        firstPoliciesTimeout = FIRST_POLICIES_TIMEOUT.dividedBy(parts.config().timeScale());
+    private PolicyService(NodeConfig node, NodeBypass bypass, List<PolicySource> sources) {
+        bridge = node.bridge();
+        firstPoliciesTimeout = FIRST_POLICIES_TIMEOUT.dividedBy(node.timeScale());
         try {
             enforcer = PolicyEnforcer.open(bridge);
         } catch (LinuxException refused) {
@@ -71,10 +72,7 @@ public final class PolicyService implements Service {
                     "--policy: this kernel cannot enforce policies: " + refused.getMessage(),
                     refused);
         }
-        parts.host()
-                .datapath()
-                .map(NodeDatapath::bypass)
-                .ifPresent(bypass -> bypass.guardBy(enforcer.pastPort()));
+        bypass.guardBy(enforcer.pastPort());
         control = new PolicyControl(enforcer, sources);
         drops = new DropWatch(enforcer::drops, control::state);
     }
@@ -82,18 +80,21 @@ public final class PolicyService implements Service {
     /**
      * Makes it.
      *
+     * @param cluster creates the source of the cluster's policies; called only if they are enforced
      * @param directory the containers of all hosts
      * @return empty if no policies are enforced; those of an earlier run are then not either
      * @throws HostException if the file with policies is broken, or the kernel too old
      */
     public static Optional<PolicyService> of(
-            NodeParts parts, Optional<ContainerDirectory> directory) {
-        PolicySettings settings = parts.config().policy();
-        if (parts.host().datapath().isEmpty()) {
-            return Optional.empty();
-        }
+            PolicySettings settings,
+            NodeConfig node,
+            NodeBypass bypass,
+            Supplier<PolicySource> cluster,
+            Optional<ContainerDirectory> directory,
+            NettyControlLoop loop,
+            Optional<DockerClient> docker) {
         if (!settings.isOn()) {
-            release(parts.config().bridge());
+            release(node.bridge());
             return Optional.empty();
         }
         List<PolicySource> all = new ArrayList<>();
@@ -103,14 +104,11 @@ public final class PolicyService implements Service {
             throw new HostException("--policy: " + broken.getMessage(), broken);
         }
         if (settings.ofCluster()) {
-            parts.config()
-                    .kubernetes()
-                    .map(cluster -> new ClusterPolicies(KubernetesService.client(cluster)))
-                    .ifPresent(all::add);
+            all.add(cluster.get());
         }
-        directory.map(mesh -> new MeshSource(mesh, parts.loop())).ifPresent(all::add);
-        all.add(new HostSource(parts.docker(), settings.ofCluster()));
-        return Optional.of(new PolicyService(parts, all));
+        directory.map(mesh -> new MeshSource(mesh, loop)).ifPresent(all::add);
+        all.add(new HostSource(docker, settings.ofCluster()));
+        return Optional.of(new PolicyService(node, bypass, all));
     }
 
     private static void release(String bridge) {
@@ -342,7 +340,7 @@ public final class PolicyService implements Service {
     @Override
     public Report addTo(Report report) {
         PolicyState now = control.state();
-        return report.withPolicy(
+        return report.with(
                 new PolicyReport(now.policies().count(), now.concerned(), drops.byPolicy()));
     }
 

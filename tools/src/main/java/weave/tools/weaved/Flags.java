@@ -17,7 +17,6 @@ import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.Environment;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
 import weave.tools.daemon.config.WrittenArguments;
 
@@ -102,10 +101,6 @@ public final class Flags {
         };
     }
 
-    public WeavedOptions options() {
-        return options;
-    }
-
     /** What the program is to do; the first that was asked for, in the order of {@link Task}. */
     public Task task() {
         if (options.help) {
@@ -133,8 +128,9 @@ public final class Flags {
      *
      * @throws UsageException if one is wrong
      */
-    public NodeConfig config(Environment environment) {
-        return NodeConfig.of(options, environment);
+    public DaemonConfig config(Environment environment) {
+        return new DaemonConfig(
+                options.node(environment), result.commandSpec().mixins().values(), environment);
     }
 
     /**

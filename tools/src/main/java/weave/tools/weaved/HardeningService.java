@@ -4,6 +4,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
@@ -46,24 +47,22 @@ final class HardeningService implements Service {
             this.passwordRemedy = passwordRemedy;
         }
 
-        static Deployment of(NodeConfig config) {
-            if (config.kubernetes().isPresent()) {
+        static Deployment of(NodeConfig config, Optional<PluginSettings> plugin) {
+            if (config.isKubernetesNode()) {
                 return KUBERNETES;
             }
-            return config.plugin().filter(PluginSettings::isManaged).isPresent()
-                    ? DOCKER_PLUGIN
-                    : HOST;
+            return plugin.filter(PluginSettings::isManaged).isPresent() ? DOCKER_PLUGIN : HOST;
         }
     }
 
-    HardeningService(NodeConfig config) {
+    HardeningService(NodeConfig config, Optional<PluginSettings> plugin) {
         this.config = config;
-        this.deployment = Deployment.of(config);
+        this.deployment = Deployment.of(config, plugin);
     }
 
     /** Also logs a missing password. The other settings are less urgent and stay out of the log. */
-    static HardeningService of(NodeConfig config) {
-        HardeningService hardening = new HardeningService(config);
+    static HardeningService of(NodeConfig config, Optional<PluginSettings> plugin) {
+        HardeningService hardening = new HardeningService(config, plugin);
         if (!config.isEncrypted()) {
             Finding finding = hardening.noPassword();
             LOG.log(Level.WARNING, finding.message() + ": " + finding.remedy());
@@ -102,7 +101,7 @@ final class HardeningService implements Service {
                 && !config.control().isHttpReadOnly()) {
             open.add(controlApiOpen(tcp));
         }
-        if (!config.confinement().refusesPeers()) {
+        if (!config.refusesContainerPeers()) {
             open.add(
                     missingFlag(
                             "ContainerPeersAllowed",

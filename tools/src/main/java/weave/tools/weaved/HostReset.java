@@ -72,14 +72,14 @@ public final class HostReset {
      * @return what is left, a line each
      * @throws HostException if one is
      */
-    public static List<String> runAlone(NodeConfig config) throws IOException {
-        String prefix = config.databasePrefix();
+    public static List<String> runAlone(DaemonConfig config) throws IOException {
+        String prefix = config.node().databasePrefix();
         String advice = "end it first: weave stop, with the --http-addr that it has";
-        if (WeaveBridge.isAtWork(config.bridge())) {
+        if (WeaveBridge.isAtWork(config.node().bridge())) {
             throw new HostException(
-                    "weaved is at work on bridge " + config.bridge() + "; " + advice);
+                    "weaved is at work on bridge " + config.node().bridge() + "; " + advice);
         }
-        if (!Files.isDirectory(leftFile(config).getParent())) {
+        if (!Files.isDirectory(leftFile(config.node()).getParent())) {
             return run(config);
         }
         try (StateLock _ = StateLock.take(prefix, advice)) {
@@ -92,15 +92,15 @@ public final class HostReset {
      *
      * @return what is left, a line each
      */
-    static List<String> run(NodeConfig config) {
+    static List<String> run(DaemonConfig config) {
         List<String> left = new ArrayList<>();
-        left.addAll(removePolicies(config.bridge()));
+        left.addAll(removePolicies(config.node().bridge()));
         left.addAll(removeFastDatapath(config));
-        left.addAll(NodeEncryption.remove(config.bridge()));
-        left.addAll(removeLinks(config.bridge()));
-        left.addAll(removeRules(config));
-        left.addAll(ConfinementService.remove(config.bridge()));
-        left.addAll(removeFiles(config.databasePrefix()));
+        left.addAll(NodeEncryption.remove(config.node().bridge()));
+        left.addAll(removeLinks(config.node().bridge()));
+        left.addAll(removeRules(config.node()));
+        left.addAll(ConfinementService.remove(config.node().bridge()));
+        left.addAll(removeFiles(config.node().databasePrefix()));
         if (left.isEmpty()) {
             LOG.log(
                     Level.INFO,
@@ -111,13 +111,13 @@ public final class HostReset {
     }
 
     /** The same for whoever asks for it and cannot see the log: what is left is in a file. */
-    public static void runAndNote(NodeConfig config) {
+    public static void runAndNote(DaemonConfig config) {
         List<String> left = run(config);
         if (!left.isEmpty()) {
             try {
-                Files.write(leftFile(config), left);
+                Files.write(leftFile(config.node()), left);
             } catch (IOException e) {
-                LOG.log(Level.WARNING, leftFile(config) + ": " + FileTrouble.reason(e));
+                LOG.log(Level.WARNING, leftFile(config.node()) + ": " + FileTrouble.reason(e));
             }
         }
     }
@@ -132,10 +132,10 @@ public final class HostReset {
         }
     }
 
-    private static List<String> removeFastDatapath(NodeConfig config) {
+    private static List<String> removeFastDatapath(DaemonConfig config) {
         try {
-            NodeDatapath.remove(config);
-            NodeBridge.removeDatapath(config, PORT_PREFIX);
+            NodeDatapath.remove(config.datapath());
+            NodeBridge.removeDatapath(config.datapath(), PORT_PREFIX);
             return List.of();
         } catch (LinuxException | HostException refused) {
             return List.of("fast datapath: " + refused.getMessage());

@@ -17,7 +17,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.control.ForwardingTable;
 import weave.core.dataplane.Dataplane;
@@ -32,15 +31,12 @@ import weave.core.port.TapPort;
 import weave.gossip.crypto.HkdfEspKeys;
 import weave.gossip.crypto.NegotiatedFrameCiphers;
 import weave.gossip.crypto.SessionListener;
-import weave.gossip.ipam.IpamStatus;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.MeshStatus;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.mesh.NettyTransport;
 import weave.gossip.store.StateStore;
 import weave.linux.LinuxException;
-import weave.tools.cni.CniService;
-import weave.tools.cni.PodNames;
 import weave.tools.daemon.Closer;
 import weave.tools.daemon.NodeName;
 import weave.tools.daemon.NodeState;
@@ -49,12 +45,12 @@ import weave.tools.daemon.ProcessMetrics;
 import weave.tools.daemon.Services;
 import weave.tools.daemon.StartTrouble;
 import weave.tools.daemon.StateLock;
-import weave.tools.daemon.StateService;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.FindingMetrics;
 import weave.tools.daemon.report.DatapathReport;
 import weave.tools.daemon.report.Report;
 import weave.tools.daemon.report.ReportBuilder;
+import weave.tools.datapath.DatapathConfig;
 import weave.tools.datapath.DataplaneMetrics;
 import weave.tools.datapath.EspRulesService;
 import weave.tools.datapath.FastDatapathMetrics;
@@ -63,35 +59,21 @@ import weave.tools.datapath.NodeDatapath;
 import weave.tools.datapath.NodeEncryption;
 import weave.tools.datapath.RevokedTrust;
 import weave.tools.datapath.uplink.UplinkMetrics;
-import weave.tools.dns.DnsService;
-import weave.tools.docker.autoattach.AutoAttachService;
-import weave.tools.docker.plugin.PluginService;
-import weave.tools.docker.proxy.ProxyService;
+import weave.tools.docker.plugin.PluginOptions;
 import weave.tools.host.HostException;
 import weave.tools.host.WeaveBridge;
 import weave.tools.host.firewall.EspFirewall;
 import weave.tools.ipam.FreeRange;
-import weave.tools.ipam.IpamService;
-import weave.tools.kubernetes.KubernetesService;
-import weave.tools.mesh.IdentityService;
+import weave.tools.ipam.IpamOptions;
 import weave.tools.mesh.KeyLogService;
 import weave.tools.mesh.MeshMetrics;
 import weave.tools.mesh.NodeShortId;
 import weave.tools.mesh.PasswordService;
-import weave.tools.mesh.PeersService;
 import weave.tools.mesh.StartPeers;
 import weave.tools.mesh.diagnosis.NeighbourAddresses;
 import weave.tools.mesh.diagnosis.NodeFindings;
-import weave.tools.observe.page.LinksService;
-import weave.tools.observe.page.PageService;
-import weave.tools.observe.trace.ProbeService;
-import weave.tools.policy.PolicyService;
 import weave.tools.support.Version;
 import weave.tools.support.metrics.MetricGroup;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.AttachService;
-import weave.tools.workload.DirectoryService;
-import weave.tools.workload.NameRegistry;
 
 /**
  * A running weaved: what it is made of, in the order in which it is made. It is taken down in the
@@ -107,11 +89,12 @@ public final class Node implements AutoCloseable {
     private static final long MESH_STOP_SECONDS = 5;
     private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private final DaemonConfig settings;
     private final NodeConfig config;
+    private final DatapathConfig datapathConfig;
     private final PasswordService passwords;
     private final Closer closer = new Closer();
     private final Services services = new Services();
-    private final PodNames pods = new PodNames();
     private final CompletableFuture<Ending> ending = new CompletableFuture<>();
     private StateStore store;
     private PeerName name;
@@ -120,14 +103,16 @@ public final class Node implements AutoCloseable {
     private Dataplane dataplane;
     private NettyControlLoop loop;
     private MeshRouter mesh;
-    private NodeParts parts;
+    private NodeServices features;
     private NeighbourAddresses neighbours;
     private NodeFindings findings;
     private Optional<KeyLogService> keyLog = Optional.empty();
     private volatile boolean ready;
 
-    private Node(NodeConfig config) {
-        this.config = config;
+    private Node(DaemonConfig settings) {
+        this.settings = settings;
+        this.config = settings.node();
+        this.datapathConfig = settings.datapath();
         this.passwords = new PasswordService(config);
     }
 
@@ -137,22 +122,25 @@ public final class Node implements AutoCloseable {
      * @throws HostException if the host is not as needed
      * @throws IOException if an address or a file cannot be had
      */
-    public static Node start(NodeConfig config) throws IOException {
+    public static Node start(DaemonConfig config) throws IOException {
         return start(
                 config,
                 node -> {
-                    RevokedTrust.enforce(config, node.store);
-                    FreeRange.require(config);
-                    return HostSide.open(config, node.name, node.closer, node::endForWantOf);
+                    RevokedTrust.enforce(node.datapathConfig, node.store);
+                    FreeRange.require(config.of(IpamOptions.class), node.config);
+                    return HostSide.open(
+                            node.datapathConfig, node.name, node.closer, node::endForWantOf);
                 });
     }
 
     /** Starts one that does not touch the host: {@code port} takes the place of TAP and bridge. */
-    public static Node rehearse(NodeConfig config, TapPort port) throws IOException {
-        return start(config, node -> HostSide.rehearsed(node.closer.add(port), config.tuning()));
+    public static Node rehearse(DaemonConfig config, TapPort port) throws IOException {
+        return start(
+                config,
+                node -> HostSide.rehearsed(node.closer.add(port), node.datapathConfig.tuning()));
     }
 
-    private static Node start(NodeConfig config, Function<Node, HostSide> openHost)
+    private static Node start(DaemonConfig config, Function<Node, HostSide> openHost)
             throws IOException {
         Node node = new Node(config);
         try {
@@ -169,7 +157,7 @@ public final class Node implements AutoCloseable {
             return node;
         } catch (HostException refused) {
             node.closer.giveUp();
-            throw Taken.explained(config, refused);
+            throw Taken.explained(node.config, refused);
         } catch (IOException | RuntimeException e) {
             node.closer.giveUp();
             throw e;
@@ -218,7 +206,7 @@ public final class Node implements AutoCloseable {
                         name,
                         config.host(),
                         config.port(),
-                        host.uplink().takesVxlan(config),
+                        host.uplink().takesVxlan(datapathConfig),
                         config.mtu(),
                         NodeState.countersFile(config.databasePrefix()),
                         host.tuning(),
@@ -250,7 +238,7 @@ public final class Node implements AutoCloseable {
     }
 
     private void makeMesh() {
-        NegotiatedFrameCiphers ciphers = NodeEncryption.ciphers(config);
+        NegotiatedFrameCiphers ciphers = NodeEncryption.ciphers(datapathConfig);
         keyLog = KeyLogService.open(config);
         loop = closer.add(NettyControlLoop.open());
         neighbours = new NeighbourAddresses(config.port());
@@ -271,7 +259,6 @@ public final class Node implements AutoCloseable {
         closer.add(this::stopMesh);
         host.datapath()
                 .ifPresent(datapath -> closer.add(datapath.bypass().follow(this::framesCarried)));
-        parts = NodeParts.of(config, name, store, host, dataplane, loop, mesh);
     }
 
     private long framesCarried() {
@@ -284,80 +271,33 @@ public final class Node implements AutoCloseable {
         Overlay plain = neighbours.recording(dataplane.sleeve(ciphers, loop));
         Overlay sleeve = host.uplink().followed(plain, dataplane, loop);
         if (host.kernel().isEmpty()) {
-            host.datapath().ifPresent(_ -> NodeEncryption.clear(config));
-            return host.uplink().overlays(config, dataplane, sleeve, loop);
+            host.datapath().ifPresent(_ -> NodeEncryption.clear(datapathConfig));
+            return host.uplink().overlays(datapathConfig, dataplane, sleeve, loop);
         }
         EspFirewall espRules = new EspFirewall(config.bridge());
         services.add("encryption", () -> Optional.of(new EspRulesService(espRules)));
         EspKernel esp =
-                NodeEncryption.open(config, espRules)
+                NodeEncryption.open(datapathConfig, espRules)
                         .map(kernel -> keyLog.map(log -> log.heard(kernel)).orElse(kernel))
                         .orElse(null);
         EspKeys keys = new HkdfEspKeys(new SecureRandom());
         Overlay fastDatapath =
-                dataplane.fastDatapath(esp, keys, config.datapath().espRekey(), loop);
+                dataplane.fastDatapath(esp, keys, datapathConfig.datapath().espRekey(), loop);
         return List.of(fastDatapath, sleeve);
     }
 
-    /** Each begins when the mesh listens; containers need addresses and names. */
+    /** The services of what is open already, then those of the features. */
     private void addServices() {
         closer.add(services);
-        services.add("hardening", () -> Optional.of(HardeningService.of(config)));
+        services.add(
+                "hardening",
+                () -> Optional.of(HardeningService.of(config, settings.of(PluginOptions.class))));
         services.require("passwords", () -> Optional.of(passwords));
         services.add("key log", () -> keyLog);
-        host.uplink().addTo(services, config);
+        host.uplink().addTo(services, datapathConfig);
         services.require("confinement", host::confinement);
-        services.add("state", () -> Optional.of(new StateService(store)));
-        IdentityService identity = new IdentityService(parts);
-        services.require("identity", () -> Optional.of(identity));
-        var addresses = services.add("ipam", () -> IpamService.join(parts, identity, pods::in));
-        Optional<Supplier<IpamStatus>> ring = addresses.map(ipam -> ipam::status);
-        findings = new NodeFindings(parts, services, this::isReady, neighbours, ring);
-        var names = services.add("dns", () -> DnsService.join(parts));
-        AddressPool pool = addresses.map(IpamService::pool).orElse(AddressPool.none());
-        NameRegistry registry = names.map(DnsService::registry).orElse(NameRegistry.none());
-        var directory =
-                services.add("directory", () -> Optional.of(DirectoryService.join(parts)))
-                        .map(DirectoryService::directory);
-        var policies = services.require("policy", () -> PolicyService.of(parts, directory));
-        policies.ifPresent(policy -> parts = parts.guarded(policy::guarding));
-        var containers =
-                services.require(
-                        "containers",
-                        () -> AttachService.of(parts, pool, registry, services.containers()));
-        services.add(
-                "cni",
-                () ->
-                        containers.map(here ->
-                                new CniService(parts, here, pool, pods, services.containers())));
-        services.add(
-                "plugin", () -> PluginService.of(parts, pool, registry, services.containers()));
-        services.add(
-                        "docker",
-                        () ->
-                                containers.flatMap(
-                                        here -> AutoAttachService.of(parts, here.attacher())))
-                .map(AutoAttachService::changes)
-                .ifPresent(changes -> services.add("proxy", () -> ProxyService.of(parts, changes)));
-        services.add("peers", () -> Optional.of(new PeersService(parts)));
-        services.require(
-                "kubernetes",
-                () ->
-                        KubernetesService.of(
-                                parts, addresses.map(IpamService::heritage), findings::list));
-        services.add("probes", () -> containers.map(here -> new ProbeService(parts, here::isHere)));
-        var links = services.add("links", () -> Optional.of(new LinksService(parts)));
-        var sources =
-                new PageService.Sources(
-                        this::isReady,
-                        findings::list,
-                        directory,
-                        names.map(DnsService::nameserver),
-                        ring,
-                        policies.map(policy -> policy::everybody),
-                        links,
-                        () -> containers.map(here -> here.exposures().list()).orElse(List.of()));
-        services.add("page", () -> PageService.of(parts, sources));
+        features = new NodeServices(services, settings, store, host, dataplane, mesh, loop);
+        findings = features.addAll(neighbours, this::isReady);
     }
 
     private void startMesh() {
@@ -369,7 +309,8 @@ public final class Node implements AutoCloseable {
     }
 
     private void serveHttp() {
-        new NodeHttp(parts, services, closer).serve(metrics(), this::report, findings, this::stop);
+        new NodeHttp(config, loop, services, closer)
+                .serve(metrics(), this::report, findings, this::stop);
     }
 
     private void connectPeers() throws IOException {
@@ -413,9 +354,9 @@ public final class Node implements AutoCloseable {
                         dataplane.status(),
                         host.kernel().map(KernelDatapath::status).orElse(null),
                         host.datapath().map(NodeDatapath::ways).orElse(Map.of()),
-                        host.uplink().report(config),
+                        host.uplink().report(datapathConfig),
                         status,
-                        pods.byMac(),
+                        features.namesByMac(),
                         Instant.now());
         return services.addTo(ReportBuilder.build(isReady(), Version.current(), status, way))
                 .withFindings(findings.list());

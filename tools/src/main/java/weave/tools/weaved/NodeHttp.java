@@ -31,9 +31,9 @@ final class NodeHttp {
     private final Services services;
     private final Closer closer;
 
-    NodeHttp(NodeParts parts, Services services, Closer closer) {
-        this.config = parts.config();
-        this.loop = parts.loop();
+    NodeHttp(NodeConfig config, NettyControlLoop loop, Services services, Closer closer) {
+        this.config = config;
+        this.loop = loop;
         this.services = services;
         this.closer = closer;
     }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import weave.tools.daemon.config.Environment;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.HostException;
 import weave.tools.support.log.LineLog;
 
@@ -86,8 +85,8 @@ final class Rehearsal {
         return left.received() > 0 && right.received() > 0;
     }
 
-    private static NodeConfig config(int host, Path prefix, int port, String http, String password)
-            throws IOException {
+    private static DaemonConfig config(
+            int host, Path prefix, int port, String http, String password) throws IOException {
         Flags flags =
                 Flags.parse(
                         "--host=" + HOSTS.get(host),

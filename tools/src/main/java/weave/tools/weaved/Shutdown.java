@@ -8,7 +8,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import weave.tools.daemon.config.NodeConfig;
 
 /**
  * The end: on SIGTERM or SIGINT, or when told over HTTP, the node is closed in order, and the exit
@@ -47,7 +46,7 @@ final class Shutdown {
      *
      * @param greeting writes the first lines of the log; from then on the end is logged too
      */
-    Node start(NodeConfig config, Runnable greeting) throws IOException {
+    Node start(DaemonConfig config, Runnable greeting) throws IOException {
         CompletableFuture<Node> started = new CompletableFuture<>();
         start = started;
         try {
@@ -84,7 +83,7 @@ final class Shutdown {
      *
      * @return the exit status
      */
-    int await(Node node, NodeConfig config) throws InterruptedException {
+    int await(Node node, DaemonConfig config) throws InterruptedException {
         Ending ending = node.awaitEnding();
         passSignals();
         if (ending.isFailure()) {

@@ -15,6 +15,7 @@ import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
 import weave.tools.host.HostException;
 import weave.tools.kubernetes.ClusterSafeguards;
+import weave.tools.kubernetes.KubernetesOptions;
 import weave.tools.support.Version;
 import weave.tools.support.log.LineLog;
 
@@ -56,7 +57,7 @@ public final class Weaved {
                 case SHOW_HELP -> out.print(Flags.usage());
                 case SHOW_VERSION -> out.println("weaved " + Version.current());
                 case REHEARSE -> Rehearsal.run(flags.rehearsalFolder());
-                case SHOW_PEER_NAME -> out.println(printableName(flags.config(environment)));
+                case SHOW_PEER_NAME -> out.println(printableName(flags.config(environment).node()));
                 case RESET -> {
                     return reset(flags.config(environment));
                 }
@@ -79,18 +80,20 @@ public final class Weaved {
     }
 
     /** What {@code weave reset --force} runs where no daemon does. */
-    private static int reset(NodeConfig config) throws IOException {
+    private static int reset(DaemonConfig config) throws IOException {
         LineLog.configure(Level.WARNING);
         return HostReset.runAlone(config).isEmpty() ? OK : FAILED;
     }
 
-    private int start(NodeConfig given, Flags givenFlags, String[] arguments) {
-        LineLog.configure(given.logLevel());
+    private int start(DaemonConfig given, Flags givenFlags, String[] arguments) {
+        LineLog.configure(given.node().logLevel());
         Logger log = System.getLogger("weaved");
         try {
-            Optional<ClusterSafeguards> safeguards = ClusterSafeguards.of(given);
+            Optional<ClusterSafeguards> safeguards =
+                    given.of(KubernetesOptions.class)
+                            .flatMap(cluster -> ClusterSafeguards.of(cluster, given.node()));
             if (safeguards.isEmpty()) {
-                Node node = shutdown.start(given, () -> greet(log, given, givenFlags));
+                Node node = shutdown.start(given, () -> greet(log, given.node(), givenFlags));
                 announce(node::isAlive);
                 return shutdown.await(node, given);
             }
@@ -114,8 +117,8 @@ public final class Weaved {
                     Flags.parse(
                             Stream.concat(choice.flags().stream(), Stream.of(arguments))
                                     .toArray(String[]::new));
-            NodeConfig config = flags.config(environment);
-            Node node = shutdown.start(config, () -> greet(log, config, flags));
+            DaemonConfig config = flags.config(environment);
+            Node node = shutdown.start(config, () -> greet(log, config.node(), flags));
             if (running.getAndSet(node) == null) {
                 announce(patience -> running.get().isAlive(patience));
             }

@@ -6,12 +6,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import weave.tools.daemon.config.ConfinementOptions;
+import weave.tools.cni.CniOptions;
+import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.ControlOptions;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.PasswordOptions;
+import weave.tools.daemon.config.UsageException;
 import weave.tools.datapath.DatapathOptions;
 import weave.tools.datapath.TuningOptions;
 import weave.tools.dns.DnsOptions;
+import weave.tools.docker.autoattach.AutoAttachOptions;
 import weave.tools.docker.plugin.PluginOptions;
 import weave.tools.docker.proxy.ProxyOptions;
 import weave.tools.ipam.IpamOptions;
@@ -19,9 +24,8 @@ import weave.tools.kubernetes.KubernetesOptions;
 import weave.tools.policy.PolicyOptions;
 
 /**
- * The flags as they were given: text, not yet looked at. {@link
- * weave.tools.daemon.config.NodeConfig} gives them their meaning. A flag that was not given is
- * {@code null}.
+ * The flags as they were given: text, not yet looked at. {@link NodeConfig} gives them their
+ * meaning. A flag that was not given is {@code null}.
  */
 @Command(
         name = "weaved",
@@ -55,33 +59,33 @@ import weave.tools.policy.PolicyOptions;
             "  weaved --host=10.0.0.5 --trusted-subnets=10.0.0.0/24 host1",
             "  weaved --datapath=xdp --uplink=eth0     past the kernel, on a network card"
         })
-public final class WeavedOptions {
+final class WeavedOptions {
     @Parameters(paramLabel = "<peer>", description = "Peers to connect to, like --peers.")
-    public List<String> positionalPeers = new ArrayList<>();
+    List<String> positionalPeers = new ArrayList<>();
 
     @Option(
             names = "--peers",
             paramLabel = "<peer>,...",
             description = "Peers to connect to, and to reconnect to.")
-    public List<String> peers = new ArrayList<>();
+    List<String> peers = new ArrayList<>();
 
     @Option(
             names = {"--interface", "--weave-bridge"},
             paramLabel = "<name>",
             description = "The bridge containers are attached to; made if missing. [weave]")
-    public String bridge;
+    String bridge;
 
     @Option(
             names = {"--port", "-port"},
             paramLabel = "<port>",
             description = "The port of TCP and UDP. [6783]")
-    public String port;
+    String port;
 
     @Option(
             names = "--host",
             paramLabel = "<address>",
             description = "The address of this host to listen on; all if not given.")
-    public String host;
+    String host;
 
     @Option(
             names = "--name",
@@ -89,21 +93,21 @@ public final class WeavedOptions {
             description =
                     "This peer's name, unique in the network, like 7a:2f:9e:01:02:03. [the"
                             + " bridge's MAC, or one made of the machine's id]")
-    public String name;
+    String name;
 
     @Option(
             names = "--nickname",
             paramLabel = "<text>",
             description = "What people call this peer. [the host name]")
-    public String nickname;
+    String nickname;
 
     @Option(
             names = {"--password", "-password"},
             paramLabel = "<text>",
             description = "Encrypts everything; the same on every host.")
-    public String password;
+    String password;
 
-    @Mixin public PasswordOptions passwords = new PasswordOptions();
+    @Mixin PasswordOptions passwords = new PasswordOptions();
 
     @Option(
             names = "--frame-cipher",
@@ -112,7 +116,7 @@ public final class WeavedOptions {
                     "Cipher for sleeve between weaved peers: auto (AEGIS-128L where both ends"
                             + " have it), aes-256-gcm, or secretbox, which Weave Net's peers"
                             + " always get. [auto]")
-    public String frameCipher;
+    String frameCipher;
 
     @Option(
             names = "--key-log",
@@ -120,19 +124,19 @@ public final class WeavedOptions {
             description =
                     "Write the key of every encrypted connection to this file, for Wireshark. Who"
                             + " has the file can read the network. [nowhere]")
-    public String keyLog;
+    String keyLog;
 
     @Option(
             names = "--trusted-subnets",
             paramLabel = "<cidr>,...",
             description = "Networks between whose hosts frames travel unencrypted.")
-    public List<String> trustedSubnets = new ArrayList<>();
+    List<String> trustedSubnets = new ArrayList<>();
 
     @Option(
             names = "--conn-limit",
             paramLabel = "<count>",
             description = "The most connections to other peers; 0 for no limit. [200]")
-    public String connectionLimit;
+    String connectionLimit;
 
     @Option(
             names = "--no-discovery",
@@ -140,7 +144,7 @@ public final class WeavedOptions {
             fallbackValue = "true",
             paramLabel = "true|false",
             description = "Connect to the given peers only. Others may still connect to this host.")
-    public boolean noDiscovery;
+    boolean noDiscovery;
 
     @Option(
             names = "--no-topology-deltas",
@@ -148,19 +152,19 @@ public final class WeavedOptions {
             fallbackValue = "true",
             paramLabel = "true|false",
             description = "Tell weaved peers of topology and addresses as Weave Net's: all of it.")
-    public boolean noTopologyDeltas;
+    boolean noTopologyDeltas;
 
     @Option(
             names = "--min-protocol-version",
             paramLabel = "1|2",
             description = "The oldest protocol spoken. [1]")
-    public String minProtocolVersion;
+    String minProtocolVersion;
 
     @Option(
             names = "--mtu",
             paramLabel = "<bytes>",
             description = "Of the bridge and its containers, 68 to 65521. [1376]")
-    public String mtu;
+    String mtu;
 
     @Option(
             names = "--http-addr",
@@ -168,13 +172,13 @@ public final class WeavedOptions {
             description =
                     "Where `weave` finds this daemon: host:port, the path of a unix socket, or"
                             + " nothing. [127.0.0.1:6784]")
-    public String httpAddress;
+    String httpAddress;
 
     @Option(
             names = "--status-addr",
             paramLabel = "<address>",
             description = "Where status alone is served. [127.0.0.1:6782]")
-    public String statusAddress;
+    String statusAddress;
 
     @Option(
             names = "--page",
@@ -182,25 +186,25 @@ public final class WeavedOptions {
             description =
                     "Who may see the live page, which --http-addr and --status-addr have:"
                             + " programs on this host, everybody, or nobody. [loopback]")
-    public String page;
+    String page;
 
     @Option(
             names = "--metrics-addr",
             paramLabel = "<address>",
             description = "Where metrics alone are served. [nowhere]")
-    public String metricsAddress;
+    String metricsAddress;
 
     @Option(
             names = "--db-prefix",
             paramLabel = "<path>",
             description = "What the names of the state's files begin with. [/var/lib/weave/weave]")
-    public String databasePrefix;
+    String databasePrefix;
 
     @Option(
             names = "--log-level",
             paramLabel = "debug|info|warning|error",
             description = "What the log has. [info]")
-    public String logLevel;
+    String logLevel;
 
     @Option(
             names = "--time-scale",
@@ -208,27 +212,37 @@ public final class WeavedOptions {
             description =
                     "For test networks: divide the protocol's heartbeat intervals and timeouts by"
                             + " this, the same on every peer. [1]")
-    public String timeScale;
+    String timeScale;
 
-    @Mixin public ControlOptions control = new ControlOptions();
+    @Mixin ControlOptions control = new ControlOptions();
 
-    @Mixin public ConfinementOptions confinement = new ConfinementOptions();
+    @Option(
+            names = "--refuse-container-peers",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description = "Refuse mesh connections and tunnel packets that come from containers.")
+    boolean refusesPeers;
 
-    @Mixin public IpamOptions ipam = new IpamOptions();
+    @Mixin CniOptions cni = new CniOptions();
 
-    @Mixin public DnsOptions dns = new DnsOptions();
+    @Mixin IpamOptions ipam = new IpamOptions();
 
-    @Mixin public DatapathOptions datapath = new DatapathOptions();
+    @Mixin DnsOptions dns = new DnsOptions();
 
-    @Mixin public TuningOptions tuning = new TuningOptions();
+    @Mixin DatapathOptions datapath = new DatapathOptions();
 
-    @Mixin public KubernetesOptions kubernetes = new KubernetesOptions();
+    @Mixin TuningOptions tuning = new TuningOptions();
 
-    @Mixin public PolicyOptions policy = new PolicyOptions();
+    @Mixin KubernetesOptions kubernetes = new KubernetesOptions();
 
-    @Mixin public PluginOptions plugin = new PluginOptions();
+    @Mixin PolicyOptions policy = new PolicyOptions();
 
-    @Mixin public ProxyOptions proxy = new ProxyOptions();
+    @Mixin PluginOptions plugin = new PluginOptions();
+
+    @Mixin AutoAttachOptions attach = new AutoAttachOptions();
+
+    @Mixin ProxyOptions proxy = new ProxyOptions();
 
     @Option(
             names = "--resume",
@@ -236,7 +250,7 @@ public final class WeavedOptions {
             fallbackValue = "true",
             paramLabel = "true|false",
             description = "Connect to the peers that the last run was connected to.")
-    public boolean resume;
+    boolean resume;
 
     @Option(
             names = "--docker-api",
@@ -244,13 +258,13 @@ public final class WeavedOptions {
             description =
                     "Where Docker listens, to be asked for containers; nothing if there is none."
                             + " [unix:///var/run/docker.sock]")
-    public String dockerApi;
+    String dockerApi;
 
     @Option(
             names = "--docker-bridge",
             paramLabel = "<name>",
             description = "Docker's bridge, kept apart from the switch. [docker0]")
-    public String dockerBridge;
+    String dockerBridge;
 
     /** For {@code weave reset}, where no daemon runs. */
     @Option(names = "--reset", hidden = true)
@@ -282,5 +296,51 @@ public final class WeavedOptions {
     @Option(names = "--rehearse", hidden = true)
     String rehearsalFolder;
 
-    @Mixin public AbsentOptions absent = new AbsentOptions();
+    @Mixin AbsentOptions absent = new AbsentOptions();
+
+    /**
+     * Validates the flags that features share.
+     *
+     * @throws UsageException if one of them is wrong
+     */
+    NodeConfig node(Environment environment) {
+        Arguments arguments = new Arguments(environment);
+        absent.check();
+        if (resume && !(peers.isEmpty() && positionalPeers.isEmpty())) {
+            throw new UsageException(
+                    "--resume: you must not specify an initial peer list in conjunction with it");
+        }
+        byte[] secret = arguments.password(password);
+        return new NodeConfig(
+                arguments.bridge(bridge),
+                arguments.mtu(mtu),
+                arguments.host(host),
+                arguments.port(port),
+                arguments.name(name),
+                arguments.nickname(nickname),
+                secret,
+                passwords.settings(secret != null),
+                arguments.frameCipher(frameCipher),
+                arguments.keyLog(keyLog),
+                arguments.trustedSubnets(trustedSubnets),
+                arguments.connectionLimit(connectionLimit),
+                !noDiscovery,
+                !noTopologyDeltas,
+                arguments.minProtocolVersion(minProtocolVersion),
+                arguments.timeScale(timeScale),
+                arguments.address("--http-addr", httpAddress, NodeConfig.HTTP_ADDRESS_DEFAULT),
+                arguments.address(
+                        "--status-addr", statusAddress, NodeConfig.STATUS_ADDRESS_DEFAULT),
+                arguments.address("--metrics-addr", metricsAddress, ""),
+                control.settings(arguments.isPasswordEmpty(password)),
+                refusesPeers,
+                arguments.page(page),
+                arguments.databasePrefix(databasePrefix),
+                arguments.logLevel(logLevel),
+                resume,
+                arguments.docker(dockerApi),
+                arguments.dockerBridge(dockerBridge),
+                kubernetes.isOn,
+                arguments.peers(peers, positionalPeers));
+    }
 }

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.store.StateStore;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
-import weave.tools.datapath.NodeDatapath;
 import weave.tools.docker.DockerClient;
 import weave.tools.host.BridgeType;
 import weave.tools.host.BridgeWatch;
+import weave.tools.host.LocalSwitch;
 import weave.tools.host.firewall.Firewall;
-import weave.tools.ipam.IpamSettings;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.support.http.Routes;
+import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.metrics.MetricsRoutes;
-import weave.tools.weaved.NodeParts;
 
 /** What the daemon does on its host beside moving frames: containers, exposed addresses, rules. */
 public final class AttachService implements Service {
@@ -37,27 +37,34 @@ public final class AttachService implements Service {
     private final Optional<BridgeWatch> bridgeWatch;
     private Optional<HostWatch> watch = Optional.empty();
 
-    private AttachService(
-            NodeParts parts,
-            NodeDatapath datapath,
+    /**
+     * @param showsCallers whether exposed addresses keep the source address of external clients
+     * @param listener receives container events
+     */
+    public AttachService(
+            NodeConfig config,
+            LocalSwitch target,
+            Optional<BridgeWatch> bridgeWatch,
+            boolean showsCallers,
+            StateStore store,
+            Optional<DockerClient> docker,
             AddressPool pool,
             NameRegistry names,
             ContainerListener listener) {
-        NodeConfig config = parts.config();
         this.bridge = config.bridge();
-        this.type = datapath.type();
-        this.bridgeWatch = parts.host().watch();
-        this.docker = parts.docker().orElse(null);
+        this.type = target.type();
+        this.bridgeWatch = bridgeWatch;
+        this.docker = docker.orElse(null);
         this.firewall = firewall(config);
-        if (config.ipam().filter(IpamSettings::showsCallers).isPresent()) {
+        if (showsCallers) {
             firewall.showCallersTo(() -> pool.own().stream().map(Cidr::toString).toList());
         }
-        ContainerFinder finder = new ContainerFinder(docker);
-        this.attendance = new Attendance(parts.store(), pool, listener);
+        ContainerFinder finder = new ContainerFinder(this.docker);
+        this.attendance = new Attendance(store, pool, listener);
         this.attacher =
                 new Attacher(
                         bridge,
-                        datapath.ports(),
+                        target.ports(),
                         config.mtu(),
                         finder,
                         pool,
@@ -65,20 +72,7 @@ public final class AttachService implements Service {
                         names,
                         listener);
         this.roster = new Roster(bridge, finder);
-        this.exposures = new Exposures(bridge, parts.store(), pool, firewall, names);
-    }
-
-    /**
-     * Makes them.
-     *
-     * @param listener hears of containers
-     * @return empty if the host is left alone
-     */
-    public static Optional<AttachService> of(
-            NodeParts parts, AddressPool pool, NameRegistry names, ContainerListener listener) {
-        return parts.host()
-                .datapath()
-                .map(datapath -> new AttachService(parts, datapath, pool, names, listener));
+        this.exposures = new Exposures(bridge, store, pool, firewall, names);
     }
 
     @Override
@@ -105,7 +99,11 @@ public final class AttachService implements Service {
 
     @Override
     public void addNumbers(Routes routes) {
-        MetricsRoutes.addContainersTo(routes, new ContainerMetrics(roster::talkers));
+        List<MetricGroup> traffic = List.of(new ContainerMetrics(roster::talkers));
+        routes.add(
+                "GET",
+                ContainerMetrics.PATH,
+                _ -> AttachRoutes.answer(() -> MetricsRoutes.page(traffic), ""));
     }
 
     @Override
@@ -130,7 +128,7 @@ public final class AttachService implements Service {
 
     @Override
     public Report addTo(Report report) {
-        return report.withHost(
+        return report.with(
                 new HostReport(
                         bridge,
                         type.text(),

@@ -18,10 +18,10 @@ import weave.gossip.containers.ContainerDirectory;
 import weave.gossip.containers.Entry;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.mesh.ControlLoop;
+import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.Service;
 import weave.tools.docker.DockerClient;
 import weave.tools.docker.DockerContainer;
-import weave.tools.weaved.NodeParts;
 
 /**
  * Tells everybody of the containers of this host, with what Docker calls them, and knows those of
@@ -67,16 +67,16 @@ public final class DirectoryService implements Service, ContainerListener {
     }
 
     /** Joins the directory of a mesh that is about to start. */
-    public static DirectoryService join(NodeParts parts) {
+    public static DirectoryService join(
+            MeshRouter mesh, ControlLoop loop, Optional<DockerClient> docker) {
         ContainerDirectory directory =
                 new ContainerDirectory(
-                        parts.name(),
-                        parts.loop(),
-                        peer -> parts.mesh().peers().find(peer).isPresent(),
+                        mesh.name(),
+                        loop,
+                        peer -> mesh.peers().find(peer).isPresent(),
                         () -> System.currentTimeMillis() / MILLIS_PER_SECOND);
-        directory.join(parts.mesh());
-        return new DirectoryService(
-                directory, parts.loop(), parts.docker(), Thread::startVirtualThread);
+        directory.join(mesh);
+        return new DirectoryService(directory, loop, docker, Thread::startVirtualThread);
     }
 
     /** Everybody's containers; to be used on the control loop. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.ArrayList;
 import java.util.List;
+import weave.tools.daemon.report.ReportSection;
 
 /**
  * What is on this host's bridge, or in its place; the original does not tell.
@@ -20,7 +21,13 @@ public record HostReport(
         String bridgeType,
         List<String> attached,
         List<Exposed> exposed,
-        String packetFilter) {
+        String packetFilter)
+        implements ReportSection {
+    @Override
+    public String key() {
+        return "Host";
+    }
+
     /** The same with others besides. */
     public HostReport with(List<String> others) {
         List<String> all = new ArrayList<>(attached);

@@ -20,7 +20,7 @@ class AnnotationLimitsTest {
 
     private static Optional<AnnotationLimits> read(String... flags) {
         Environment environment = new Environment(Map.of(), "host");
-        return Flags.parse(flags).config(environment).confinement().annotations();
+        return Flags.parse(flags).config(environment).of(CniOptions.class);
     }
 
     @ParameterizedTest

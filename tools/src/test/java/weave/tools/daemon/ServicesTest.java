@@ -69,7 +69,7 @@ class ServicesTest {
         @Override
         public Report addTo(Report report) {
             hear("report");
-            return report.withDns(null);
+            return report;
         }
 
         @Override

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import weave.core.tuning.IdleMode;
 import weave.core.tuning.ThreadingMode;
 import weave.core.tuning.Tuning;
+import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.UsageException;
 import weave.tools.weaved.Flags;
 
@@ -85,6 +87,8 @@ class TuningArgumentsTest {
     }
 
     private static Tuning parse(String... arguments) {
-        return TuningArguments.tuning(Flags.parse(arguments).options().tuning);
+        return Flags.parse(arguments)
+                .config(new Environment(Map.of(), "host1"))
+                .of(TuningOptions.class);
     }
 }

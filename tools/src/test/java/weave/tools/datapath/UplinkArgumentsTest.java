@@ -17,13 +17,10 @@ import weave.tools.datapath.uplink.UplinkSettings;
 import weave.tools.weaved.Flags;
 
 class UplinkArgumentsTest {
-    private static final String BRIDGE = "weave";
-
     private static DatapathSettings parse(String flags) {
-        return DatapathArguments.datapath(
-                Flags.parse(flags.split(" ")).options().datapath,
-                BRIDGE,
-                new Environment(Map.of(), "host"));
+        return Flags.parse(flags.split(" "))
+                .config(new Environment(Map.of(), "host"))
+                .of(DatapathOptions.class);
     }
 
     @Test

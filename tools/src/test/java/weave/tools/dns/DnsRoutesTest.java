@@ -128,7 +128,7 @@ class DnsRoutesTest {
     }
 
     private String page() {
-        return DnsPage.names(Samples.alone().withDns(report()));
+        return DnsPage.names(Samples.alone().with(report()));
     }
 
     private DnsReport report() {
@@ -220,7 +220,7 @@ class DnsRoutesTest {
     @Test
     void shouldBeAPartOfOverviewAndReport() {
         assertTrue(
-                StatusPage.overview(Samples.alone().withDns(report()))
+                StatusPage.overview(Samples.alone().with(report()))
                         .endsWith(
                                 """
 
@@ -230,12 +230,12 @@ class DnsRoutesTest {
                                             TTL: 1
                                         Entries: 0
                                 """));
-        String empty = ReportJson.render(Samples.alone().withDns(report()));
+        String empty = ReportJson.render(Samples.alone().with(report()));
         assertTrue(empty.contains("\"Entries\": null"), empty);
         assertTrue(!empty.contains("\"Records\""), empty);
         done("PUT", "/name/c1/10.32.0.1", "fqdn=web.weave.local");
         done("PUT", "/name/c1/fd00::1", "fqdn=web.weave.local");
-        String report = ReportJson.render(Samples.alone().withDns(report()));
+        String report = ReportJson.render(Samples.alone().with(report()));
         assertTrue(
                 report.endsWith(
                         """

@@ -19,7 +19,7 @@ import weave.gossip.store.StateStore;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.tools.daemon.config.Environment;
-import weave.tools.daemon.config.NodeConfig;
+import weave.tools.weaved.DaemonConfig;
 import weave.tools.weaved.Flags;
 import weave.tools.weaved.Node;
 
@@ -73,7 +73,7 @@ class RangeCheckTest {
     @Test
     void shouldNotStartADaemonWhenTheHostUsesTheRangeThatNobodyChose() {
         host.ip("route add 10.40.0.0/16 via 198.51.100.2");
-        NodeConfig config =
+        DaemonConfig config =
                 Flags.parse("--interface=weave", "--db-prefix=" + prefix)
                         .config(new Environment(Map.of(), "host1"));
         HostException refused =

@@ -40,7 +40,7 @@ class IpamPageTest {
     void shouldShowSharesAsTheOriginalDoes() {
         Report report =
                 Samples.busy()
-                        .withIpam(
+                        .with(
                                 IpamReport.of(
                                         status(null, thirds(true), List.of(), List.of()),
                                         name -> name));
@@ -81,7 +81,7 @@ class IpamPageTest {
                 List.of(new IpamStatus.ConflictText("two", "says so", List.of("10.32.0.0/30")));
         Report report =
                 Samples.busy()
-                        .withIpam(
+                        .with(
                                 IpamReport.of(
                                         status(null, List.of(), waiting, conflicts), name -> name));
         assertEquals(
@@ -97,7 +97,7 @@ class IpamPageTest {
     void shouldHaveTheOriginalsFieldsInTheReport() {
         Report report =
                 Samples.busy()
-                        .withIpam(
+                        .with(
                                 IpamReport.of(
                                         status(null, thirds(true), List.of(), List.of()),
                                         name -> name));

@@ -18,7 +18,7 @@ import weave.tools.weaved.Flags;
 class KubernetesArgumentsTest {
     private static Optional<KubernetesSettings> read(String... flags) {
         Environment environment = new Environment(Map.of("NODE_NAME", "n1"), "host");
-        return Flags.parse(flags).config(environment).kubernetes();
+        return Flags.parse(flags).config(environment).of(KubernetesOptions.class);
     }
 
     @Test

@@ -18,7 +18,7 @@ import weave.tools.weaved.Flags;
 class PolicyArgumentsTest {
     private static PolicySettings read(String... flags) {
         Environment environment = new Environment(Map.of("NODE_NAME", "n1"), "host");
-        return Flags.parse(flags).config(environment).policy();
+        return Flags.parse(flags).config(environment).of(PolicyOptions.class);
     }
 
     @Test

@@ -12,11 +12,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.docker.plugin.PluginOptions;
 
 class HardeningServiceTest {
     private static List<Finding> findings(String flags) {
         Flags parsed = Flags.parse(flags.split(" "));
-        return new HardeningService(parsed.config(new Environment(Map.of(), "host1"))).findings();
+        DaemonConfig config = parsed.config(new Environment(Map.of(), "host1"));
+        return new HardeningService(config.node(), config.of(PluginOptions.class)).findings();
     }
 
     private static List<String> reasons(String flags) {

@@ -18,14 +18,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import weave.core.peer.PeerName;
 import weave.gossip.crypto.SessionListener;
-import weave.gossip.dns.server.UpstreamServers;
 import weave.gossip.ipam.IpamInit;
 import weave.tools.daemon.config.CipherChoice;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
+import weave.tools.datapath.DatapathOptions;
 import weave.tools.datapath.DatapathSettings;
-import weave.tools.dns.DnsConfig;
+import weave.tools.ipam.IpamOptions;
 import weave.tools.ipam.IpamSettings;
 
 class NodeConfigTest {
@@ -118,7 +118,7 @@ class NodeConfigTest {
                                 "WEAVE_PORT", "7000",
                                 "WEAVE_MTU", "1400"),
                         "host1");
-        NodeConfig config = NodeConfig.of(Flags.parse().options(), environment);
+        NodeConfig config = Flags.parse().config(environment).node();
         assertEquals(2, config.password().length);
         assertEquals(7, config.connectionLimit());
         assertEquals(7000, config.port());
@@ -126,7 +126,7 @@ class NodeConfigTest {
 
         Flags flags =
                 Flags.parse("--password=other", "--conn-limit=8", "--port=7001", "--mtu=1401");
-        config = NodeConfig.of(flags.options(), environment);
+        config = flags.config(environment).node();
         assertEquals(5, config.password().length);
         assertEquals(8, config.connectionLimit());
         assertEquals(7001, config.port());
@@ -136,17 +136,18 @@ class NodeConfigTest {
     @Test
     void shouldCountAnEmptyValueAsNone() {
         NodeConfig config =
-                NodeConfig.of(
-                        Flags.parse(
-                                        "--password=",
-                                        "--name=",
-                                        "--host=",
-                                        "--nickname=",
-                                        "--peers=",
-                                        "--mtu=",
-                                        "--trusted-subnets=")
-                                .options(),
-                        new Environment(Map.of("WEAVE_PORT", "", "WEAVE_PASSWORD", ""), "host1"));
+                Flags.parse(
+                                "--password=",
+                                "--name=",
+                                "--host=",
+                                "--nickname=",
+                                "--peers=",
+                                "--mtu=",
+                                "--trusted-subnets=")
+                        .config(
+                                new Environment(
+                                        Map.of("WEAVE_PORT", "", "WEAVE_PASSWORD", ""), "host1"))
+                        .node();
         assertNull(config.password());
         assertNull(config.name());
         assertNull(config.host());
@@ -214,18 +215,15 @@ class NodeConfigTest {
     void shouldNameTheVariableWhenItIsTheOneThatIsWrong() {
         Environment environment = new Environment(Map.of("CONN_LIMIT", "many"), "host1");
         UsageException refusal =
-                assertThrows(
-                        UsageException.class,
-                        () -> NodeConfig.of(Flags.parse().options(), environment));
+                assertThrows(UsageException.class, () -> Flags.parse().config(environment).node());
         assertEquals("CONN_LIMIT: \"many\": want a number, 0 or more", refusal.getMessage());
     }
 
     @Test
     void shouldResumeOnlyWithoutPeers() {
-        assertTrue(NodeConfig.of(Flags.parse("--resume").options(), BARE).resume());
+        assertTrue(Flags.parse("--resume").config(BARE).node().resume());
         assertThrows(
-                UsageException.class,
-                () -> NodeConfig.of(Flags.parse("--resume", "host2").options(), BARE));
+                UsageException.class, () -> Flags.parse("--resume", "host2").config(BARE).node());
     }
 
     @Test
@@ -237,13 +235,13 @@ class NodeConfigTest {
     }
 
     private static String docker(String... flags) {
-        return NodeConfig.of(Flags.parse(flags).options(), BARE).docker().toString();
+        return Flags.parse(flags).config(BARE).node().docker().toString();
     }
 
     @Test
     void shouldNeverShowThePassword() {
         Flags flags = Flags.parse("--password=s3cret", "--port=7000", "host2");
-        NodeConfig config = NodeConfig.of(flags.options(), BARE);
+        NodeConfig config = flags.config(BARE).node();
         assertEquals("map[password:<redacted> peers:host2 port:7000]", flags.text(true));
         assertFalse(config.toString().contains("s3cret"));
         assertFalse(
@@ -268,7 +266,7 @@ class NodeConfigTest {
                         "no effect, as there is --socket-buffers instead: --bufsz",
                         "no effect, as there is no --kubernetes: --expect-npc"),
                 flags.ignored());
-        assertEquals(List.of("host2"), NodeConfig.of(flags.options(), BARE).peers());
+        assertEquals(List.of("host2"), flags.config(BARE).node().peers());
     }
 
     @Test
@@ -326,7 +324,7 @@ class NodeConfigTest {
     }
 
     private static DatapathSettings datapath(String... flags) {
-        return parse(flags).datapath();
+        return config(flags).of(DatapathOptions.class);
     }
 
     @Test
@@ -341,7 +339,7 @@ class NodeConfigTest {
 
     private static DatapathSettings datapathWith(String variable, String... flags) {
         Environment environment = new Environment(Map.of(variable, "1"), "host");
-        return NodeConfig.of(Flags.parse(flags).options(), environment).datapath();
+        return Flags.parse(flags).config(environment).of(DatapathOptions.class);
     }
 
     @Test
@@ -385,25 +383,27 @@ class NodeConfigTest {
 
     @Test
     void shouldTakeTheFlagsAboutAddresses() {
-        IpamSettings byDefault = parse().ipam().orElseThrow();
+        IpamSettings byDefault = config().of(IpamOptions.class).orElseThrow();
         assertEquals("10.32.0.0/12", byDefault.range().toString());
         assertEquals(byDefault.range(), byDefault.defaultSubnet());
         assertEquals(IpamInit.parse("consensus"), byDefault.init());
         IpamSettings given =
-                parse(
+                config(
                                 "--ipalloc-range=10.2.0.0/16",
                                 "--ipalloc-default-subnet=10.2.3.0/24",
                                 "--ipalloc-init=seed=::1,::2")
-                        .ipam()
+                        .of(IpamOptions.class)
                         .orElseThrow();
         assertEquals("10.2.0.0/16", given.range().toString());
         assertEquals("10.2.3.0/24", given.defaultSubnet().toString());
         assertEquals(List.of(new PeerName(1), new PeerName(2)), given.init().seeds());
         assertEquals(
                 IpamInit.parse("consensus=5"),
-                parse("--init-peer-count=5").ipam().orElseThrow().init());
-        assertEquals(IpamInit.parse("observer"), parse("--observer").ipam().orElseThrow().init());
-        assertTrue(parse("--ipalloc-range=").ipam().isEmpty());
+                config("--init-peer-count=5").of(IpamOptions.class).orElseThrow().init());
+        assertEquals(
+                IpamInit.parse("observer"),
+                config("--observer").of(IpamOptions.class).orElseThrow().init());
+        assertTrue(config("--ipalloc-range=").of(IpamOptions.class).isEmpty());
     }
 
     @ParameterizedTest
@@ -425,74 +425,11 @@ class NodeConfigTest {
         assertTrue(refused.getMessage().startsWith(flag.substring(0, flag.indexOf('='))));
     }
 
-    @Test
-    void shouldServeNamesLikeTheOriginalWhenNothingIsGiven() {
-        DnsConfig dns = parse().dns();
-        assertTrue(dns.enabled());
-        assertEquals("/0.0.0.0:53", dns.address().toString());
-        assertFalse(dns.addressGiven());
-        assertEquals("weave.local.", dns.domain());
-        assertEquals(1, dns.ttlSeconds());
-        assertEquals(List.of(), dns.upstream());
-        assertEquals(5, dns.upstreamTimeout().toSeconds());
-        assertEquals("/etc/resolv.conf", dns.resolvConf().toString());
-        assertEquals(List.of(), dns.allowed());
-    }
-
-    @Test
-    void shouldTakeEveryFlagAboutNames() {
-        DnsConfig dns =
-                parse(
-                                "--dns-listen-address=172.17.0.1:5353",
-                                "--dns-domain=cluster.example",
-                                "--dns-ttl=10",
-                                "--dns-upstream=8.8.8.8,10.0.0.2:5353",
-                                "--dns-upstream=[fd00::1]:54",
-                                "--dns-fallback-timeout=1m500ms",
-                                "--resolv-conf=/run/resolv.conf",
-                                "--dns-allow=192.168.1.7/24,0.0.0.0/0",
-                                "--dns-allow=fd00::/8,10.0.0.7")
-                        .dns();
-        assertEquals("/172.17.0.1:5353", dns.address().toString());
-        assertTrue(dns.addressGiven());
-        assertEquals("cluster.example.", dns.domain());
-        assertEquals(10, dns.ttlSeconds());
-        assertEquals(
-                List.of("8.8.8.8", "10.0.0.2:5353", "[fd00::1]:54"),
-                dns.upstream().stream().map(UpstreamServers::text).toList());
-        assertEquals(60_500, dns.upstreamTimeout().toMillis());
-        assertEquals("/run/resolv.conf", dns.resolvConf().toString());
-        assertEquals(
-                "[192.168.1.0/24, 0.0.0.0/0, fd00::/8, 10.0.0.7/32]", dns.allowed().toString());
-        assertFalse(parse("--no-dns").dns().enabled());
-        assertTrue(parse("--no-dns=false").dns().enabled());
-        assertEquals("/0.0.0.0:54", parse("--dns-listen-address=:54").dns().address().toString());
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "--dns-listen-address=here:53, an address of this host",
-        "--dns-listen-address=1.2.3.4:0, an address of this host",
-        "--dns-listen-address=1.2.3.4:66000, an address of this host",
-        "--dns-domain=., a domain like weave.local",
-        "--dns-domain=a..b, a domain like weave.local",
-        "--dns-ttl=-1, a number",
-        "--dns-ttl=1s, a number",
-        "--dns-upstream=dns.google, addresses like 8.8.8.8",
-        "--dns-allow=lan, networks like 192.168.1.0/24",
-        "--dns-allow=192.168.1.0/33, networks like 192.168.1.0/24",
-        "--dns-allow=192.168.1/24, networks like 192.168.1.0/24",
-        "--dns-fallback-timeout=2h, a time like 500ms or 5s",
-        "--dns-fallback-timeout=0s, a time like 500ms or 5s"
-    })
-    void shouldRefuseAWrongFlagAboutNamesInOneLine(String flag, String accepted) {
-        String message = assertThrows(UsageException.class, () -> parse(flag)).getMessage();
-        assertTrue(message.startsWith(flag.substring(0, flag.indexOf('=')) + ": "), message);
-        assertTrue(message.contains("want " + accepted), message);
-        assertEquals(1, message.lines().count());
-    }
-
     private static NodeConfig parse(String... arguments) {
-        return NodeConfig.of(Flags.parse(arguments).options(), BARE);
+        return config(arguments).node();
+    }
+
+    private static DaemonConfig config(String... arguments) {
+        return Flags.parse(arguments).config(BARE);
     }
 }

@@ -97,7 +97,7 @@ class SecretSyntaxTest {
             })
     void shouldAcceptSilentlyWhenThePasswordIsUnambiguous(String text) throws IOException {
         Flags flags = parse(text);
-        assertEquals("S3cret", new String(flags.config(BARE).password(), UTF_8));
+        assertEquals("S3cret", new String(flags.config(BARE).node().password(), UTF_8));
         assertEquals(List.of(), flags.ignored());
     }
 
@@ -113,7 +113,7 @@ class SecretSyntaxTest {
             })
     void shouldAcceptAndWarnWhenThePasswordIsAmbiguous(String text) throws IOException {
         Flags flags = parse(text);
-        assertEquals("S3cret", new String(flags.config(BARE).password(), UTF_8));
+        assertEquals("S3cret", new String(flags.config(BARE).node().password(), UTF_8));
         assertEquals(1, flags.ignored().size());
         assertFalse(flags.ignored().getFirst().contains("S3cret"));
     }
@@ -139,7 +139,7 @@ class SecretSyntaxTest {
     }
 
     private static boolean hasEmptyPassword(Environment environment, String... arguments) {
-        return Flags.parse(arguments).config(environment).control().hasEmptyPassword();
+        return Flags.parse(arguments).config(environment).node().control().hasEmptyPassword();
     }
 
     private Flags parse(String text) throws IOException {

@@ -104,7 +104,8 @@ class WeavedTest {
     void shouldForgetAtAStartWhatAResetLeft() throws Exception {
         NodeConfig config =
                 Flags.parse("--db-prefix=" + folder + "/w")
-                        .config(new Environment(Map.of(), "host1"));
+                        .config(new Environment(Map.of(), "host1"))
+                        .node();
         Files.writeString(HostReset.leftFile(config), "a chain");
         HostReset.forget(config);
         assertTrue(Files.notExists(HostReset.leftFile(config)));

@@ -48,11 +48,11 @@ public final class Arguments {
 
     private final Environment environment;
 
-    Arguments(Environment environment) {
+    public Arguments(Environment environment) {
         this.environment = environment;
     }
 
-    String bridge(String given) {
+    public String bridge(String given) {
         String name = isEmpty(given) ? NodeConfig.BRIDGE_DEFAULT : given;
         boolean isName =
                 name.length() <= INTERFACE_NAME_LENGTH_MAX
@@ -68,7 +68,7 @@ public final class Arguments {
         return name;
     }
 
-    int mtu(String given) {
+    public int mtu(String given) {
         Source source = source("--mtu", given, "WEAVE_MTU");
         if (source == null || source.value().equals("0")) {
             return FastMtu.DEFAULT;
@@ -76,7 +76,7 @@ public final class Arguments {
         return number(source, MTU_MIN, MTU_MAX);
     }
 
-    Inet4Address host(String given) {
+    public Inet4Address host(String given) {
         if (isEmpty(given)) {
             return null;
         }
@@ -93,16 +93,16 @@ public final class Arguments {
         throw wrong("--host", given, "an IPv4 address of this host, like 10.0.0.5");
     }
 
-    int timeScale(String given) {
+    public int timeScale(String given) {
         return isEmpty(given) ? 1 : number("--time-scale", given, 1, TIME_SCALE_MAX);
     }
 
-    int port(String given) {
+    public int port(String given) {
         Source source = source("--port", given, "WEAVE_PORT");
         return source == null ? MeshConfig.PORT_DEFAULT : number(source, 1, PORT_MAX);
     }
 
-    PeerName name(String given) {
+    public PeerName name(String given) {
         if (isEmpty(given)) {
             return null;
         }
@@ -118,7 +118,7 @@ public final class Arguments {
         }
     }
 
-    String nickname(String given) {
+    public String nickname(String given) {
         String nickname = isEmpty(given) ? environment.hostName() : given;
         boolean printable = nickname.chars().noneMatch(Character::isISOControl);
         if (nickname.length() > NICKNAME_LENGTH_MAX || !printable) {
@@ -127,18 +127,18 @@ public final class Arguments {
         return nickname;
     }
 
-    byte[] password(String given) {
+    public byte[] password(String given) {
         String password = isEmpty(given) ? environment.exact("WEAVE_PASSWORD") : given;
         return password == null ? null : password.getBytes(StandardCharsets.UTF_8);
     }
 
     /** Whether the flag or the variable is present, yet neither supplies a password. */
-    boolean isPasswordEmpty(String given) {
+    public boolean isPasswordEmpty(String given) {
         boolean isPresent = given != null || environment.variables().containsKey("WEAVE_PASSWORD");
         return isPresent && password(given) == null;
     }
 
-    CipherChoice frameCipher(String given) {
+    public CipherChoice frameCipher(String given) {
         return switch (word(given, "auto")) {
             case "auto" -> CipherChoice.AUTO;
             case "aes-256-gcm" -> CipherChoice.AES_GCM;
@@ -147,7 +147,7 @@ public final class Arguments {
         };
     }
 
-    Optional<Path> keyLog(String given) {
+    public Optional<Path> keyLog(String given) {
         Source source = source("--key-log", given, "WEAVE_KEY_LOG");
         if (source == null) {
             return Optional.empty();
@@ -159,7 +159,7 @@ public final class Arguments {
         }
     }
 
-    TrustedSubnets trustedSubnets(List<String> given) {
+    public TrustedSubnets trustedSubnets(List<String> given) {
         List<String> subnets = split(given);
         try {
             return TrustedSubnets.parse(subnets);
@@ -171,14 +171,14 @@ public final class Arguments {
         }
     }
 
-    int connectionLimit(String given) {
+    public int connectionLimit(String given) {
         Source source = source("--conn-limit", given, "CONN_LIMIT");
         return source == null
                 ? MeshConfig.CONNECTION_LIMIT_DEFAULT
                 : number(source, 0, Integer.MAX_VALUE);
     }
 
-    int minProtocolVersion(String given) {
+    public int minProtocolVersion(String given) {
         return isEmpty(given)
                 ? MeshConfig.PROTOCOL_MIN
                 : number(
@@ -188,7 +188,7 @@ public final class Arguments {
     }
 
     /** Here an empty value means something: off. */
-    HttpAddress address(String flag, String given, String byDefault) {
+    public HttpAddress address(String flag, String given, String byDefault) {
         try {
             return HttpAddress.parse(given == null ? byDefault : given);
         } catch (IllegalArgumentException e) {
@@ -196,7 +196,7 @@ public final class Arguments {
         }
     }
 
-    PageAccess page(String given) {
+    public PageAccess page(String given) {
         return switch (word(given, "loopback")) {
             case "loopback" -> PageAccess.LOOPBACK;
             case "everywhere" -> PageAccess.EVERYWHERE;
@@ -206,7 +206,7 @@ public final class Arguments {
     }
 
     /** Here, too: no Docker is asked. */
-    HttpAddress docker(String given) {
+    public HttpAddress docker(String given) {
         try {
             return DockerClient.parse(given == null ? NodeConfig.DOCKER_DEFAULT : given);
         } catch (IllegalArgumentException e) {
@@ -214,12 +214,12 @@ public final class Arguments {
         }
     }
 
-    String dockerBridge(String given) {
+    public String dockerBridge(String given) {
         Source source = source("--docker-bridge", given, "DOCKER_BRIDGE");
         return source == null ? NodeConfig.DOCKER_BRIDGE_DEFAULT : source.value();
     }
 
-    String databasePrefix(String given) {
+    public String databasePrefix(String given) {
         String prefix = isEmpty(given) ? NodeConfig.DATABASE_PREFIX_DEFAULT : given;
         if (prefix.indexOf('\0') >= 0 || prefix.indexOf('\n') >= 0) {
             throw wrong("--db-prefix", "?", "a path such as /var/lib/weave/weave");
@@ -227,7 +227,7 @@ public final class Arguments {
         return prefix;
     }
 
-    Level logLevel(String given) {
+    public Level logLevel(String given) {
         return switch (word(given, "info")) {
             case "debug", "trace" -> Level.DEBUG;
             case "info", "information", "notice" -> Level.INFO;
@@ -237,7 +237,7 @@ public final class Arguments {
         };
     }
 
-    List<String> peers(List<String> given, List<String> positional) {
+    public List<String> peers(List<String> given, List<String> positional) {
         if (positional.stream().anyMatch(String::isBlank)) {
             throw wrong("<peer>", "", "host[:port]");
         }

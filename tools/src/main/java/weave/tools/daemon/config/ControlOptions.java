@@ -28,7 +28,7 @@ public final class ControlOptions {
     /** Not a flag: {@link weave.tools.weaved.Flags} derives it from the whole command line. */
     public boolean isInstalledService;
 
-    ControlSettings settings(boolean hasEmptyPassword) {
+    public ControlSettings settings(boolean hasEmptyPassword) {
         return new ControlSettings(
                 isHttpReadOnly, socketPath(), isInstalledService, hasEmptyPassword);
     }

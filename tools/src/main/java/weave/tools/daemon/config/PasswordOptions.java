@@ -27,7 +27,7 @@ public final class PasswordOptions {
     /**
      * @param hasPassword whether {@code --password} or its variable gives one
      */
-    PasswordSettings settings(boolean hasPassword) {
+    public PasswordSettings settings(boolean hasPassword) {
         if (file != null && hasPassword) {
             throw new UsageException(
                     "--password-file: remove --password and WEAVE_PASSWORD, and put that password"

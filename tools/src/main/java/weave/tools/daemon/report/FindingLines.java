@@ -9,7 +9,7 @@ import weave.tools.daemon.findings.FindingReport;
  * Renders each finding once in the status overview. A finding that has a {@code Trouble:} or {@code
  * Warning:} line gets its reason and remedy below that line; the others follow at the end.
  */
-final class FindingLines {
+public final class FindingLines {
     /** An isolated host has a finding for every peer; the overview is to stay readable. */
     private static final int PARAGRAPHS_MAX = 10;
 
@@ -20,7 +20,7 @@ final class FindingLines {
     }
 
     /** The lines that follow a service's trouble or warning. */
-    String below(String service, String text) {
+    public String below(String service, String text) {
         return take(finding -> finding.matches(service, text));
     }
 

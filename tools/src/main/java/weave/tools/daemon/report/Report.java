@@ -2,126 +2,79 @@ package weave.tools.daemon.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.math.BigInteger;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Optional;
 import weave.tools.daemon.findings.FindingReport;
-import weave.tools.dns.DnsReport;
-import weave.tools.docker.plugin.PluginReport;
-import weave.tools.docker.proxy.ProxyReport;
-import weave.tools.ipam.IpamReport;
-import weave.tools.kubernetes.ClusterReport;
-import weave.tools.policy.PolicyReport;
-import weave.tools.workload.HostReport;
 
 /**
  * The state of the daemon at one moment, named and ordered as Weave Net's report has it. An empty
  * list that the original never allocated is {@code null}, here as there: scripts compare with it.
  */
-@JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
 public record Report(
         boolean ready,
         String version,
         VersionCheck versionCheck,
         Router router,
-        @JsonProperty("IPAM") @JsonInclude(JsonInclude.Include.NON_NULL) IpamReport ipam,
-        @JsonProperty("DNS") @JsonInclude(JsonInclude.Include.NON_NULL) DnsReport dns,
-        @JsonInclude(JsonInclude.Include.NON_NULL) ProxyReport proxy,
-        @JsonInclude(JsonInclude.Include.NON_NULL) PluginReport plugin,
-        @JsonInclude(JsonInclude.Include.NON_NULL) HostReport host,
-        @JsonInclude(JsonInclude.Include.NON_NULL) ClusterReport kubernetes,
-        @JsonInclude(JsonInclude.Include.NON_NULL) PolicyReport policy,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ServiceReport> troubles,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<FindingReport> findings) {
+        List<ReportSection> sections,
+        List<ServiceReport> troubles,
+        List<FindingReport> findings) {
+    /** The order of the released status layout. Other sections follow as they are added. */
+    private static final List<String> ORDER =
+            List.of("IPAM", "DNS", "Proxy", "Plugin", "Host", "Kubernetes", "Policy");
 
-    /** What services add, one after the other. */
-    private static final class Parts {
-        private IpamReport ipam;
-        private DnsReport dns;
-        private ProxyReport proxy;
-        private PluginReport plugin;
-        private HostReport host;
-        private ClusterReport kubernetes;
-        private PolicyReport policy;
-        private List<ServiceReport> troubles;
-        private List<FindingReport> findings;
+    /** This report with a section, which replaces any that has the same key. */
+    public Report with(ReportSection section) {
+        List<ReportSection> all = new ArrayList<>(sections);
+        all.removeIf(other -> other.key().equals(section.key()));
+        all.add(section);
+        all.sort(Comparator.comparingInt(Report::rank));
+        return new Report(ready, version, versionCheck, router, all, troubles, findings);
     }
 
-    private Report with(Consumer<Parts> change) {
-        Parts parts = new Parts();
-        parts.ipam = ipam;
-        parts.dns = dns;
-        parts.proxy = proxy;
-        parts.plugin = plugin;
-        parts.host = host;
-        parts.kubernetes = kubernetes;
-        parts.policy = policy;
-        parts.troubles = troubles;
-        parts.findings = findings;
-        change.accept(parts);
-        return new Report(
-                ready,
-                version,
-                versionCheck,
-                router,
-                parts.ipam,
-                parts.dns,
-                parts.proxy,
-                parts.plugin,
-                parts.host,
-                parts.kubernetes,
-                parts.policy,
-                parts.troubles,
-                parts.findings);
+    private static int rank(ReportSection section) {
+        return ORDER.contains(section.key()) ? ORDER.indexOf(section.key()) : ORDER.size();
     }
 
-    /** This report, with address management; {@code null} where it is switched off. */
-    public Report withIpam(IpamReport addresses) {
-        return with(parts -> parts.ipam = addresses);
+    /** Empty if the feature is off. */
+    public <S extends ReportSection> Optional<S> section(Class<S> type) {
+        return sections.stream().filter(type::isInstance).map(type::cast).findFirst();
     }
 
-    /** This report, with names; {@code null} where they are switched off. */
-    public Report withDns(DnsReport names) {
-        return with(parts -> parts.dns = names);
-    }
-
-    /** This report, with the proxy in front of Docker; {@code null} where there is none. */
-    public Report withProxy(ProxyReport listening) {
-        return with(parts -> parts.proxy = listening);
-    }
-
-    /** This report, with Docker's networks; {@code null} where they do not lead here. */
-    public Report withPlugin(PluginReport drivers) {
-        return with(parts -> parts.plugin = drivers);
-    }
-
-    /** This report, with what is on the host; {@code null} where it is left alone. */
-    public Report withHost(HostReport local) {
-        return with(parts -> parts.host = local);
-    }
-
-    /** This report, with a cluster of Kubernetes; {@code null} where none is served. */
-    public Report withKubernetes(ClusterReport cluster) {
-        return with(parts -> parts.kubernetes = cluster);
-    }
-
-    /** This report, with network policy; {@code null} where none is enforced. */
-    public Report withPolicy(PolicyReport enforced) {
-        return with(parts -> parts.policy = enforced);
-    }
-
-    /** This report, with the services that do not serve; an empty list leaves the field out. */
+    /** This report with the services that are in trouble. */
     public Report withTroubles(List<ServiceReport> services) {
-        return with(parts -> parts.troubles = services);
+        return new Report(ready, version, versionCheck, router, sections, services, findings);
     }
 
-    /** This report, with the list of findings; an empty list leaves the field out. */
+    /** This report with the list of findings. */
     public Report withFindings(List<FindingReport> list) {
-        return with(parts -> parts.findings = list);
+        return new Report(ready, version, versionCheck, router, sections, troubles, list);
+    }
+
+    /** The JSON object. Empty lists of troubles and findings are left out. */
+    @JsonValue
+    Map<String, Object> fields() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("Ready", ready);
+        fields.put("Version", version);
+        fields.put("VersionCheck", versionCheck);
+        fields.put("Router", router);
+        sections.forEach(section -> fields.put(section.key(), section));
+        if (!troubles.isEmpty()) {
+            fields.put("Troubles", troubles);
+        }
+        if (!findings.isEmpty()) {
+            fields.put("Findings", findings);
+        }
+        return fields;
     }
 
     /** Whether newer versions are looked for. */

@@ -19,13 +19,7 @@ public final class ReportBuilder {
                 version,
                 Report.VersionCheck.DISABLED,
                 router(mesh, datapath),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
+                List.of(),
                 List.of(),
                 List.of());
     }

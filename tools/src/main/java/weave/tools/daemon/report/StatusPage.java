@@ -7,11 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import weave.tools.dns.DnsPage;
-import weave.tools.docker.plugin.PluginReport;
-import weave.tools.docker.proxy.ProxyReport;
-import weave.tools.ipam.IpamPage;
-import weave.tools.kubernetes.ClusterReport;
 
 /**
  * The report as pages for people and for the scripts of people: Weave Net's own texts, to the
@@ -57,51 +52,11 @@ public final class StatusPage {
                                 peerCounts(router),
                                 list(router.trustedSubnets()))
                 + peerTroubles(router, findings)
-                + IpamPage.overview(report.ipam())
-                + (report.dns() == null ? "" : "\n" + DnsPage.overview(report.dns()))
-                + proxy(report.proxy())
-                + plugin(report.plugin())
-                + cluster(report.kubernetes(), findings)
+                + report.sections().stream()
+                        .map(section -> section.overview(findings))
+                        .collect(Collectors.joining())
                 + troubles(report.troubles(), findings)
                 + findings.rest();
-    }
-
-    private static String proxy(ProxyReport proxy) {
-        return proxy == null
-                ? ""
-                : line("%n        Service: proxy%n")
-                        + proxy.addresses().stream()
-                                .map(address -> line("        Address: %s%n", address))
-                                .collect(Collectors.joining());
-    }
-
-    private static String plugin(PluginReport plugin) {
-        if (plugin == null) {
-            return "";
-        }
-        if (plugin.config().isManaged()) {
-            return line("%n        Service: plugin (v2)%n");
-        }
-        String name = plugin.driverName().isEmpty() ? plugin.meshDriverName() : plugin.driverName();
-        return line("%n        Service: plugin (legacy)%n     DriverName: %s%n", name);
-    }
-
-    private static String cluster(ClusterReport cluster, FindingLines findings) {
-        if (cluster == null) {
-            return "";
-        }
-        StringBuilder section = new StringBuilder();
-        section.append(line("%n        Service: kubernetes%n"))
-                .append(
-                        line(
-                                "           Node: %s%n",
-                                cluster.node().isEmpty() ? "none of them" : cluster.node()))
-                .append(line("          Nodes: %d%n", cluster.nodes()));
-        for (String warning : cluster.warnings()) {
-            section.append(line("        Warning: %s%n", warning));
-            section.append(findings.below("kubernetes", warning));
-        }
-        return section.toString();
     }
 
     /** A line for each peer that does not come by itself; the original has none. */

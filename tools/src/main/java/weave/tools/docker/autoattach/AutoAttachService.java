@@ -3,32 +3,21 @@ package weave.tools.docker.autoattach;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
-import weave.tools.cli.client.NameClient;
+import java.util.function.Supplier;
 import weave.tools.daemon.Service;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.docker.DockerClient;
-import weave.tools.docker.plugin.PluginSettings;
 import weave.tools.docker.proxy.Changes;
 import weave.tools.docker.proxy.ProxySettings;
 import weave.tools.host.Distribution;
-import weave.tools.host.DockerBridge;
 import weave.tools.host.HostException;
-import weave.tools.support.http.BareHttp;
-import weave.tools.support.http.HttpAddress;
-import weave.tools.weaved.NodeParts;
 import weave.tools.workload.Attacher;
 
 /** Attaches containers of Docker by themselves. */
 public final class AutoAttachService implements Service {
     private static final Logger LOG = System.getLogger("weaved.docker");
-    private static final int DNS_PORT = 53;
-    private static final int ATTEMPTS_MAX = 50;
-    private static final long BETWEEN_ATTEMPTS_NANOS = 100_000_000;
     private static final String WAIT_PROGRAM = "weavewait";
 
     /** Behind the prefix of the state's files: {@code /var/lib/weave/weavewait}. */
@@ -46,24 +35,39 @@ public final class AutoAttachService implements Service {
      * Makes it. {@code weave launch} asks for the proxy wherever there is Docker: where it cannot
      * be had, the daemon does without.
      *
-     * @return empty if nobody is attached by himself
+     * @param domain the DNS domain of containers; empty with {@code --no-dns}
+     * @param nameServer the DNS server's address for containers, if they can reach it
+     * @param drivers the names of this daemon's network drivers
+     * @return empty if neither the proxy nor {@code --attach} is on
      * @throws HostException if there is no Docker to ask
      */
-    public static Optional<AutoAttachService> of(NodeParts parts, Attacher attacher) {
-        NodeConfig config = parts.config();
-        boolean byLabel = config.attachesByLabel();
-        if (!byLabel && config.proxy().isEmpty()) {
+    public static Optional<AutoAttachService> of(
+            boolean byLabel,
+            Optional<ProxySettings> proxySettings,
+            String databasePrefix,
+            Optional<DockerClient> client,
+            Attacher attacher,
+            Optional<String> domain,
+            Supplier<Optional<String>> nameServer,
+            Set<String> drivers) {
+        if (!byLabel && proxySettings.isEmpty()) {
             return Optional.empty();
         }
         DockerClient docker =
-                parts.docker()
-                        .orElseThrow(() ->
-                                new HostException(
-                                        "--proxy and --attach need Docker: say where it listens"
-                                                + " with --docker-api"));
+                client.orElseThrow(() ->
+                        new HostException(
+                                "--proxy and --attach need Docker: say where it listens"
+                                        + " with --docker-api"));
         try {
             Optional<DockerJoining.ForProxy> proxy =
-                    config.proxy().map(settings -> forProxy(config, settings));
+                    proxySettings.map(settings ->
+                            new DockerJoining.ForProxy(
+                                    settings,
+                                    waitProgram(),
+                                    Path.of(databasePrefix + FOLDER).toAbsolutePath(),
+                                    domain,
+                                    nameServer,
+                                    drivers));
             return Optional.of(
                     new AutoAttachService(
                             DockerJoining.of(docker, attacher, byLabel, proxy), Optional.empty()));
@@ -76,53 +80,11 @@ public final class AutoAttachService implements Service {
         }
     }
 
-    private static DockerJoining.ForProxy forProxy(NodeConfig config, ProxySettings settings) {
+    private static Path waitProgram() {
         try {
-            return new DockerJoining.ForProxy(
-                    settings,
-                    Distribution.program(WAIT_PROGRAM),
-                    Path.of(config.databasePrefix() + FOLDER).toAbsolutePath(),
-                    config.dns().enabled() ? Optional.of(config.dns().domain()) : Optional.empty(),
-                    () -> nameServer(config),
-                    config.plugin().map(PluginSettings::drivers).orElse(Set.of()));
+            return Distribution.program(WAIT_PROGRAM);
         } catch (IOException e) {
             throw new HostException("no proxy for Docker: " + e.getMessage(), e);
-        }
-    }
-
-    /**
-     * Where containers ask this daemon for names, if it answers at all: its port may have been
-     * taken, and a container that asks nobody finds no names whatever.
-     */
-    private static Optional<String> nameServer(NodeConfig config) {
-        if (config.dns().address().getPort() != DNS_PORT
-                || config.httpAddress() instanceof HttpAddress.Off) {
-            return Optional.empty();
-        }
-        try {
-            BareHttp.Reply reply = askOurselves(new NameClient(config.httpAddress()));
-            InetAddress listening = config.dns().address().getAddress();
-            return !reply.isSuccess() || listening.isLoopbackAddress()
-                    ? Optional.empty()
-                    : listening.isAnyLocalAddress()
-                            ? DockerBridge.address(config.dockerBridge())
-                            : Optional.of(listening.getHostAddress());
-        } catch (IOException unanswered) {
-            return Optional.empty();
-        }
-    }
-
-    /** The proxy listens a moment before the daemon answers. */
-    private static BareHttp.Reply askOurselves(NameClient names) throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return names.dnsAddress();
-            } catch (IOException notYet) {
-                if (attempt == ATTEMPTS_MAX) {
-                    throw notYet;
-                }
-                LockSupport.parkNanos(BETWEEN_ATTEMPTS_NANOS);
-            }
         }
     }
 

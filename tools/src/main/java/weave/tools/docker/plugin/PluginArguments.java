@@ -6,7 +6,7 @@ import weave.tools.daemon.config.Arguments;
 import weave.tools.support.http.HttpAddress;
 
 /** What each of the flags about networks of Docker accepts. */
-public final class PluginArguments {
+final class PluginArguments {
     private static final String MESH_SOCKET_DEFAULT = "/run/docker/plugins/weavemesh.sock";
     private static final String SOCKET_DEFAULT = "/run/docker/plugins/weave.sock";
 
@@ -16,7 +16,7 @@ public final class PluginArguments {
      * @return empty if Docker has no driver of ours
      * @throws weave.tools.daemon.config.UsageException if a flag is wrong
      */
-    public static Optional<PluginSettings> plugin(PluginOptions options) {
+    static Optional<PluginSettings> plugin(PluginOptions options) {
         if (!options.isOn && !options.isManaged) {
             return Optional.empty();
         }
@@ -44,21 +44,5 @@ public final class PluginArguments {
             }
         }
         throw Arguments.wrong(flag, given, "the absolute path of a socket");
-    }
-
-    /**
-     * Whether containers are attached by themselves.
-     *
-     * @throws weave.tools.daemon.config.UsageException if the flag has another value than the only
-     *     one there is
-     */
-    public static boolean attachesByLabel(PluginOptions options) {
-        if (Arguments.isEmpty(options.attach)) {
-            return false;
-        }
-        if (!options.attach.equals("label")) {
-            throw Arguments.wrong("--attach", options.attach, "label, or nothing");
-        }
-        return true;
     }
 }

@@ -1,9 +1,13 @@
 package weave.tools.docker.plugin;
 
+import java.util.Optional;
 import picocli.CommandLine.Option;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.FlagGroup;
+import weave.tools.daemon.config.NodeConfig;
 
 /** The flags about networks of Docker, as they were given. */
-public final class PluginOptions {
+public final class PluginOptions implements FlagGroup<Optional<PluginSettings>> {
     @Option(
             names = "--plugin",
             arity = "0..1",
@@ -43,11 +47,8 @@ public final class PluginOptions {
             description = "With --plugin-v2: containers send multicast to the switch.")
     boolean hasMulticast;
 
-    @Option(
-            names = "--attach",
-            paramLabel = "label",
-            description =
-                    "Attach Docker's containers when they start that have WEAVE_CIDR as a label or"
-                            + " in their environment. [none]")
-    String attach;
+    @Override
+    public Optional<PluginSettings> settings(NodeConfig node, Environment environment) {
+        return PluginArguments.plugin(this);
+    }
 }

@@ -11,12 +11,15 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.mesh.NettyControlLoop;
+import weave.gossip.store.StateStore;
 import weave.kernel.link.Links;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.report.Report;
+import weave.tools.docker.DockerClient;
 import weave.tools.host.HostException;
+import weave.tools.host.LocalSwitch;
 import weave.tools.support.http.HttpServer;
-import weave.tools.weaved.NodeParts;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.ContainerListener;
 import weave.tools.workload.HostEnds;
@@ -31,7 +34,10 @@ public final class PluginService implements Service {
     private static final Duration BETWEEN_TRIES = Duration.ofSeconds(2);
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(5);
 
-    private final NodeParts parts;
+    private final LocalSwitch target;
+    private final String dockerBridge;
+    private final StateStore store;
+    private final NettyControlLoop loop;
     private final PluginSettings settings;
     private final AddressPool pool;
     private final HostEnds host;
@@ -43,43 +49,31 @@ public final class PluginService implements Service {
     private final CountDownLatch firstAttempt = new CountDownLatch(1);
     private volatile String trouble;
 
-    private PluginService(
-            NodeParts parts,
+    /**
+     * @param client empty if {@code --docker-api} is off
+     * @param domain the DNS domain of containers
+     */
+    public PluginService(
             PluginSettings settings,
+            LocalSwitch target,
+            String dockerBridge,
+            String domain,
+            StateStore store,
+            NettyControlLoop loop,
+            Optional<DockerClient> client,
             AddressPool pool,
             NameRegistry names,
             ContainerListener listener) {
-        this.parts = parts;
         this.settings = settings;
+        this.target = target;
+        this.dockerBridge = dockerBridge;
+        this.store = store;
+        this.loop = loop;
         this.pool = pool;
-        String bridge = parts.config().bridge();
-        this.host = new HostEnds(bridge, parts.host().datapath().orElseThrow().ports());
-        this.newcomers =
-                parts.docker()
-                        .map(docker ->
-                                new Newcomers(
-                                        docker,
-                                        pool,
-                                        names,
-                                        parts.config().dns().domain(),
-                                        listener));
-        this.networks = parts.docker().map(DockerNetworks::new);
+        this.host = new HostEnds(target.bridge(), target.ports());
+        this.newcomers = client.map(docker -> new Newcomers(docker, pool, names, domain, listener));
+        this.networks = client.map(DockerNetworks::new);
         this.upkeep = new Upkeep(host, pool, networks);
-    }
-
-    /**
-     * Makes it.
-     *
-     * @param listener hears of containers
-     * @return empty if Docker has no driver here
-     */
-    public static Optional<PluginService> of(
-            NodeParts parts, AddressPool pool, NameRegistry names, ContainerListener listener) {
-        return parts.host().datapath().isEmpty()
-                ? Optional.empty()
-                : parts.config()
-                        .plugin()
-                        .map(settings -> new PluginService(parts, settings, pool, names, listener));
     }
 
     @Override
@@ -96,13 +90,13 @@ public final class PluginService implements Service {
     public void begin() {
         Optional<Boolean> multicast =
                 settings.isManaged() ? Optional.of(settings.hasMulticast()) : Optional.empty();
-        NetworkOptions options = new NetworkOptions(parts.store(), multicast);
+        NetworkOptions options = new NetworkOptions(store, multicast);
         if (servers.isEmpty()) {
             settings.meshSocket()
                     .ifPresent(path -> listen(path, Scope.LOCAL, options, addresses()));
             settings.socket().ifPresent(path -> listen(path, Scope.GLOBAL, options, null));
         }
-        newcomers.ifPresent(all -> all.begin(parts.config().bridge()));
+        newcomers.ifPresent(all -> all.begin(target.bridge()));
         upkeep.begin();
         if (driver().isPresent() && subnet().isPresent()) {
             making.start();
@@ -116,9 +110,7 @@ public final class PluginService implements Service {
      */
     @Override
     public void awaitReady() {
-        if (networks.isEmpty()
-                || !making.isAlive()
-                || !Links.isThere(parts.config().dockerBridge())) {
+        if (networks.isEmpty() || !making.isAlive() || !Links.isThere(dockerBridge)) {
             return;
         }
         try {
@@ -131,10 +123,9 @@ public final class PluginService implements Service {
     }
 
     private void listen(Path path, Scope scope, NetworkOptions options, IpamDriver addresses) {
-        NetworkDriver driver =
-                new NetworkDriver(scope, host, parts.config().mtu(), options, newcomers);
+        NetworkDriver driver = new NetworkDriver(scope, host, target.mtu(), options, newcomers);
         try {
-            servers.add(DriverSocket.listen(parts.loop().eventLoop(), path, driver, addresses));
+            servers.add(DriverSocket.listen(loop.eventLoop(), path, driver, addresses));
         } catch (IOException refused) {
             throw new HostException("--plugin: " + refused.getMessage(), refused);
         }
@@ -159,7 +150,7 @@ public final class PluginService implements Service {
 
     @Override
     public Report addTo(Report report) {
-        return report.withPlugin(
+        return report.with(
                 new PluginReport(
                         new PluginReport.Config(
                                 settings.socket().map(Path::toString).orElse(""),

@@ -16,7 +16,7 @@ import weave.tools.daemon.config.UsageException;
 import weave.tools.support.http.HttpAddress;
 
 /** What each of the flags about the proxy in front of Docker accepts. */
-public final class ProxyArguments {
+final class ProxyArguments {
     private static final String UNIX = "unix://";
     private static final String TCP = "tcp://";
     private static final String HOST_DEFAULT = "127.0.0.1";
@@ -31,7 +31,7 @@ public final class ProxyArguments {
      * @return empty if there is no proxy
      * @throws UsageException if a flag is wrong
      */
-    public static Optional<ProxySettings> proxy(ProxyOptions options, Environment environment) {
+    static Optional<ProxySettings> proxy(ProxyOptions options, Environment environment) {
         if (!options.isOn) {
             return Optional.empty();
         }

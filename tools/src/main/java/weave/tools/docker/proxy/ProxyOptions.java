@@ -2,10 +2,14 @@ package weave.tools.docker.proxy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.FlagGroup;
+import weave.tools.daemon.config.NodeConfig;
 
 /** The flags about the proxy in front of Docker, as they were given. */
-public final class ProxyOptions {
+public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
     @Option(
             names = "--proxy",
             arity = "0..1",
@@ -116,4 +120,9 @@ public final class ProxyOptions {
                     "Proxy: serve TCP clients without TLS, whatever dockerd requires. Any client"
                             + " then has root on this host.")
     boolean noDetectTls;
+
+    @Override
+    public Optional<ProxySettings> settings(NodeConfig node, Environment environment) {
+        return ProxyArguments.proxy(this, environment);
+    }
 }

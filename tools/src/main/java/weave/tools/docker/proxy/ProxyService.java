@@ -13,7 +13,6 @@ import weave.tools.daemon.report.Report;
 import weave.tools.host.HostException;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.support.http.Routes;
-import weave.tools.weaved.NodeParts;
 
 /** The proxy in front of Docker. */
 public final class ProxyService implements Service {
@@ -30,7 +29,10 @@ public final class ProxyService implements Service {
     private volatile DockerProxy proxy;
     private volatile String trouble;
 
-    private ProxyService(ProxySettings settings, HttpAddress docker, Changes changes) {
+    /**
+     * @param changes rewrites the requests that are not simply forwarded
+     */
+    public ProxyService(ProxySettings settings, HttpAddress docker, Changes changes) {
         this.settings = settings;
         this.docker = docker;
         this.changes = changes;
@@ -48,18 +50,6 @@ public final class ProxyService implements Service {
                 settings.tls().isDetected() && !tcp.isEmpty()
                         ? Optional.of(new DockerdTls(docker, implied))
                         : Optional.empty();
-    }
-
-    /**
-     * Makes it.
-     *
-     * @param changes what becomes of the calls that are not just passed on
-     * @return empty if there is none
-     */
-    public static Optional<ProxyService> of(NodeParts parts, Changes changes) {
-        return parts.config()
-                .proxy()
-                .map(settings -> new ProxyService(settings, parts.config().docker(), changes));
     }
 
     @Override
@@ -140,7 +130,7 @@ public final class ProxyService implements Service {
 
     @Override
     public Report addTo(Report report) {
-        return proxy == null ? report : report.withProxy(new ProxyReport(addresses()));
+        return proxy == null ? report : report.with(new ProxyReport(addresses()));
     }
 
     @Override

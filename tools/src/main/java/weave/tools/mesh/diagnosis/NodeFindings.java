@@ -9,13 +9,13 @@ import java.util.function.Supplier;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.mesh.MeshRouter;
+import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.topology.Peer;
 import weave.tools.daemon.Services;
 import weave.tools.daemon.findings.FindingReport;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
-import weave.tools.weaved.NodeParts;
 
 /**
  * The daemon's list of findings. It is built when a reader requests it, so it costs nothing while
@@ -37,14 +37,15 @@ public final class NodeFindings {
      * @param addresses empty if address allocation is off
      */
     public NodeFindings(
-            NodeParts parts,
+            MeshRouter mesh,
+            NettyControlLoop loop,
             Services services,
             BooleanSupplier isReady,
             NeighbourAddresses neighbours,
             Optional<Supplier<IpamStatus>> addresses) {
-        this.mesh = parts.mesh();
-        this.loop = parts.loop();
-        this.self = parts.name();
+        this.mesh = mesh;
+        this.loop = loop;
+        this.self = mesh.name();
         this.services = services;
         this.isReady = isReady;
         this.neighbours = neighbours;
@@ -52,7 +53,7 @@ public final class NodeFindings {
                 new AbsentHosts(
                         peer -> mesh.peers().find(peer).isPresent(),
                         () -> addresses.map(ipam -> ipam.get().entries()).orElse(List.of()),
-                        parts.loop()::nanoTime);
+                        loop::nanoTime);
         this.departures = new DepartureChannel(absent::left);
         departures.join(mesh::registerChannel);
         mesh.onPeersRemoved(absent::lost);

@@ -10,27 +10,29 @@ import weave.core.peer.PeerName;
 import weave.gossip.links.Link;
 import weave.gossip.links.LinkExchange;
 import weave.gossip.links.OwnLinks;
+import weave.gossip.mesh.MeshRouter;
+import weave.gossip.mesh.NettyControlLoop;
 import weave.tools.daemon.Service;
-import weave.tools.weaved.NodeParts;
 
 /**
  * What hosts measure of their connections: tells others of this one's, and asks them while somebody
  * looks at the page here. It answers also where the page is not served.
  */
 public final class LinksService implements Service {
-    private final NodeParts parts;
+    private final MeshRouter mesh;
+    private final NettyControlLoop loop;
+    private final boolean isEncrypted;
     private final OwnLinks own = new OwnLinks();
     private final LinkExchange others;
 
     /** Joins the channel of a mesh that is about to start. */
-    public LinksService(NodeParts parts) {
-        this.parts = parts;
+    public LinksService(MeshRouter mesh, NettyControlLoop loop, boolean isEncrypted) {
+        this.mesh = mesh;
+        this.loop = loop;
+        this.isEncrypted = isEncrypted;
         this.others =
-                new LinkExchange(
-                        parts.loop(),
-                        peer -> parts.mesh().peers().find(peer).isPresent(),
-                        this::own);
-        others.join(parts.mesh()::registerChannel);
+                new LinkExchange(loop, peer -> mesh.peers().find(peer).isPresent(), this::own);
+        others.join(mesh::registerChannel);
     }
 
     @Override
@@ -39,10 +41,7 @@ public final class LinksService implements Service {
     }
 
     private List<Link> own() {
-        return own.look(
-                parts.mesh().ownStatus().connections(),
-                parts.config().isEncrypted(),
-                parts.loop().nanoTime());
+        return own.look(mesh.ownStatus().connections(), isEncrypted, loop.nanoTime());
     }
 
     /**
@@ -58,12 +57,12 @@ public final class LinksService implements Service {
                     looks.get().stream()
                             .filter(look -> !look.equals(LivePage.ALL))
                             .map(PeerName::parse)
-                            .filter(host -> !host.equals(parts.name()))
+                            .filter(host -> !host.equals(mesh.name()))
                             .collect(Collectors.toSet());
             others.look(closely, looks.get().contains(LivePage.ALL));
             all.putAll(others.heard());
         }
-        all.put(parts.name(), new LinkExchange.Heard(true, own(), parts.loop().nanoTime()));
+        all.put(mesh.name(), new LinkExchange.Heard(true, own(), loop.nanoTime()));
         return all;
     }
 

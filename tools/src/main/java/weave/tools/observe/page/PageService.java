@@ -19,21 +19,21 @@ import weave.gossip.dns.Nameserver;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.mesh.MeshRouter;
+import weave.gossip.mesh.NettyControlLoop;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.FindingReport;
 import weave.tools.docker.DockerContainer;
-import weave.tools.ipam.IpamSettings;
 import weave.tools.support.Version;
 import weave.tools.support.http.Routes;
-import weave.tools.weaved.NodeParts;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.ContainerListener;
 import weave.tools.workload.Exposed;
 
 /** The live page: gathers what the daemon's parts know. */
 public final class PageService implements Service, ContainerListener {
-    private final NodeParts parts;
+    private final MeshRouter mesh;
+    private final NettyControlLoop loop;
     private final Sources sources;
     private final LivePage page;
 
@@ -68,29 +68,37 @@ public final class PageService implements Service, ContainerListener {
     /**
      * Makes it.
      *
+     * @param range the allocation range; empty without IPAM
+     * @param domain the DNS domain; empty with {@code --no-dns}
      * @return empty if nobody may look at it
      */
-    public static Optional<PageService> of(NodeParts parts, Sources sources) {
-        NodeConfig config = parts.config();
+    public static Optional<PageService> of(
+            NodeConfig config,
+            Optional<Cidr> range,
+            Optional<String> domain,
+            MeshRouter mesh,
+            NettyControlLoop loop,
+            Sources sources) {
         boolean isServed =
                 config.page().isAt(config.httpAddress())
                         || config.page().isAt(config.statusAddress());
-        return isServed ? Optional.of(new PageService(parts, sources)) : Optional.empty();
+        About about =
+                new About(
+                        Version.current(),
+                        range.map(Cidr::toString).orElse(""),
+                        domain.orElse(""),
+                        config.bridge(),
+                        System.currentTimeMillis());
+        return isServed
+                ? Optional.of(new PageService(about, mesh, loop, sources))
+                : Optional.empty();
     }
 
-    private PageService(NodeParts parts, Sources sources) {
-        this.parts = parts;
+    private PageService(About about, MeshRouter mesh, NettyControlLoop loop, Sources sources) {
+        this.mesh = mesh;
+        this.loop = loop;
         this.sources = sources;
-        this.page = new LivePage(this::known, about(parts.config()));
-    }
-
-    private static About about(NodeConfig config) {
-        return new About(
-                Version.current(),
-                config.ipam().map(IpamSettings::range).map(Cidr::toString).orElse(""),
-                config.dns().enabled() ? config.dns().domain() : "",
-                config.bridge(),
-                System.currentTimeMillis());
+        this.page = new LivePage(this::known, about);
     }
 
     @Override
@@ -114,13 +122,13 @@ public final class PageService implements Service, ContainerListener {
                         new Known(
                                 System.currentTimeMillis(),
                                 sources.isReady().getAsBoolean(),
-                                hosts(parts.mesh()),
-                                parts.mesh().ownStatus(),
+                                hosts(mesh),
+                                mesh.ownStatus(),
                                 sources.links().map(links -> links.told(looks)).orElse(Map.of()),
                                 sources.findings().get(),
                                 sources.addresses().map(Supplier::get),
                                 looks.isPresent() ? Optional.of(stock()) : Optional.empty()),
-                parts.loop());
+                loop);
     }
 
     /** Without those of whom nothing is known but that somebody has a connection to them. */

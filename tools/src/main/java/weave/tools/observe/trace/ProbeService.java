@@ -2,14 +2,17 @@ package weave.tools.observe.trace;
 
 import java.util.List;
 import java.util.function.Predicate;
+import weave.core.dataplane.Dataplane;
+import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.Service;
 import weave.tools.observe.echo.EchoService;
 import weave.tools.support.http.Routes;
-import weave.tools.weaved.NodeParts;
 
 /** What looks at the ways of frames: {@code weave ping} and {@code weave trace}. */
 public final class ProbeService implements Service {
-    private final NodeParts parts;
+    private final String bridge;
+    private final MeshRouter mesh;
+    private final Dataplane dataplane;
     private final Predicate<String> isHere;
     private final EchoService echoes;
 
@@ -18,10 +21,13 @@ public final class ProbeService implements Service {
      *
      * @param isHere whether a container of this host is called so; may wait for the kernel
      */
-    public ProbeService(NodeParts parts, Predicate<String> isHere) {
-        this.parts = parts;
+    public ProbeService(
+            String bridge, MeshRouter mesh, Dataplane dataplane, Predicate<String> isHere) {
+        this.bridge = bridge;
+        this.mesh = mesh;
+        this.dataplane = dataplane;
         this.isHere = isHere;
-        this.echoes = EchoService.start(parts.config().bridge());
+        this.echoes = EchoService.start(bridge);
     }
 
     @Override
@@ -32,7 +38,7 @@ public final class ProbeService implements Service {
     @Override
     public void addRoutes(Routes routes) {
         addTraces(routes, "/trace");
-        EchoRoutes.addTo(routes, parts.mesh(), echoes);
+        EchoRoutes.addTo(routes, mesh, echoes);
     }
 
     @Override
@@ -44,10 +50,10 @@ public final class ProbeService implements Service {
         TraceRoutes.addTo(
                 routes,
                 path,
-                parts.mesh(),
-                parts.dataplane()::status,
+                mesh,
+                dataplane::status,
                 isHere,
-                List.of(new BridgeNeighbours(parts.config().bridge())));
+                List.of(new BridgeNeighbours(bridge)));
     }
 
     @Override

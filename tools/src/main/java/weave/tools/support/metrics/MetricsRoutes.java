@@ -4,22 +4,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
-import weave.tools.workload.AttachRoutes;
-import weave.tools.workload.ContainerMetrics;
 
 /** What monitoring systems scrape. */
 public final class MetricsRoutes {
     private MetricsRoutes() {}
 
-    /** Adds the page of containers, which is made on a thread of its own. */
-    public static void addContainersTo(Routes routes, ContainerMetrics containers) {
-        routes.add(
-                "GET",
-                ContainerMetrics.PATH,
-                _ -> AttachRoutes.answer(() -> page(List.of(containers)), ""));
-    }
-
-    private static Response page(List<MetricGroup> groups) {
+    /** The response to a scrape. */
+    public static Response page(List<MetricGroup> groups) {
         return new Response(Response.OK, MetricsText.CONTENT_TYPE, MetricsText.render(groups));
     }
 

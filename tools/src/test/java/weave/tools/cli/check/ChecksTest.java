@@ -206,7 +206,7 @@ class ChecksTest {
                                 mtu(1414, "fastdp is dead: no ESP")));
         Report report =
                 Samples.connected(connections, List.of("192.0.2.3"))
-                        .withHost(new HostReport("br7", "bridge", null, null, ""));
+                        .with(new HostReport("br7", "bridge", null, null, ""));
         try (ServedReport daemon = new ServedReport(root.resolve("http"), report)) {
             DaemonChecks checks = DaemonChecks.of(daemon.client(), 6783);
             assertTrue(checks.answers());

@@ -39,7 +39,7 @@ class ReportClientTest {
     @Test
     void shouldGiveTheRecordsThatTheDaemonHas() throws IOException {
         HostReport host = new HostReport("br7", "bridge", null, null, "");
-        Report report = Samples.busy().withIpam(ADDRESSES).withHost(host);
+        Report report = Samples.busy().with(ADDRESSES).with(host);
         try (ServedReport daemon = new ServedReport(folder.resolve("http"), report)) {
             ReportClient client = new ReportClient(daemon.client());
             assertEquals(Optional.of(report.version()), client.version());
@@ -61,7 +61,7 @@ class ReportClientTest {
             assertEquals(List.of(), client.connections());
             assertEquals(Optional.empty(), client.ipam());
         }
-        try (ServedReport daemon = new ServedReport(socket, Samples.alone().withIpam(FRESH))) {
+        try (ServedReport daemon = new ServedReport(socket, Samples.alone().with(FRESH))) {
             assertEquals(Optional.of(FRESH), new ReportClient(daemon.client()).ipam());
         }
     }

@@ -19,6 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import weave.tools.dns.DnsOptions;
+import weave.tools.ipam.IpamOptions;
+import weave.tools.weaved.DaemonConfig;
 import weave.tools.weaved.Flags;
 
 /** Flags as people save and paste them. */
@@ -79,14 +82,19 @@ class WrittenArgumentsTest {
     @ValueSource(strings = {" 7000", "7000\r", "\"7000\"", "'7000'"})
     void shouldTakeAVariableWhenItsFileKeptQuotesAndBlanks(String value) {
         Environment environment = new Environment(Map.of("WEAVE_PORT", value), "host1");
-        assertEquals(7000, Flags.parse().config(environment).port());
+        assertEquals(7000, Flags.parse().config(environment).node().port());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"02-00-5E-00-53-01", "0200.5e00.5301", "02:00:5E:00:53:01 "})
     void shouldTakeANameWhenAnotherSystemWroteIt(String name) {
         assertEquals("02:00:5e:00:53:01", parse("--name=" + name).name().toString());
-        String seeds = parse("--ipalloc-init=seed=" + name).ipam().orElseThrow().init().toString();
+        String seeds =
+                config("--ipalloc-init=seed=" + name)
+                        .of(IpamOptions.class)
+                        .orElseThrow()
+                        .init()
+                        .toString();
         assertTrue(seeds.contains("02:00:5e:00:53:01"), seeds);
     }
 
@@ -111,7 +119,7 @@ class WrittenArgumentsTest {
     void shouldTakeATimeWhenItIsSpeltOtherwise(String text, long millis) {
         assertEquals(
                 Duration.ofMillis(millis),
-                parse("--dns-fallback-timeout=" + text).dns().upstreamTimeout());
+                config("--dns-fallback-timeout=" + text).of(DnsOptions.class).upstreamTimeout());
     }
 
     @Test
@@ -128,6 +136,10 @@ class WrittenArgumentsTest {
     }
 
     private static NodeConfig parse(String... arguments) {
+        return config(arguments).node();
+    }
+
+    private static DaemonConfig config(String... arguments) {
         return Flags.parse(arguments).config(new Environment(Map.of(), "host1"));
     }
 

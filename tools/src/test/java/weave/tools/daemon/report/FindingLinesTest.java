@@ -20,7 +20,7 @@ class FindingLinesTest {
     void shouldOnlyAddLinesWhenFindingsHaveReleasedLines() {
         Report released =
                 Samples.troubled()
-                        .withKubernetes(new ClusterReport("one", 1, List.of("ranges differ")))
+                        .with(new ClusterReport("one", 1, List.of("ranges differ")))
                         .withTroubles(List.of(new ServiceReport("dns", "port 53 is taken")));
         List<FindingReport> findings =
                 List.of(

@@ -138,13 +138,7 @@ public final class Samples {
                                         Instant.parse("2026-11-21T00:37:20.479757536Z"),
                                         null)),
                         troubles),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
+                List.of(),
                 List.of(),
                 List.of());
     }

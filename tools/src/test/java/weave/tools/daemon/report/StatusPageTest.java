@@ -56,7 +56,7 @@ class StatusPageTest {
     void shouldShowWhereTheProxyListens() {
         Report report =
                 Samples.alone()
-                        .withProxy(new ProxyReport(List.of("unix:///a.sock", "tcp://10.0.0.1:1")));
+                        .with(new ProxyReport(List.of("unix:///a.sock", "tcp://10.0.0.1:1")));
         String expected =
                 """
 

@@ -1,0 +1,10 @@
+package weave.tools.host;
+
+/**
+ * The switch that this host's containers are attached to.
+ *
+ * @param bridge the name of the bridge, or of the datapath in its place
+ * @param mtu of the containers' interfaces
+ * @param ports adds ports; with network policy, each gets the policy programs first
+ */
+public record LocalSwitch(String bridge, BridgeType type, int mtu, SwitchPorts ports) {}

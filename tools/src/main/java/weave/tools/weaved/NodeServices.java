@@ -1,0 +1,310 @@
+package weave.tools.weaved;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import weave.core.dataplane.Dataplane;
+import weave.gossip.containers.ContainerDirectory;
+import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.IpamStatus;
+import weave.gossip.mesh.MeshRouter;
+import weave.gossip.mesh.NettyControlLoop;
+import weave.gossip.store.StateStore;
+import weave.tools.cni.CniOptions;
+import weave.tools.cni.CniService;
+import weave.tools.cni.PodNames;
+import weave.tools.daemon.Services;
+import weave.tools.daemon.StateService;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.datapath.HostSide;
+import weave.tools.datapath.NodeDatapath;
+import weave.tools.dns.DnsConfig;
+import weave.tools.dns.DnsOptions;
+import weave.tools.dns.DnsService;
+import weave.tools.docker.DockerClient;
+import weave.tools.docker.DockerLiveness;
+import weave.tools.docker.autoattach.AutoAttachOptions;
+import weave.tools.docker.autoattach.AutoAttachService;
+import weave.tools.docker.plugin.PluginOptions;
+import weave.tools.docker.plugin.PluginService;
+import weave.tools.docker.plugin.PluginSettings;
+import weave.tools.docker.proxy.ProxyOptions;
+import weave.tools.docker.proxy.ProxyService;
+import weave.tools.host.LocalSwitch;
+import weave.tools.host.SwitchPorts;
+import weave.tools.ipam.IpamOptions;
+import weave.tools.ipam.IpamService;
+import weave.tools.ipam.IpamSettings;
+import weave.tools.kubernetes.ClusterPolicies;
+import weave.tools.kubernetes.KubernetesOptions;
+import weave.tools.kubernetes.KubernetesService;
+import weave.tools.mesh.IdentityService;
+import weave.tools.mesh.PeersService;
+import weave.tools.mesh.diagnosis.NeighbourAddresses;
+import weave.tools.mesh.diagnosis.NodeFindings;
+import weave.tools.observe.page.LinksService;
+import weave.tools.observe.page.PageService;
+import weave.tools.observe.trace.ProbeService;
+import weave.tools.policy.PolicyOptions;
+import weave.tools.policy.PolicyService;
+import weave.tools.policy.PolicySettings;
+import weave.tools.policy.PolicySource;
+import weave.tools.support.http.HttpAddress;
+import weave.tools.workload.AddressPool;
+import weave.tools.workload.AttachService;
+import weave.tools.workload.BridgeInventory;
+import weave.tools.workload.DirectoryService;
+import weave.tools.workload.Liveness;
+import weave.tools.workload.NameRegistry;
+
+/**
+ * Creates the services of the features, one statement for each. Fields hold only what exists before
+ * the first service. A service that needs another receives it as an argument, so the compiler
+ * rejects a wrong order. Services begin in this order, and are closed in the opposite order.
+ */
+final class NodeServices {
+    private final Services services;
+    private final DaemonConfig config;
+    private final NodeConfig node;
+    private final StateStore store;
+    private final HostSide host;
+    private final Dataplane dataplane;
+    private final MeshRouter mesh;
+    private final NettyControlLoop loop;
+    private final Optional<IpamSettings> ipamSettings;
+    private final Optional<Cidr> range;
+    private final Optional<DnsConfig> dnsSettings;
+    private final Optional<String> domain;
+    private final Optional<DockerClient> docker;
+    private final Liveness liveness;
+    private final PodNames pods = new PodNames();
+
+    /**
+     * @param mesh has not started yet
+     */
+    NodeServices(
+            Services services,
+            DaemonConfig config,
+            StateStore store,
+            HostSide host,
+            Dataplane dataplane,
+            MeshRouter mesh,
+            NettyControlLoop loop) {
+        this.services = services;
+        this.config = config;
+        this.node = config.node();
+        this.store = store;
+        this.host = host;
+        this.dataplane = dataplane;
+        this.mesh = mesh;
+        this.loop = loop;
+        ipamSettings = config.of(IpamOptions.class);
+        range = ipamSettings.map(IpamSettings::range);
+        dnsSettings = Optional.of(config.of(DnsOptions.class)).filter(DnsConfig::enabled);
+        domain = dnsSettings.map(DnsConfig::domain);
+        // A rehearsal has no datapath, and must leave Docker alone.
+        docker =
+                host.datapath()
+                        .filter(_ -> !(node.docker() instanceof HttpAddress.Off))
+                        .map(_ -> new DockerClient(node.docker()));
+        liveness =
+                docker.<Liveness>map(client -> new DockerLiveness(client, loop))
+                        .orElse(Liveness.unknown());
+    }
+
+    /**
+     * @param isReady whether the daemon is ready; called on the control loop
+     * @return the findings of all services and of the mesh
+     */
+    NodeFindings addAll(NeighbourAddresses neighbours, BooleanSupplier isReady) {
+        services.add("state", () -> Optional.of(new StateService(store)));
+        IdentityService identity = new IdentityService(node, mesh);
+        services.require("identity", () -> Optional.of(identity));
+        var ipam = services.add("ipam", () -> ipam(identity));
+        AddressPool pool = ipam.map(IpamService::pool).orElse(AddressPool.none());
+        Optional<Supplier<IpamStatus>> ring = ipam.map(service -> service::status);
+        var findings = new NodeFindings(mesh, loop, services, isReady, neighbours, ring);
+        var dns = services.add("dns", this::dns);
+        NameRegistry names = dns.map(DnsService::registry).orElse(NameRegistry.none());
+        var directory = services.add("directory", this::directory).map(DirectoryService::directory);
+        var policy = services.require("policy", () -> policy(directory));
+        Optional<LocalSwitch> target = localSwitch(policy);
+        var attach = services.require("containers", () -> attach(target, pool, names));
+        services.add("cni", () -> attach.map(here -> cni(target.orElseThrow(), here, pool)));
+        services.add("plugin", () -> target.flatMap(local -> plugin(local, pool, names)));
+        var autoAttach = services.add("docker", () -> attach.flatMap(to -> autoAttach(to, dns)));
+        services.add("proxy", () -> autoAttach.flatMap(this::proxy));
+        services.add("peers", () -> Optional.of(new PeersService(mesh, store)));
+        services.require("kubernetes", () -> kubernetes(ipam, findings));
+        services.add("probes", () -> attach.map(this::probes));
+        var links = services.add("links", this::links);
+        var sources =
+                new PageService.Sources(
+                        isReady,
+                        findings::list,
+                        directory,
+                        dns.map(DnsService::nameserver),
+                        ring,
+                        policy.map(service -> service::everybody),
+                        links,
+                        () -> attach.map(here -> here.exposures().list()).orElse(List.of()));
+        services.add("page", () -> PageService.of(node, range, domain, mesh, loop, sources));
+        return findings;
+    }
+
+    /** The names of containers, by their MAC addresses. */
+    Map<Long, String> namesByMac() {
+        return pods.byMac();
+    }
+
+    private Optional<IpamService> ipam(IdentityService identity) {
+        return ipamSettings.map(settings ->
+                new IpamService(
+                        settings,
+                        node,
+                        mesh,
+                        loop,
+                        store,
+                        identity,
+                        liveness,
+                        inventory(),
+                        host.hasAdoptedBridge(),
+                        pods::in));
+    }
+
+    private BridgeInventory inventory() {
+        return host.datapath().isPresent()
+                ? BridgeInventory.read(node.bridge())
+                : BridgeInventory.EMPTY;
+    }
+
+    private Optional<DnsService> dns() {
+        return dnsSettings.map(settings ->
+                new DnsService(settings, node, range, mesh, loop, store, liveness, docker));
+    }
+
+    private Optional<DirectoryService> directory() {
+        return Optional.of(DirectoryService.join(mesh, loop, docker));
+    }
+
+    private Optional<PolicyService> policy(Optional<ContainerDirectory> directory) {
+        PolicySettings settings = config.of(PolicyOptions.class);
+        return host.datapath()
+                .map(NodeDatapath::bypass)
+                .flatMap(bypass ->
+                        PolicyService.of(
+                                settings,
+                                node,
+                                bypass,
+                                this::clusterPolicies,
+                                directory,
+                                loop,
+                                docker));
+    }
+
+    private PolicySource clusterPolicies() {
+        return new ClusterPolicies(
+                KubernetesService.client(config.of(KubernetesOptions.class).orElseThrow()));
+    }
+
+    /** Services add ports only through this, so none can join the switch without network policy. */
+    private Optional<LocalSwitch> localSwitch(Optional<PolicyService> policy) {
+        return host.datapath()
+                .map(datapath -> {
+                    SwitchPorts plain = datapath.ports();
+                    SwitchPorts ports =
+                            policy.map(service -> service.guarding(plain)).orElse(plain);
+                    return new LocalSwitch(node.bridge(), datapath.type(), node.mtu(), ports);
+                });
+    }
+
+    private Optional<AttachService> attach(
+            Optional<LocalSwitch> target, AddressPool pool, NameRegistry names) {
+        boolean showsCallers = ipamSettings.filter(IpamSettings::showsCallers).isPresent();
+        return target.map(local ->
+                new AttachService(
+                        node,
+                        local,
+                        host.watch(),
+                        showsCallers,
+                        store,
+                        docker,
+                        pool,
+                        names,
+                        services.containers()));
+    }
+
+    private CniService cni(LocalSwitch target, AttachService attach, AddressPool pool) {
+        return new CniService(
+                config.of(CniOptions.class),
+                node.isKubernetesNode(),
+                target,
+                store,
+                attach.exposures(),
+                pool,
+                pods,
+                services.containers());
+    }
+
+    private Optional<PluginService> plugin(
+            LocalSwitch target, AddressPool pool, NameRegistry names) {
+        return config.of(PluginOptions.class)
+                .map(settings ->
+                        new PluginService(
+                                settings,
+                                target,
+                                node.dockerBridge(),
+                                config.of(DnsOptions.class).domain(),
+                                store,
+                                loop,
+                                docker,
+                                pool,
+                                names,
+                                services.containers()));
+    }
+
+    private Optional<AutoAttachService> autoAttach(AttachService attach, Optional<DnsService> dns) {
+        return AutoAttachService.of(
+                config.of(AutoAttachOptions.class),
+                config.of(ProxyOptions.class),
+                node.databasePrefix(),
+                docker,
+                attach.attacher(),
+                domain,
+                () -> dns.flatMap(DnsService::addressForContainers),
+                config.of(PluginOptions.class).map(PluginSettings::drivers).orElse(Set.of()));
+    }
+
+    private Optional<ProxyService> proxy(AutoAttachService autoAttach) {
+        return config.of(ProxyOptions.class)
+                .filter(_ -> autoAttach.changes() != null)
+                .map(settings -> new ProxyService(settings, node.docker(), autoAttach.changes()));
+    }
+
+    private Optional<KubernetesService> kubernetes(
+            Optional<IpamService> ipam, NodeFindings findings) {
+        return config.of(KubernetesOptions.class)
+                .map(settings ->
+                        new KubernetesService(
+                                settings,
+                                node,
+                                mesh,
+                                loop,
+                                store,
+                                range,
+                                ipam.map(IpamService::reclaim),
+                                config.of(PolicyOptions.class).ofCluster(),
+                                findings::list));
+    }
+
+    private ProbeService probes(AttachService attach) {
+        return new ProbeService(node.bridge(), mesh, dataplane, attach::isHere);
+    }
+
+    private Optional<LinksService> links() {
+        return Optional.of(new LinksService(mesh, loop, node.isEncrypted()));
+    }
+}
