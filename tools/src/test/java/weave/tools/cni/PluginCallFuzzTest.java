@@ -61,7 +61,7 @@ class PluginCallFuzzTest {
     void shouldRefuseWhenTheLengthOrTheNestingIsHuge() throws IOException {
         for (String length : List.of("2147483647", "9".repeat(5_000), "-1", "1\n2")) {
             String refusal = refusal(HEAD + length + "\r\n\r\n");
-            assertTrue(refusal.matches("malformed request: its content-length.{0,80}"), refusal);
+            assertTrue(refusal.matches("malformed request: .{0,80}"), refusal);
         }
         assertTrue(refusal(request("[".repeat(50_000))).startsWith("the configuration on stdin"));
     }

@@ -12,9 +12,9 @@ import javax.net.ssl.SSLSocket;
 import weave.tools.host.FileTrouble;
 import weave.tools.support.http.TlsContexts;
 
-/** Encrypts what clients and the proxy say to each other, and may ask clients who they are. */
+/** TLS for the proxy's TCP clients, with optional verification of client certificates. */
 public final class ClientTls {
-    /** Who is no client of Docker's does not keep a place for longer. */
+    /** Limits how long a peer that never completes the handshake occupies a client slot. */
     private static final int HANDSHAKE_MILLIS = 10_000;
 
     private final SSLContext context;
@@ -26,9 +26,9 @@ public final class ClientTls {
     }
 
     /**
-     * Reads what it takes.
+     * Loads the PEM files.
      *
-     * @param authority who signs clients' certificates; {@code null} if they need none
+     * @param authority the CA certificate for verifying clients; {@code null} for no verification
      * @throws IOException if a file cannot be used; the message is one line
      */
     public static ClientTls of(Path certificate, Path key, Path authority) throws IOException {
@@ -62,11 +62,11 @@ public final class ClientTls {
     }
 
     /**
-     * Agrees with a client.
+     * Performs the handshake.
      *
-     * @throws IOException if he speaks something else, or is not to be let in
+     * @throws IOException if the client does not use TLS or fails verification
      */
-    Wire accept(SocketChannel client) throws IOException {
+    DuplexStream accept(SocketChannel client) throws IOException {
         SSLSocket socket =
                 (SSLSocket) context.getSocketFactory().createSocket(client.socket(), null, true);
         try {
@@ -74,15 +74,16 @@ public final class ClientTls {
             socket.setSoTimeout(HANDSHAKE_MILLIS);
             socket.startHandshake();
             socket.setSoTimeout(0);
-            return new TlsWire(socket, socket.getInputStream(), socket.getOutputStream());
+            return new TlsStream(socket, socket.getInputStream(), socket.getOutputStream());
         } catch (IOException e) {
             socket.close();
             throw e;
         }
     }
 
-    /** One direction can end without the other from TLS 1.3 on: before, the answer ends, too. */
-    private record TlsWire(SSLSocket socket, InputStream in, OutputStream out) implements Wire {
+    /** Half-close needs TLS 1.3; in older versions it also ends the response. */
+    private record TlsStream(SSLSocket socket, InputStream in, OutputStream out)
+            implements DuplexStream {
         @Override
         public int read(byte[] into) throws IOException {
             return in.read(into);
@@ -94,7 +95,7 @@ public final class ClientTls {
         }
 
         @Override
-        public void end() throws IOException {
+        public void shutdownOutput() throws IOException {
             socket.shutdownOutput();
         }
 

@@ -15,11 +15,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import weave.tools.support.http.HttpAddress;
 
 /**
- * Stands in front of Docker: who asks here is answered as Docker would, byte by byte, but for the
- * calls that {@link Changes} is about.
+ * The Docker API proxy. It forwards requests and responses byte for byte, except for the calls that
+ * {@link Changes} handles.
  */
 public final class DockerProxy implements AutoCloseable {
-    /** Each has a connection to Docker, too: a container that is watched takes one or two. */
+    /** Each also has a connection to Docker. An attached terminal uses one or two. */
     static final int CLIENTS_MAX = 1_000;
 
     private static final Logger LOG = System.getLogger("weaved");
@@ -32,9 +32,9 @@ public final class DockerProxy implements AutoCloseable {
     private final HttpAddress docker;
     private final Admission.Source tcp;
     private final Changes changes;
-    private final List<Door> doors = new ArrayList<>();
-    private final Set<Conversation> open = ConcurrentHashMap.newKeySet();
-    private final Semaphore places = new Semaphore(CLIENTS_MAX);
+    private final List<ProxyListener> listeners = new ArrayList<>();
+    private final Set<ProxyConnection> open = ConcurrentHashMap.newKeySet();
+    private final Semaphore slots = new Semaphore(CLIENTS_MAX);
     private final AtomicBoolean isFull = new AtomicBoolean();
     private final Thread watch =
             Thread.ofVirtual().name("weave-proxy-watch").unstarted(this::watch);
@@ -46,11 +46,11 @@ public final class DockerProxy implements AutoCloseable {
     }
 
     /**
-     * Listens at all addresses, until closed.
+     * Listens on all addresses until closed.
      *
-     * @param docker where Docker listens; it need not be there
-     * @param tls how clients that come over TCP are encrypted; empty if they are not
-     * @throws IOException if an address cannot be had; the message is one line that names it
+     * @param docker where Docker listens; it need not be running
+     * @param tls for TCP clients; empty for plain TCP
+     * @throws IOException if an address cannot be bound; the message is one line that names it
      */
     public static DockerProxy listen(
             List<HttpAddress> addresses,
@@ -68,14 +68,16 @@ public final class DockerProxy implements AutoCloseable {
         DockerProxy proxy = new DockerProxy(docker, tcp, changes);
         try {
             for (HttpAddress address : addresses) {
-                proxy.doors.add(Door.open(address, docker));
+                proxy.listeners.add(ProxyListener.open(address, docker));
             }
         } catch (IOException e) {
             proxy.close();
             throw e;
         }
-        proxy.doors.forEach(door ->
-                Thread.ofVirtual().name("weave-proxy " + door).start(() -> proxy.admit(door)));
+        proxy.listeners.forEach(listener ->
+                Thread.ofVirtual()
+                        .name("weave-proxy " + listener)
+                        .start(() -> proxy.acceptClients(listener)));
         proxy.watch.start();
         return proxy;
     }
@@ -85,10 +87,10 @@ public final class DockerProxy implements AutoCloseable {
         try {
             while (true) {
                 boolean isSettled = true;
-                for (Door door : doors) {
-                    isSettled &= door.follow(docker);
+                for (ProxyListener listener : listeners) {
+                    isSettled &= listener.follow(docker);
                 }
-                open.stream().filter(one -> !one.isAdmitted()).forEach(Conversation::close);
+                open.stream().filter(one -> !one.isAdmitted()).forEach(ProxyConnection::close);
                 tcpAdmission();
                 Thread.sleep(isSettled ? WATCH_INTERVAL : UNSETTLED_INTERVAL);
             }
@@ -109,37 +111,39 @@ public final class DockerProxy implements AutoCloseable {
         }
     }
 
-    /** Where it listens, as {@code DOCKER_HOST} has it. */
+    /** The listening addresses, in the format of {@code DOCKER_HOST}. */
     public List<String> addresses() {
-        return doors.stream().map(Door::toString).toList();
+        return listeners.stream().map(ProxyListener::toString).toList();
     }
 
-    private void admit(Door door) {
-        while (door.isOpen()) {
+    private void acceptClients(ProxyListener listener) {
+        while (listener.isOpen()) {
             try {
-                SocketChannel client = door.accept();
+                SocketChannel client = listener.accept();
                 Optional<Admission> local =
-                        door.isTcp() ? Optional.empty() : Optional.of(door.admission(docker));
-                boolean hasPlace = places.tryAcquire();
+                        listener.isTcp()
+                                ? Optional.empty()
+                                : Optional.of(listener.admission(docker));
+                boolean hasSlot = slots.tryAcquire();
                 Thread.ofVirtual()
                         .name("weave-proxy")
                         .start(() -> {
-                            if (hasPlace) {
+                            if (hasSlot) {
                                 try {
                                     local.or(this::tcpAdmission)
                                             .ifPresentOrElse(
                                                     terms -> serve(client, terms),
                                                     () -> refuse(client));
                                 } finally {
-                                    places.release();
+                                    slots.release();
                                 }
                             } else {
-                                turnAway(client);
+                                rejectOverLimit(client);
                             }
                         });
             } catch (IOException e) {
-                if (door.isOpen()) {
-                    LOG.log(Level.WARNING, "proxy: no client gets in: " + e.getMessage());
+                if (listener.isOpen()) {
+                    LOG.log(Level.WARNING, "proxy: cannot accept a client: " + e.getMessage());
                     pause();
                 }
             }
@@ -148,14 +152,14 @@ public final class DockerProxy implements AutoCloseable {
 
     private void serve(SocketChannel client, Admission admission) {
         isFull.set(false);
-        try (Wire wire = wire(client, admission.tls())) {
-            Conversation conversation =
-                    new Conversation(wire, docker, changes, admission.isCurrent());
-            open.add(conversation);
+        try (DuplexStream stream = stream(client, admission.tls())) {
+            ProxyConnection connection =
+                    new ProxyConnection(stream, docker, changes, admission.isCurrent());
+            open.add(connection);
             try {
-                conversation.run();
+                connection.run();
             } finally {
-                open.remove(conversation);
+                open.remove(connection);
             }
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "proxy: a client failed: " + e.getMessage());
@@ -164,8 +168,9 @@ public final class DockerProxy implements AutoCloseable {
         }
     }
 
-    private static Wire wire(SocketChannel client, Optional<ClientTls> tls) throws IOException {
-        return tls.isPresent() ? tls.get().accept(client) : new ChannelWire(client);
+    private static DuplexStream stream(SocketChannel client, Optional<ClientTls> tls)
+            throws IOException {
+        return tls.isPresent() ? tls.get().accept(client) : new SocketStream(client);
     }
 
     /** The client is not authenticated, so it learns no details. */
@@ -183,11 +188,11 @@ public final class DockerProxy implements AutoCloseable {
         }
     }
 
-    /** Said in the log once, until there is room again. */
-    private void turnAway(SocketChannel client) {
+    /** Logs once until a slot becomes free. */
+    private void rejectOverLimit(SocketChannel client) {
         String reason = "weave: the proxy has " + CLIENTS_MAX + " clients already";
         if (isFull.compareAndSet(false, true)) {
-            LOG.log(Level.WARNING, reason + ": further ones are turned away");
+            LOG.log(Level.WARNING, reason + ": rejecting new connections");
         }
         try (client) {
             sendUnavailable(client, reason);
@@ -197,8 +202,8 @@ public final class DockerProxy implements AutoCloseable {
     }
 
     private static void sendUnavailable(SocketChannel client, String reason) throws IOException {
-        byte[] response = Refusal.of(SERVICE_UNAVAILABLE, reason, false);
-        new ChannelWire(client).write(response, 0, response.length);
+        byte[] response = ErrorResponse.of(SERVICE_UNAVAILABLE, reason, false);
+        new SocketStream(client).write(response, 0, response.length);
     }
 
     private static void pause() {
@@ -209,11 +214,11 @@ public final class DockerProxy implements AutoCloseable {
         }
     }
 
-    /** Stops listening, and lets the clients go. */
+    /** Stops listening and disconnects all clients. */
     @Override
     public void close() {
         watch.interrupt();
-        doors.forEach(Door::close);
-        open.forEach(Conversation::close);
+        listeners.forEach(ProxyListener::close);
+        open.forEach(ProxyConnection::close);
     }
 }

@@ -28,11 +28,11 @@ record DockerdConfig(ProxySettings.Tls tls, Path file) {
     private static final String VERIFY = "tlsverify";
     private static final List<String> FILES = List.of("tlscacert", "tlscert", "tlskey");
 
-    /** As Go's {@code strconv.ParseBool} has it. */
+    /** The false values of Go's {@code strconv.ParseBool}. */
     private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "False", "FALSE");
 
     /**
-     * Reads them.
+     * Reads the settings.
      *
      * @param files maps a file name of dockerd's to ours
      * @throws IOException if the configuration file is unreadable; the message is one line
@@ -74,7 +74,7 @@ record DockerdConfig(ProxySettings.Tls tls, Path file) {
                 file);
     }
 
-    /** A boolean flag takes its value only behind an equals sign. */
+    /** A boolean flag takes its value only after an equals sign. */
     private static Map<String, String> flags(List<String> words) {
         Map<String, String> flags = new HashMap<>();
         for (int i = 0; i < words.size(); i++) {

@@ -27,7 +27,7 @@ import weave.tools.support.http.HttpAddress;
  * A running dockerd, as proc(5) shows it.
  *
  * @param folder its directory in {@code /proc}
- * @param startTicks its start time since boot, which tells it from a later process with its pid
+ * @param startTicks its start time since boot; distinguishes it from a later process with its pid
  */
 record DockerdProcess(Path folder, long startTicks) {
     private static final Path PROC = Path.of("/proc");
@@ -37,7 +37,7 @@ record DockerdProcess(Path folder, long startTicks) {
     private static final String TCP_LISTEN = "0A";
     private static final int MILLIS_PER_TICK = 10;
 
-    /** Fields of {@code stat}, counted from the one behind the command name. */
+    /** Fields of {@code stat}, counted from the one after the command name. */
     private static final int STAT_STATE = 0;
 
     private static final int STAT_START = 19;

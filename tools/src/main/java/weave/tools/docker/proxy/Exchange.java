@@ -3,25 +3,23 @@ package weave.tools.docker.proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * A request and its answer, between the thread that hears the client and that which hears Docker.
- */
+/** The state of one request, shared by a connection's request thread and response thread. */
 final class Exchange {
-    /** What the client's next bytes are. */
+    /** How the client's next bytes are handled. */
     enum Next {
         REQUEST,
-        /** For a program in a container, or in a protocol that is none of ours. */
-        BYTES,
-        /** Nobody takes them. */
+        /** Forwarded unparsed: a container's standard input, or another protocol. */
+        RAW,
+        /** Not forwarded: the connection is ending. */
         NOTHING
     }
 
     private final String method;
-    private final Call call;
-    private final AtomicBoolean isAnswered = new AtomicBoolean();
+    private final ApiCall call;
+    private final AtomicBoolean isClaimed = new AtomicBoolean();
     private final CompletableFuture<Next> next = new CompletableFuture<>();
 
-    Exchange(String method, Call call) {
+    Exchange(String method, ApiCall call) {
         this.method = method;
         this.call = call;
     }
@@ -30,21 +28,21 @@ final class Exchange {
         return method;
     }
 
-    Call call() {
+    ApiCall call() {
         return call;
     }
 
-    /** Whether the caller is the one who answers the client: only the first one is. */
-    boolean takeAnswer() {
-        return isAnswered.compareAndSet(false, true);
+    /** Whether the caller may send the response; true for the first caller only. */
+    boolean claimResponse() {
+        return isClaimed.compareAndSet(false, true);
     }
 
-    void end(Next following) {
+    void complete(Next following) {
         next.complete(following);
     }
 
-    /** Waits for the answer's end, or for a beginning that shows that it is no message. */
-    Next awaitEnd() {
+    /** Waits for the end of the response, or for a response that switches to a raw stream. */
+    Next awaitCompletion() {
         return next.join();
     }
 }

@@ -1,5 +1,5 @@
 /**
- * COLD. The proxy in front of Docker: passes everything through, byte by byte, but the few calls
- * that make, start and show containers.
+ * COLD. The Docker API proxy. It forwards all traffic byte for byte, except for the calls that
+ * create, start, inspect and commit containers or run commands in them.
  */
 package weave.tools.docker.proxy;

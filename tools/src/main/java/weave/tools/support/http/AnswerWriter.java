@@ -25,7 +25,7 @@ final class AnswerWriter {
     private static final Logger LOG = System.getLogger("weave.http");
 
     private final Channel client;
-    private final Turn turn;
+    private final ClientDeadline deadline;
     private final Clients clients;
 
     /** Who makes the present answer, if it is a long one; else {@code null}, or ended. */
@@ -48,9 +48,9 @@ final class AnswerWriter {
         }
     }
 
-    AnswerWriter(Channel client, Turn turn, Clients clients) {
+    AnswerWriter(Channel client, ClientDeadline deadline, Clients clients) {
         this.client = client;
-        this.turn = turn;
+        this.deadline = deadline;
         this.clients = clients;
     }
 
@@ -131,7 +131,7 @@ final class AnswerWriter {
     /** On the author's thread. */
     private void make(Response.Content.Written written, Asked asked) {
         long length = written.length() < 0 ? Long.MAX_VALUE : written.length();
-        LongAnswer answer = new LongAnswer(client, turn, length);
+        LongAnswer answer = new LongAnswer(client, deadline, length);
         boolean isWhole = false;
         try {
             OutputStream out = new BufferedOutputStream(answer, LongAnswer.PIECE_LENGTH);
@@ -170,12 +170,12 @@ final class AnswerWriter {
 
     /** Nothing more is read from a client before it has taken its answer. */
     private void writeLast(Object last, Asked asked) {
-        turn.toClient();
+        deadline.restart();
         ChannelFuture written = client.writeAndFlush(last);
         if (asked.keepsAlive()) {
             written.addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
                     .addListener(_ -> {
-                        turn.toClient();
+                        deadline.restart();
                         client.config().setAutoRead(true);
                     });
         } else {

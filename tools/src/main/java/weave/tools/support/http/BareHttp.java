@@ -1,6 +1,5 @@
 package weave.tools.support.http;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
@@ -23,7 +22,6 @@ public final class BareHttp {
     /** More than any report has; a peer of the mesh takes about 300 bytes per connection. */
     private static final int REPLY_LENGTH_MAX = 256 << 20;
 
-    private static final int HEAD_LENGTH_MAX = 65_536;
     private static final String HEAD_END = "\r\n\r\n";
     private static final String FORM = "application/x-www-form-urlencoded";
 
@@ -51,18 +49,13 @@ public final class BareHttp {
      * What the server answered.
      *
      * @param status the HTTP status code
-     * @param head its lines, the first one and the headers
      */
-    public record Reply(int status, String head, String body) {
+    public record Reply(int status, MessageHead head, String body) {
         private static final int OK_MAX = 299;
 
         /** The first header of that name. */
         public Optional<String> header(String name) {
-            return head.lines()
-                    .map(line -> line.split(":", 2))
-                    .filter(parts -> parts.length == 2 && parts[0].equalsIgnoreCase(name))
-                    .map(parts -> parts[1].strip())
-                    .findFirst();
+            return head.header(name);
         }
 
         public boolean isSuccess() {
@@ -89,7 +82,7 @@ public final class BareHttp {
                 connect(channel);
                 send(channel, head(method, path, "HTTP/1.0", contentType, body.length));
                 send(channel, body);
-                return parse(receive(channel));
+                return readWhole(new LongReply(Channels.newInputStream(channel), method));
             } finally {
                 watchdog.interrupt();
             }
@@ -112,7 +105,7 @@ public final class BareHttp {
             connect(channel);
             send(channel, head(method, path, "HTTP/1.1", contentType, body.length));
             send(channel, body);
-            return new LongReply(Channels.newInputStream(channel));
+            return new LongReply(Channels.newInputStream(channel), method);
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
@@ -193,30 +186,11 @@ public final class BareHttp {
         }
     }
 
-    private static byte[] receive(SocketChannel channel) throws IOException {
-        ByteArrayOutputStream received = new ByteArrayOutputStream();
-        ByteBuffer buffer = ByteBuffer.allocate(HEAD_LENGTH_MAX);
-        while (channel.read(buffer) >= 0) {
-            received.write(buffer.array(), 0, buffer.position());
-            buffer.clear();
-            if (received.size() > REPLY_LENGTH_MAX) {
-                throw new IOException("the answer is longer than " + REPLY_LENGTH_MAX + " bytes");
-            }
+    private static Reply readWhole(LongReply reply) throws IOException {
+        byte[] body = reply.readNBytes(REPLY_LENGTH_MAX + 1);
+        if (body.length > REPLY_LENGTH_MAX) {
+            throw new IOException("the response is longer than " + REPLY_LENGTH_MAX + " bytes");
         }
-        return received.toByteArray();
-    }
-
-    private static Reply parse(byte[] received) throws IOException {
-        String text = new String(received, StandardCharsets.UTF_8);
-        int end = text.indexOf(HEAD_END);
-        if (end < 0 || !text.matches("(?s)HTTP/1\\.[01] [1-5][0-9]{2}[ \r].*")) {
-            throw new IOException("the answer is no HTTP");
-        }
-        String head = text.substring(0, end);
-        return new Reply(status(text), head, text.substring(end + HEAD_END.length()));
-    }
-
-    static int status(String text) {
-        return Integer.parseInt(text.substring("HTTP/1.1 ".length(), "HTTP/1.1 200".length()));
+        return new Reply(reply.status(), reply.head(), new String(body, StandardCharsets.UTF_8));
     }
 }

@@ -29,7 +29,7 @@ final class Clients extends ChannelInitializer<Channel> {
     private static final int HEADERS_LENGTH_MAX = 16_384;
     private static final int CHUNK_LENGTH_MAX = 8_192;
 
-    private final Map<Channel, Turn> open = new ConcurrentHashMap<>();
+    private final Map<Channel, ClientDeadline> open = new ConcurrentHashMap<>();
     private final Set<Channel> readers = ConcurrentHashMap.newKeySet();
     private final Set<Channel> turnedAway = ConcurrentHashMap.newKeySet();
     private final Routes routes;
@@ -55,8 +55,8 @@ final class Clients extends ChannelInitializer<Channel> {
             return;
         }
         isFull = false;
-        Turn turn = new Turn(client, deadlineNanos);
-        open.put(client, turn);
+        ClientDeadline deadline = new ClientDeadline(client, deadlineNanos);
+        open.put(client, deadline);
         client.closeFuture().addListener(_ -> open.remove(client));
         client.pipeline()
                 .addLast(
@@ -67,7 +67,10 @@ final class Clients extends ChannelInitializer<Channel> {
                 .addLast(new FlowControlHandler())
                 .addLast(
                         new RequestHandler(
-                                routes, admission, turn, new AnswerWriter(client, turn, this)));
+                                routes,
+                                admission,
+                                deadline,
+                                new AnswerWriter(client, deadline, this)));
     }
 
     /** It listens to events now, and stays: it does not count any more. */
@@ -79,9 +82,9 @@ final class Clients extends ChannelInitializer<Channel> {
 
     /** Whether a client was let go; none is while it is us it waits for. */
     private boolean madeRoom() {
-        Optional<Map.Entry<Channel, Turn>> slowest =
+        Optional<Map.Entry<Channel, ClientDeadline>> slowest =
                 open.entrySet().stream()
-                        .filter(client -> client.getValue().isClients())
+                        .filter(client -> client.getValue().isRunning())
                         .min(Comparator.comparingLong(client -> client.getValue().sinceNanos()));
         slowest.ifPresent(client -> {
             open.remove(client.getKey());

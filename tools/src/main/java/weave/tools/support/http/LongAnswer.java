@@ -16,16 +16,16 @@ final class LongAnswer extends OutputStream {
     static final int PIECE_LENGTH = 65_536;
 
     private final Channel client;
-    private final Turn turn;
+    private final ClientDeadline deadline;
     private final long lengthMax;
     private long written;
 
     /**
      * @param lengthMax in bytes; what is beyond would be taken for the next answer
      */
-    LongAnswer(Channel client, Turn turn, long lengthMax) {
+    LongAnswer(Channel client, ClientDeadline deadline, long lengthMax) {
         this.client = client;
-        this.turn = turn;
+        this.deadline = deadline;
         this.lengthMax = lengthMax;
     }
 
@@ -53,8 +53,8 @@ final class LongAnswer extends OutputStream {
         ChannelPromise taken = client.newPromise();
         client.eventLoop()
                 .execute(() -> {
-                    turn.toClient();
-                    taken.addListener(_ -> turn.toUs());
+                    deadline.restart();
+                    taken.addListener(_ -> deadline.stop());
                     client.writeAndFlush(
                             new DefaultHttpContent(Unpooled.wrappedBuffer(bytes, from, length)),
                             taken);

@@ -26,7 +26,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private final Routes routes;
     private final Consumer<HttpHeaders> admission;
-    private final Turn turn;
+    private final ClientDeadline deadline;
     private final AnswerWriter answers;
 
     /** What the routes are working at; cancelled when the client is gone. Null before the first. */
@@ -36,22 +36,25 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
      * @param admission throws {@link RefusalException} for a request that must not be answered
      */
     RequestHandler(
-            Routes routes, Consumer<HttpHeaders> admission, Turn turn, AnswerWriter answers) {
+            Routes routes,
+            Consumer<HttpHeaders> admission,
+            ClientDeadline deadline,
+            AnswerWriter answers) {
         this.routes = routes;
         this.admission = admission;
-        this.turn = turn;
+        this.deadline = deadline;
         this.answers = answers;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        turn.toClient();
+        deadline.restart();
         context.fireChannelActive();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        turn.toUs();
+        deadline.stop();
         answers.end();
         if (working != null) {
             working.cancel(false);
@@ -69,7 +72,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest http) {
-        turn.toUs();
+        deadline.stop();
         context.channel().config().setAutoRead(false);
         Asked asked =
                 new Asked(

@@ -5,14 +5,15 @@
  *
  * <pre>
  *   HttpServer   a listener, its Access and its Clients; as many as there are addresses
- *     each client, whose Turn it is:
+ *     each client, within its ClientDeadline:
  *       BodyLimits ─▶ WholeRequests ─▶ RequestHandler ─▶ Routes ─▶ Handler
  *                                                                    │
  *       AnswerWriter ◀───────────────── Response ◀───────────────────┘
  *         as a whole
  *         by a BodyWriter, through LongAnswer, on a thread of its own
  *         from an EventStream, by EventReader
- *   BareHttp     the client; LongReply, an answer that is read in pieces
+ *   BareHttp        the client; LongReply, a response that is read as it arrives
+ *   MessageReader   the parser for blocking connections, with MessageHead and BodyFraming
  * </pre>
  */
 package weave.tools.support.http;

@@ -16,8 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import weave.tools.docker.proxy.PlayedDocker.Talk;
+import weave.tools.docker.proxy.FakeDocker.Talk;
 import weave.tools.support.http.HttpAddress;
+import weave.tools.support.http.MessageHead;
+import weave.tools.support.http.MessageReader;
 
 /** The few calls that are not just passed on. */
 @Timeout(60)
@@ -180,7 +182,7 @@ class ChangesTest {
         talk(
                 false,
                 client -> {
-                    int length = Documents.LENGTH_MAX + 1;
+                    int length = JsonBodies.LENGTH_MAX + 1;
                     client.send("POST /containers/create HTTP/1.1\r\nContent-Length: " + length);
                     client.send("\r\n\r\n" + " ".repeat(length));
                     assertRefused(413, "longer than", client);
@@ -189,7 +191,7 @@ class ChangesTest {
                 false,
                 client -> {
                     client.send("GET / HTTP/1.1\r\nX: ");
-                    client.send("x".repeat(Incoming.HEAD_LENGTH_MAX));
+                    client.send("x".repeat(MessageReader.HEAD_LENGTH_MAX));
                     assertRefused(431, "headers longer than", client);
                 });
         // As long as a build's knowledge of registries may be.
@@ -227,13 +229,13 @@ class ChangesTest {
                         new HttpAddress.Unix(socket),
                         Optional.empty(),
                         changes)) {
-            try (Talk client = new Talk(ChannelWire.to(address))) {
+            try (Talk client = new Talk(SocketStream.to(address))) {
                 client.send("GET /_ping HTTP/1.1\r\n\r\n");
                 assertRefused(503, "Docker does not answer at " + socket, client);
                 assertEquals("", client.readRest());
             }
-            try (PlayedDocker _ = new PlayedDocker(socket, this::serve);
-                    Talk client = new Talk(ChannelWire.to(address))) {
+            try (FakeDocker _ = new FakeDocker(socket, this::serve);
+                    Talk client = new Talk(SocketStream.to(address))) {
                 assertEquals(answer, client.send("GET /_ping HTTP/1.1\r\n\r\n").readTo("{}"));
             }
         }
@@ -242,8 +244,8 @@ class ChangesTest {
     /** A client that goes, or a Docker that does, takes the other one's connection with it. */
     @Test
     void shouldEndBothWhenOneIsGone() throws Exception {
-        try (PlayedDocker docker =
-                        new PlayedDocker(
+        try (FakeDocker docker =
+                        new FakeDocker(
                                 folder.resolve("docker.sock"),
                                 talk -> {
                                     if (talk.readHead().contains("/events")) {
@@ -253,10 +255,10 @@ class ChangesTest {
                 DockerProxy _ =
                         DockerProxy.listen(
                                 List.of(address), docker.address(), Optional.empty(), changes)) {
-            try (Talk client = new Talk(ChannelWire.to(address))) {
+            try (Talk client = new Talk(SocketStream.to(address))) {
                 client.send("GET /events HTTP/1.1\r\n\r\n");
             }
-            try (Talk client = new Talk(ChannelWire.to(address))) {
+            try (Talk client = new Talk(SocketStream.to(address))) {
                 assertEquals("", client.send("GET /info HTTP/1.1\r\n\r\n").readRest());
             }
         }
@@ -268,25 +270,25 @@ class ChangesTest {
 
     private void talk(boolean isQuiet, Client client) throws Exception {
         Changes chosen = isQuiet ? new TestChanges(true) : changes;
-        try (PlayedDocker docker = new PlayedDocker(folder.resolve("docker.sock"), this::serve);
+        try (FakeDocker docker = new FakeDocker(folder.resolve("docker.sock"), this::serve);
                 DockerProxy _ =
                         DockerProxy.listen(
                                 List.of(address), docker.address(), Optional.empty(), chosen);
-                Talk talk = new Talk(ChannelWire.to(address))) {
+                Talk talk = new Talk(SocketStream.to(address))) {
             client.talk(talk);
         }
     }
 
     /** Answers everything alike. */
     private void serve(Talk talk) throws IOException {
-        Incoming requests = new Incoming(talk.wire());
+        MessageReader requests = new MessageReader(talk.wire());
         while (requests.awaitMore()) {
-            Head head = requests.head();
+            MessageHead head = requests.readRequestHead();
             byte[] body;
             try {
-                body = requests.take(head.requestBody(), Integer.MAX_VALUE);
+                body = requests.readBody(head.requestBody(), Integer.MAX_VALUE).raw();
             } catch (EOFException _) {
-                // The client sent nonsense, and only he is told.
+                // The proxy has rejected the rest of the request.
                 return;
             }
             asked.add(new String(head.bytes(), ISO_8859_1) + new String(body, ISO_8859_1));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import weave.testkit.Await;
-import weave.tools.docker.proxy.PlayedDocker.Talk;
+import weave.tools.docker.proxy.FakeDocker.Talk;
 import weave.tools.support.http.HttpAddress;
 
 /** Where the proxy listens, and who is let in. */
@@ -37,7 +37,7 @@ class DockerProxyTest {
     @Test
     void shouldLetInWhomDockerLetsIn() throws Exception {
         Path socket = folder.resolve("new/proxy.sock");
-        try (PlayedDocker docker = docker()) {
+        try (FakeDocker docker = docker()) {
             Path original = folder.resolve("docker.sock");
             Files.setPosixFilePermissions(original, PosixFilePermissions.fromString("rw-rw-r--"));
             if (System.getProperty("user.name").equals("root")) {
@@ -59,7 +59,7 @@ class DockerProxyTest {
     @Test
     void shouldSayInOneLineWhereItCannotListen() throws Exception {
         Path file = Files.writeString(folder.resolve("file"), "mine");
-        try (PlayedDocker docker = docker();
+        try (FakeDocker docker = docker();
                 DockerProxy proxy =
                         listen(docker, new HttpAddress.Unix(folder.resolve("a")), LOOPBACK)) {
             String taken = proxy.addresses().getLast();
@@ -72,7 +72,7 @@ class DockerProxyTest {
             refused("no socket", docker, first, new HttpAddress.Unix(file));
             assertFalse(Files.exists(folder.resolve("first")));
             try (Talk client =
-                    new Talk(ChannelWire.to(new HttpAddress.Unix(folder.resolve("a"))))) {
+                    new Talk(SocketStream.to(new HttpAddress.Unix(folder.resolve("a"))))) {
                 assertEquals(PONG, client.send(PING).readTo("OK\r\n") + client.readTo("OK"));
             }
         }
@@ -82,14 +82,14 @@ class DockerProxyTest {
     void shouldTurnAwayWhomThereIsNoPlaceFor() throws Exception {
         HttpAddress address = new HttpAddress.Unix(folder.resolve("a"));
         List<Talk> clients = new ArrayList<>();
-        try (PlayedDocker docker = docker();
+        try (FakeDocker docker = docker();
                 DockerProxy _ = listen(docker, address)) {
             try {
                 for (int i = 0; i < DockerProxy.CLIENTS_MAX; i++) {
-                    clients.add(new Talk(ChannelWire.to(address)));
+                    clients.add(new Talk(SocketStream.to(address)));
                 }
                 String refusal;
-                try (Talk further = new Talk(ChannelWire.to(address))) {
+                try (Talk further = new Talk(SocketStream.to(address))) {
                     refusal = further.readRest();
                 }
                 assertTrue(refusal.startsWith("HTTP/1.1 503 "), refusal);
@@ -106,7 +106,7 @@ class DockerProxyTest {
     }
 
     private static boolean isServed(HttpAddress address) {
-        try (Talk client = new Talk(ChannelWire.to(address))) {
+        try (Talk client = new Talk(SocketStream.to(address))) {
             return client.send(PING).readHead().startsWith("HTTP/1.1 200");
         } catch (IOException _) {
             return false;
@@ -118,7 +118,7 @@ class DockerProxyTest {
         TestCertificates own = TestCertificates.make(folder);
         TestCertificates other = TestCertificates.make(folder, "other");
         ClientTls tls = ClientTls.of(own.certificate(), own.key(), own.certificate());
-        try (PlayedDocker docker = docker();
+        try (FakeDocker docker = docker();
                 DockerProxy proxy =
                         DockerProxy.listen(
                                 List.of(LOOPBACK),
@@ -139,7 +139,7 @@ class DockerProxyTest {
                             }
                         });
             }
-            try (Talk clear = new Talk(ChannelWire.to(address))) {
+            try (Talk clear = new Talk(SocketStream.to(address))) {
                 assertFalse(clear.send(PING).readRest().contains("200"));
             }
         }
@@ -154,9 +154,9 @@ class DockerProxyTest {
     void shouldRefuseAnIdleClientWhenItsAdmissionHasLapsed() throws Exception {
         AtomicBoolean isCurrent = new AtomicBoolean(true);
         Admission admission = new Admission(Optional.empty(), isCurrent::get);
-        try (PlayedDocker docker = docker();
+        try (FakeDocker docker = docker();
                 DockerProxy proxy = listen(docker, () -> admission);
-                Talk client = new Talk(ChannelWire.to(tcp(proxy)))) {
+                Talk client = new Talk(SocketStream.to(tcp(proxy)))) {
             assertEquals(PONG, client.send(PING).readTo("OK\r\n") + client.readTo("OK"));
             isCurrent.set(false);
             assertFalse(client.send(PING).readRest().contains("200"));
@@ -165,10 +165,10 @@ class DockerProxyTest {
 
     @Test
     void shouldRefuseTcpClientsWhenNoDockerdServesTheSocket() throws Exception {
-        try (PlayedDocker docker = docker()) {
+        try (FakeDocker docker = docker()) {
             DockerdTls detected = new DockerdTls(docker.address(), Optional.empty());
             try (DockerProxy proxy = listen(docker, detected);
-                    Talk client = new Talk(ChannelWire.to(tcp(proxy)))) {
+                    Talk client = new Talk(SocketStream.to(tcp(proxy)))) {
                 String response = client.send(PING).readRest();
                 assertTrue(response.startsWith("HTTP/1.1 503 "), response);
                 assertFalse(response.contains(folder.toString()), response);
@@ -181,10 +181,10 @@ class DockerProxyTest {
     void shouldFollowTheModeOfDockersSocketWhenItNarrows() throws Exception {
         Path socket = folder.resolve("proxy.sock");
         Path original = folder.resolve("docker.sock");
-        try (PlayedDocker docker = docker()) {
+        try (FakeDocker docker = docker()) {
             Files.setPosixFilePermissions(original, PosixFilePermissions.fromString("rw-rw-rw-"));
             try (DockerProxy _ = listen(docker, new HttpAddress.Unix(socket));
-                    Talk early = new Talk(ChannelWire.to(new HttpAddress.Unix(socket)))) {
+                    Talk early = new Talk(SocketStream.to(new HttpAddress.Unix(socket)))) {
                 assertEquals(PONG, early.send(PING).readTo("OK\r\n") + early.readTo("OK"));
                 Files.setPosixFilePermissions(
                         original, PosixFilePermissions.fromString("rw-------"));
@@ -198,7 +198,7 @@ class DockerProxyTest {
         }
     }
 
-    private static DockerProxy listen(PlayedDocker docker, Admission.Source tcp)
+    private static DockerProxy listen(FakeDocker docker, Admission.Source tcp)
             throws IOException {
         return DockerProxy.listen(List.of(LOOPBACK), docker.address(), tcp, new TestChanges(false));
     }
@@ -207,8 +207,8 @@ class DockerProxyTest {
         return HttpAddress.parse(proxy.addresses().getFirst().substring("tcp://".length()));
     }
 
-    private PlayedDocker docker() throws IOException {
-        return new PlayedDocker(
+    private FakeDocker docker() throws IOException {
+        return new FakeDocker(
                 folder.resolve("docker.sock"),
                 talk -> {
                     talk.readHead();
@@ -216,13 +216,13 @@ class DockerProxyTest {
                 });
     }
 
-    private static DockerProxy listen(PlayedDocker docker, HttpAddress... addresses)
+    private static DockerProxy listen(FakeDocker docker, HttpAddress... addresses)
             throws IOException {
         return DockerProxy.listen(
                 List.of(addresses), docker.address(), Optional.empty(), new TestChanges(false));
     }
 
-    private static void refused(String reason, PlayedDocker docker, HttpAddress... addresses) {
+    private static void refused(String reason, FakeDocker docker, HttpAddress... addresses) {
         IOException refusal = assertThrows(IOException.class, () -> listen(docker, addresses));
         assertTrue(refusal.getMessage().contains(reason), refusal.getMessage());
         assertEquals(1, refusal.getMessage().lines().count());

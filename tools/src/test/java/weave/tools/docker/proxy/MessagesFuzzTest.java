@@ -3,19 +3,28 @@ package weave.tools.docker.proxy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
-import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import weave.testkit.Seed;
+import weave.tools.support.http.BodyFraming;
+import weave.tools.support.http.InvalidMessageException;
+import weave.tools.support.http.LongReply;
+import weave.tools.support.http.MessageHead;
+import weave.tools.support.http.MessageReader;
+import weave.tools.support.http.RequestLine;
 
-/** Messages in any pieces, and pieces that are no messages. */
+/** Fuzzes the HTTP parser with fragmented and damaged messages. */
 class MessagesFuzzTest {
     private static final int ROUNDS = 20_000;
 
-    private final Random random = new Random(7);
+    private final Random random = new Random(Seed.next(MessagesFuzzTest.class));
 
     @Test
     void shouldFindTheEndOfChunksHoweverTheyArrive() throws Exception {
@@ -38,17 +47,61 @@ class MessagesFuzzTest {
             byte[] whole = message.toByteArray();
             message.writeBytes("GET ".getBytes(ISO_8859_1));
 
-            ByteArrayOutputStream found = new ByteArrayOutputStream();
-            Body body = Body.inChunks();
-            body.collect(found);
-            Incoming incoming = new Incoming(new Pieces(message.toByteArray()));
-            assertArrayEquals(whole, incoming.take(body, Integer.MAX_VALUE));
-            assertArrayEquals(content.toByteArray(), found.toByteArray());
-            assertTrue(incoming.awaitMore());
+            MessageReader reader = chunkedRequest(message.toByteArray());
+            MessageReader.BufferedBody body =
+                    reader.readBody(reader.readRequestHead().requestBody(), whole.length);
+            assertArrayEquals(whole, body.raw());
+            assertArrayEquals(content.toByteArray(), body.content());
+            assertTrue(reader.awaitMore());
+
+            ByteArrayOutputStream forwarded = new ByteArrayOutputStream();
+            reader = chunkedRequest(message.toByteArray());
+            reader.forward(reader.readRequestHead().requestBody(), forwarded::write);
+            assertArrayEquals(whole, forwarded.toByteArray());
+
+            try (LongReply reply = new LongReply(chunked("HTTP/1.1 200 OK", whole))) {
+                assertArrayEquals(content.toByteArray(), reply.readAllBytes());
+            }
         }
     }
 
-    /** What is damaged is refused, or means something; nothing else comes of it. */
+    private MessageReader chunkedRequest(byte[] body) {
+        return new MessageReader(chunked("POST / HTTP/1.1", body)::read);
+    }
+
+    private Pieces chunked(String startLine, byte[] body) {
+        String head = startLine + "\r\nTransfer-Encoding: chunked\r\n\r\n";
+        return new Pieces((head + new String(body, ISO_8859_1)).getBytes(ISO_8859_1));
+    }
+
+    @Test
+    void shouldRejectWhenAnotherParserCouldFrameTheRequestDifferently() {
+        String post = "POST / HTTP/1.1\r\n";
+        String chunked = "Transfer-Encoding: chunked\r\n";
+        for (String request :
+                List.of(
+                        post + chunked + "Content-Length: 5\r\n\r\n0\r\n\r\n",
+                        post + chunked + chunked + "\r\n0\r\n\r\n",
+                        post + "Transfer-Encoding: gzip, chunked\r\n\r\n0\r\n\r\n",
+                        post + "Transfer-Encoding : chunked\r\n\r\n0\r\n\r\n",
+                        "POST / HTTP/1.0\r\n" + chunked + "\r\n0\r\n\r\n",
+                        post + "Content-Length: +1\r\n\r\na",
+                        post + "Content-Length: 1\r\nContent-Length: 2\r\n\r\nab",
+                        post + "\r\r\n",
+                        post + chunked + "\r\n1\na\r\n0\r\n\r\n",
+                        post + chunked + "\r\n1;\ra\r\na\r\n0\r\n\r\n",
+                        post + chunked + "\r\n1\r\nab\r\n0\r\n\r\n",
+                        post + chunked + "\r\n10000000000000001\r\na\r\n0\r\n\r\n")) {
+            MessageReader reader =
+                    new MessageReader(new Pieces(request.getBytes(ISO_8859_1))::read);
+            assertThrows(
+                    InvalidMessageException.class,
+                    () -> reader.readBody(reader.readRequestHead().requestBody(), 100),
+                    request);
+        }
+    }
+
+    /** A damaged message is either parsed or rejected; no other exception escapes. */
     @Test
     void shouldRefuseInWordsWhatIsDamaged() throws Exception {
         String[] messages = {
@@ -69,20 +122,19 @@ class MessagesFuzzTest {
                                         ? random.nextInt(256)
                                         : "\r\n: 0;".charAt(random.nextInt(6)));
             }
-            Incoming incoming = new Incoming(new Pieces(message));
+            MessageReader incoming = new MessageReader(new Pieces(message)::read);
             try {
-                incoming.awaitMore();
-                Head head = incoming.head();
-                Body body =
-                        round % messages.length == 2
-                                ? head.responseBody("GET")
-                                : head.requestBody();
-                if (round % messages.length != 2) {
-                    Call.of(head.method(), head.target());
+                boolean isResponse = round % messages.length == 2;
+                MessageHead head =
+                        isResponse ? incoming.readResponseHead() : incoming.readRequestHead();
+                if (!isResponse) {
+                    RequestLine line = head.requestLine();
+                    ApiCall.of(line.method(), line.target());
                 }
-                incoming.take(body, 10_000);
+                BodyFraming body = isResponse ? head.responseBody("GET") : head.requestBody();
+                incoming.readBody(body, 10_000);
                 understood++;
-            } catch (MessageException e) {
+            } catch (InvalidMessageException e) {
                 assertEquals(1, e.getMessage().lines().count());
                 assertTrue(e.status() >= 400);
             } catch (EOFException _) {
@@ -93,7 +145,7 @@ class MessagesFuzzTest {
     }
 
     /** Gives a few bytes at a time. */
-    private final class Pieces implements Wire {
+    private final class Pieces extends InputStream {
         private final byte[] all;
         private int at;
 
@@ -102,25 +154,19 @@ class MessagesFuzzTest {
         }
 
         @Override
-        public int read(byte[] into) {
+        public int read(byte[] into, int from, int room) {
             if (at == all.length) {
                 return -1;
             }
-            int length = Math.min(1 + random.nextInt(40), all.length - at);
-            System.arraycopy(all, at, into, 0, length);
+            int length = Math.min(1 + random.nextInt(Math.min(room, 40)), all.length - at);
+            System.arraycopy(all, at, into, from, length);
             at += length;
             return length;
         }
 
         @Override
-        public void write(byte[] bytes, int from, int length) throws IOException {
-            throw new IOException("only read");
+        public int read() {
+            return at == all.length ? -1 : all[at++] & 0xff;
         }
-
-        @Override
-        public void end() {}
-
-        @Override
-        public void close() {}
     }
 }

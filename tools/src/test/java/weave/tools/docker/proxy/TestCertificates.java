@@ -53,12 +53,12 @@ record TestCertificates(Path certificate, Path key) {
     }
 
     /** Connects as a client who shows it, and wants the server to show it, too. */
-    Wire connect(HttpAddress address) throws Exception {
+    DuplexStream connect(HttpAddress address) throws Exception {
         return connect(address, this);
     }
 
     /** The same of a client who shows another one; {@code null} for none. */
-    Wire connect(HttpAddress address, TestCertificates own) throws Exception {
+    DuplexStream connect(HttpAddress address, TestCertificates own) throws Exception {
         SSLSocket socket =
                 (SSLSocket)
                         TlsContexts.of(
@@ -71,7 +71,7 @@ record TestCertificates(Path certificate, Path key) {
         socket.startHandshake();
         InputStream in = socket.getInputStream();
         OutputStream out = socket.getOutputStream();
-        return new Wire() {
+        return new DuplexStream() {
             @Override
             public int read(byte[] into) throws IOException {
                 return in.read(into);
@@ -83,7 +83,7 @@ record TestCertificates(Path certificate, Path key) {
             }
 
             @Override
-            public void end() throws IOException {
+            public void shutdownOutput() throws IOException {
                 socket.shutdownOutput();
             }
 

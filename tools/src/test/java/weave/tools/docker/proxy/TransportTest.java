@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import weave.tools.docker.proxy.PlayedDocker.Part;
-import weave.tools.docker.proxy.PlayedDocker.Talk;
+import weave.tools.docker.proxy.FakeDocker.Part;
+import weave.tools.docker.proxy.FakeDocker.Talk;
 import weave.tools.support.http.HttpAddress;
 
 /** What clients and Docker say to each other is the same with the proxy and without, as bytes. */
@@ -187,9 +187,9 @@ class TransportTest {
                     talk.send("HTTP/1.1 200 OK\r\nContent-Length: 32\r\n\r\n");
                     talk.send(MessageDigest.getInstance("SHA-256").digest(all));
                 };
-        try (PlayedDocker played = new PlayedDocker(folder.resolve("docker.sock"), docker);
+        try (FakeDocker played = new FakeDocker(folder.resolve("docker.sock"), docker);
                 DockerProxy proxy = proxy(played, Optional.empty());
-                Talk client = new Talk(ChannelWire.to(unix(proxy)))) {
+                Talk client = new Talk(SocketStream.to(unix(proxy)))) {
             client.send("POST /images/load HTTP/1.1\r\nContent-Length: " + length + "\r\n\r\n");
             Thread sender =
                     Thread.ofVirtual()
@@ -248,23 +248,23 @@ class TransportTest {
         TestCertificates certificates = TestCertificates.make(folder);
         Optional<ClientTls> tls =
                 Optional.of(ClientTls.of(certificates.certificate(), certificates.key(), null));
-        try (PlayedDocker docker = new PlayedDocker(folder.resolve("docker.sock"), part);
+        try (FakeDocker docker = new FakeDocker(folder.resolve("docker.sock"), part);
                 DockerProxy clear = proxy(docker, Optional.empty());
                 DockerProxy encrypted = proxy(docker, tls)) {
-            String direct = talk(ChannelWire.to(docker.address()), client);
-            assertEquals(direct, talk(ChannelWire.to(unix(clear)), client), "unix");
-            assertEquals(direct, talk(ChannelWire.to(tcp(clear)), client), "TCP");
+            String direct = talk(SocketStream.to(docker.address()), client);
+            assertEquals(direct, talk(SocketStream.to(unix(clear)), client), "unix");
+            assertEquals(direct, talk(SocketStream.to(tcp(clear)), client), "TCP");
             assertEquals(direct, talk(certificates.connect(tcp(encrypted)), client), "TLS");
         }
     }
 
-    private static String talk(Wire wire, Client client) throws Exception {
+    private static String talk(DuplexStream wire, Client client) throws Exception {
         try (Talk talk = new Talk(wire)) {
             return client.talk(talk);
         }
     }
 
-    private DockerProxy proxy(PlayedDocker docker, Optional<ClientTls> tls) throws IOException {
+    private DockerProxy proxy(FakeDocker docker, Optional<ClientTls> tls) throws IOException {
         return DockerProxy.listen(
                 List.of(
                         new HttpAddress.Unix(folder.resolve(tls.isPresent() ? "tls" : "clear")),

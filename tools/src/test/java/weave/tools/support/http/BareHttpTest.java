@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class BareHttpTest {
@@ -49,6 +50,7 @@ class BareHttpTest {
         String chunked = head + "Transfer-Encoding: chunked\r\n\r\n";
         assertEquals("abcdef", read(chunked + "4\r\nabcd\r\n2;x=y\r\nef\r\n0\r\n\r\n"));
         assertEquals("", read(chunked + "0\r\n\r\n"));
+        assertEquals("a", read("HTTP/1.1 100 Continue\r\n\r\n" + head + "\r\na"));
     }
 
     @Test
@@ -63,16 +65,22 @@ class BareHttpTest {
                         chunked + "4\r\nab",
                         chunked + "4\r\nabcd\r\n")) {
             IOException brokenOff = assertThrows(IOException.class, () -> read(broken));
-            assertEquals("the answer broke off", brokenOff.getMessage(), broken);
+            assertEquals(
+                    "the connection closed before the HTTP message was complete",
+                    brokenOff.getMessage(),
+                    broken);
         }
-        for (String nonsense :
-                List.of(
-                        "SSH-2.0\r\n\r\n",
+        Map.of(
+                        "SSH-2.0\r\n",
+                        "the response is not HTTP/1.1",
                         head + "Content-Length: -1\r\n\r\n",
-                        chunked + "-4\r\n")) {
-            IOException malformed = assertThrows(IOException.class, () -> read(nonsense));
-            assertEquals("the answer is no HTTP", malformed.getMessage(), nonsense);
-        }
+                        "malformed Content-Length",
+                        chunked + "-4\r\n",
+                        "malformed chunked encoding")
+                .forEach((raw, reason) ->
+                        assertEquals(
+                                reason,
+                                assertThrows(IOException.class, () -> read(raw)).getMessage()));
     }
 
     /** What a server that answers {@code raw} is understood to have said. */

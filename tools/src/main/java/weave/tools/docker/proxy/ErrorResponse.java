@@ -4,18 +4,18 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.ByteArrayOutputStream;
 
-/** An answer of our own, as Docker's clients show it to their users. */
-final class Refusal {
-    private Refusal() {}
+/** The proxy's own error responses, in the format that Docker clients display. */
+final class ErrorResponse {
+    private ErrorResponse() {}
 
     /**
-     * Writes one.
+     * Encodes a response.
      *
-     * @param staysOpen whether the client may ask for something else
+     * @param staysOpen whether the client may send further requests
      */
     static byte[] of(int status, String reason, boolean staysOpen) {
-        byte[] body = Documents.message(reason.replaceAll("\\s*[\r\n]+\\s*", " "));
-        ByteArrayOutputStream answer = new ByteArrayOutputStream();
+        byte[] body = JsonBodies.message(reason.replaceAll("\\s*[\r\n]+\\s*", " "));
+        ByteArrayOutputStream response = new ByteArrayOutputStream();
         String head =
                 "HTTP/1.1 "
                         + status
@@ -23,8 +23,8 @@ final class Refusal {
                         + body.length
                         + (staysOpen ? "" : "\r\nConnection: close")
                         + "\r\n\r\n";
-        answer.writeBytes(head.getBytes(US_ASCII));
-        answer.writeBytes(body);
-        return answer.toByteArray();
+        response.writeBytes(head.getBytes(US_ASCII));
+        response.writeBytes(body);
+        return response.toByteArray();
     }
 }

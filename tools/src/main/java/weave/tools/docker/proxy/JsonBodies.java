@@ -13,13 +13,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.UnaryOperator;
+import weave.tools.support.http.InvalidMessageException;
 
-/** Changes JSON. What is not understood, and numbers of any length, stay as they were. */
-final class Documents {
+/** Edits JSON bodies. Unknown fields and numbers of any precision are preserved. */
+final class JsonBodies {
     /** Compose writes hundreds of kilobytes at most. */
     static final int LENGTH_MAX = 16 << 20;
 
-    /** What is in as many bytes could take a hundred times their room. */
+    /** Limits memory: a parsed tree can be a hundred times larger than its text. */
     private static final int VALUES_MAX = 400_000;
 
     private static final int BAD_REQUEST = 400;
@@ -34,36 +35,37 @@ final class Documents {
                                                     .build())
                                     .disable(JsonFactory.Feature.CHARSET_DETECTION)
                                     .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                                    // Text may hold halves of characters, which are no UTF-8.
+                                    // Unpaired surrogates cannot be written as UTF-8.
                                     .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
                                     .build())
                     .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                     .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
                     .build();
 
-    private Documents() {}
+    private JsonBodies() {}
 
     /**
-     * Changes an object.
+     * Applies a change to a JSON object.
      *
-     * @return {@code text} itself if nothing is changed, or there is nothing in it
-     * @throws MessageException if it is anything else than an object
+     * @return {@code text} itself if it is empty or unchanged
+     * @throws InvalidMessageException if it is not a JSON object
      */
-    static byte[] change(byte[] text, UnaryOperator<ObjectNode> change) throws MessageException {
+    static byte[] change(byte[] text, UnaryOperator<ObjectNode> change)
+            throws InvalidMessageException {
         JsonNode read = read(text);
         if (read == null) {
             return text;
         }
         if (!(read instanceof ObjectNode object)) {
-            throw new MessageException(BAD_REQUEST, "want an object in JSON");
+            throw new InvalidMessageException(BAD_REQUEST, "expected a JSON object");
         }
         ObjectNode changed = change.apply(object.deepCopy());
         return changed.equals(object) ? text : write(changed);
     }
 
-    /** The same where none, and {@code null}, are as good as an empty object. */
-    static byte[] changeOrMake(byte[] text, UnaryOperator<ObjectNode> change)
-            throws MessageException {
+    /** Like {@link #change}, but treats an empty body and {@code null} as an empty object. */
+    static byte[] changeOrCreate(byte[] text, UnaryOperator<ObjectNode> change)
+            throws InvalidMessageException {
         JsonNode read = read(text);
         if (read != null && !read.isNull()) {
             return change(text, change);
@@ -72,7 +74,7 @@ final class Documents {
         return changed.isEmpty() ? text : write(changed);
     }
 
-    /** {@code {"message":"…"}}, as Docker says what is wrong. */
+    /** Docker's error format: {@code {"message":"…"}}. */
     static byte[] message(String text) {
         return write(MAPPER.createObjectNode().put("message", text));
     }
@@ -85,20 +87,20 @@ final class Documents {
         }
     }
 
-    /** {@code null} if there is nothing. */
-    private static JsonNode read(byte[] text) throws MessageException {
+    /** Returns {@code null} for an empty body. */
+    private static JsonNode read(byte[] text) throws InvalidMessageException {
         try (JsonParser parser = MAPPER.createParser(text)) {
             JsonNode value = MAPPER.readTree(parser);
             if (value != null && parser.nextToken() != null) {
-                throw new MessageException(BAD_REQUEST, "more than one value of JSON");
+                throw new InvalidMessageException(BAD_REQUEST, "more than one JSON value");
             }
             return value;
         } catch (JsonProcessingException | NumberFormatException e) {
-            throw new MessageException(BAD_REQUEST, "malformed JSON");
-        } catch (MessageException e) {
+            throw new InvalidMessageException(BAD_REQUEST, "malformed JSON");
+        } catch (InvalidMessageException e) {
             throw e;
         } catch (IOException e) {
-            // Neither does a parser of bytes throw at its creation, nor when it is closed.
+            // Unreachable: parsing a byte array does no I/O.
             throw new UncheckedIOException(e);
         }
     }

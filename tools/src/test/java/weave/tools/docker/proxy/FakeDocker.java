@@ -18,7 +18,7 @@ import weave.testkit.Await;
 import weave.tools.support.http.HttpAddress;
 
 /** Listens at a unix socket as Docker does, and does with each connection what a test says. */
-final class PlayedDocker implements AutoCloseable {
+final class FakeDocker implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final ServerSocketChannel listener;
@@ -32,7 +32,7 @@ final class PlayedDocker implements AutoCloseable {
         void play(Talk talk) throws Exception;
     }
 
-    PlayedDocker(Path socket, Part part) throws IOException {
+    FakeDocker(Path socket, Part part) throws IOException {
         this.socket = socket;
         this.part = part;
         listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -47,7 +47,7 @@ final class PlayedDocker implements AutoCloseable {
     private void accept() {
         try {
             while (true) {
-                Wire wire = new ChannelWire(listener.accept());
+                DuplexStream wire = new SocketStream(listener.accept());
                 connections.add(Thread.ofVirtual().start(() -> play(wire)));
             }
         } catch (IOException _) {
@@ -55,7 +55,7 @@ final class PlayedDocker implements AutoCloseable {
         }
     }
 
-    private void play(Wire wire) {
+    private void play(DuplexStream wire) {
         try (Talk talk = new Talk(wire)) {
             part.play(talk);
         } catch (Throwable e) {
@@ -78,15 +78,15 @@ final class PlayedDocker implements AutoCloseable {
 
     /** One end of a connection, with texts. */
     static final class Talk implements AutoCloseable {
-        private final Wire wire;
+        private final DuplexStream wire;
         private final byte[] buffer = new byte[50_000];
         private final ByteArrayOutputStream ahead = new ByteArrayOutputStream();
 
-        Talk(Wire wire) {
+        Talk(DuplexStream wire) {
             this.wire = wire;
         }
 
-        Wire wire() {
+        DuplexStream wire() {
             return wire;
         }
 
@@ -101,7 +101,7 @@ final class PlayedDocker implements AutoCloseable {
 
         /** No more is sent. */
         Talk end() throws IOException {
-            wire.end();
+            wire.shutdownOutput();
             return this;
         }
 

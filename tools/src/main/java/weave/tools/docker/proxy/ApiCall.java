@@ -6,19 +6,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a client asks Docker to do, as far as that matters here.
+ * Classifies a Docker API request for interception.
  *
- * @param container its name or id, as the client has it; empty if none is meant, or Docker is to
- *     choose a name
+ * @param container the name or ID that the client gave; empty if the call has none, or Docker will
+ *     generate a name
  */
-record Call(Kind kind, String container) {
+record ApiCall(Kind kind, String container) {
     private static final Pattern CONTAINERS =
             Pattern.compile("(?:/v[0-9.]+)?/containers/([^/]+)(?:/([a-z]+))?");
 
     private static final Pattern COMMIT = Pattern.compile("(?:/v[0-9.]+)?/commit");
 
     enum Kind {
-        /** Passed on. */
+        /** Forwarded unchanged. */
         OTHER,
         CREATE,
         START,
@@ -28,24 +28,24 @@ record Call(Kind kind, String container) {
     }
 
     /**
-     * @param target a path, maybe with a query, or a whole URL
+     * @param target a path with an optional query, or an absolute URL
      */
-    static Call of(String method, String target) {
+    static ApiCall of(String method, String target) {
         String path = target.replaceFirst("^http://[^/?]*", "").replaceFirst("\\?.*", "");
         if (method.equals("POST") && COMMIT.matcher(path).matches()) {
-            return new Call(Kind.COMMIT, parameter(target, "container"));
+            return new ApiCall(Kind.COMMIT, parameter(target, "container"));
         }
         Matcher matcher = CONTAINERS.matcher(path);
         if (!matcher.matches()) {
-            return new Call(Kind.OTHER, "");
+            return new ApiCall(Kind.OTHER, "");
         }
         String container = matcher.group(1);
         String verb = matcher.group(2);
         if (verb == null) {
             boolean isCreate = method.equals("POST") && container.equals("create");
             return isCreate
-                    ? new Call(Kind.CREATE, parameter(target, "name"))
-                    : new Call(Kind.OTHER, "");
+                    ? new ApiCall(Kind.CREATE, parameter(target, "name"))
+                    : new ApiCall(Kind.OTHER, "");
         }
         Kind kind =
                 switch (method + " " + verb) {
@@ -54,7 +54,7 @@ record Call(Kind kind, String container) {
                     case "POST exec" -> Kind.EXEC;
                     default -> Kind.OTHER;
                 };
-        return new Call(kind, decoded(container));
+        return new ApiCall(kind, decoded(container));
     }
 
     private static String parameter(String target, String name) {
@@ -71,7 +71,7 @@ record Call(Kind kind, String container) {
         try {
             return URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException _) {
-            // Docker says what it thinks of it.
+            // Docker reports the malformed escape.
             return part;
         }
     }

@@ -22,8 +22,8 @@ import weave.tools.support.http.Access;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.support.http.SocketFile;
 
-/** An address that clients connect to. */
-final class Door implements AutoCloseable {
+/** A listening unix or TCP socket of the proxy. */
+final class ProxyListener implements AutoCloseable {
     private static final Path OWN_FOLDER = Path.of("/run/weave");
     private static final int BACKLOG = 4_096;
     private static final int ROOT = 0;
@@ -38,15 +38,15 @@ final class Door implements AutoCloseable {
     private final Object fileKey;
 
     /** The group and mode of the socket file; empty for TCP. */
-    private volatile Optional<Rights> rights;
+    private volatile Optional<Permissions> permissions;
 
     /** Which users may connect to a socket file, besides its owner. */
-    private record Rights(int group, Set<PosixFilePermission> mode) {
-        static Optional<Rights> of(HttpAddress address) {
+    private record Permissions(int group, Set<PosixFilePermission> mode) {
+        static Optional<Permissions> of(HttpAddress address) {
             try {
                 return address instanceof HttpAddress.Unix(Path path)
                         ? Optional.of(
-                                new Rights(
+                                new Permissions(
                                         (Integer) Files.getAttribute(path, GROUP),
                                         Files.getPosixFilePermissions(path)))
                         : Optional.empty();
@@ -55,7 +55,7 @@ final class Door implements AutoCloseable {
             }
         }
 
-        boolean include(Rights other) {
+        boolean include(Permissions other) {
             if (mode.contains(PosixFilePermission.OTHERS_WRITE)) {
                 return true;
             }
@@ -68,20 +68,20 @@ final class Door implements AutoCloseable {
         }
     }
 
-    private Door(HttpAddress address, ServerSocketChannel listener, Object fileKey) {
+    private ProxyListener(HttpAddress address, ServerSocketChannel listener, Object fileKey) {
         this.address = address;
         this.listener = listener;
         this.fileKey = fileKey;
-        this.rights = Rights.of(address);
+        this.permissions = Permissions.of(address);
     }
 
     /**
-     * Opens one.
+     * Starts listening.
      *
-     * @param docker whose socket file says who may connect: whoever may ask Docker rules the host
-     * @throws IOException if the address cannot be had; the message is one line that names it
+     * @param docker its socket file determines who may connect, because API access equals root
+     * @throws IOException if the address cannot be bound; the message is one line that names it
      */
-    static Door open(HttpAddress address, HttpAddress docker) throws IOException {
+    static ProxyListener open(HttpAddress address, HttpAddress docker) throws IOException {
         try {
             return switch (address) {
                 case HttpAddress.Unix unix -> openFile(unix, docker);
@@ -93,7 +93,7 @@ final class Door implements AutoCloseable {
                         listener.close();
                         throw e;
                     }
-                    yield new Door(
+                    yield new ProxyListener(
                             new HttpAddress.Tcp((InetSocketAddress) listener.getLocalAddress()),
                             listener,
                             null);
@@ -106,16 +106,16 @@ final class Door implements AutoCloseable {
         }
     }
 
-    /** Made where nobody else looks, and put in its place when only those may connect who shall. */
-    private static Door openFile(HttpAddress.Unix address, HttpAddress docker) throws IOException {
+    /** Binds in a private directory, and moves the socket into place once its mode is set. */
+    private static ProxyListener openFile(HttpAddress.Unix address, HttpAddress docker) throws IOException {
         Path path = address.path();
         SocketFile.makeRoom(path, Access.OWNER.withFolder("rwxr-xr-x"));
         if (path.getParent().toRealPath().equals(OWN_FOLDER)) {
-            letThrough(OWN_FOLDER);
+            makeTraversable(OWN_FOLDER);
         }
         Path hidden = path.resolveSibling("." + ProcessHandle.current().pid() % 1_000);
         Path made = hidden.resolve("s");
-        // Somebody of the same number may have been killed right here.
+        // A process with the same number may have been killed at this point.
         Files.deleteIfExists(made);
         Files.deleteIfExists(hidden);
         Files.createDirectory(
@@ -124,9 +124,9 @@ final class Door implements AutoCloseable {
         ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             listener.bind(UnixDomainSocketAddress.of(made), BACKLOG);
-            admit(made, docker);
+            copyPermissions(made, docker);
             Files.move(made, path, StandardCopyOption.ATOMIC_MOVE);
-            return new Door(address, listener, key(path));
+            return new ProxyListener(address, listener, key(path));
         } catch (IOException e) {
             listener.close();
             throw e;
@@ -136,17 +136,18 @@ final class Door implements AutoCloseable {
         }
     }
 
-    /** The daemon's other sockets there are for root alone, and so was the folder. */
-    private static void letThrough(Path folder) throws IOException {
-        Set<PosixFilePermission> rights = EnumSet.copyOf(Files.getPosixFilePermissions(folder));
-        boolean isNarrow = rights.add(PosixFilePermission.GROUP_EXECUTE);
-        isNarrow |= rights.add(PosixFilePermission.OTHERS_EXECUTE);
+    /** The directory may be root-only. The daemon's other sockets in it have their own modes. */
+    private static void makeTraversable(Path folder) throws IOException {
+        Set<PosixFilePermission> permissions =
+                EnumSet.copyOf(Files.getPosixFilePermissions(folder));
+        boolean isNarrow = permissions.add(PosixFilePermission.GROUP_EXECUTE);
+        isNarrow |= permissions.add(PosixFilePermission.OTHERS_EXECUTE);
         if (isNarrow) {
-            Files.setPosixFilePermissions(folder, rights);
+            Files.setPosixFilePermissions(folder, permissions);
         }
     }
 
-    private static void admit(Path made, HttpAddress docker) throws IOException {
+    private static void copyPermissions(Path made, HttpAddress docker) throws IOException {
         if (docker instanceof HttpAddress.Unix(Path socket)) {
             try {
                 Map<String, Object> file = Files.readAttributes(socket, "unix:gid,permissions");
@@ -166,7 +167,7 @@ final class Door implements AutoCloseable {
                             .lookupPrincipalByGroupName("docker");
             Files.setAttribute(made, "posix:group", group);
         } catch (IOException _) {
-            // There is no such group: root alone.
+            // No such group: only root can connect.
         }
         Files.setPosixFilePermissions(made, OWNER_AND_GROUP);
     }
@@ -178,16 +179,16 @@ final class Door implements AutoCloseable {
      * @return whether Docker's socket exists and this one already matched it; true for TCP
      */
     synchronized boolean follow(HttpAddress docker) {
-        Optional<Rights> wanted = Rights.of(docker);
-        boolean isSettled = isTcp() || wanted.equals(rights);
+        Optional<Permissions> wanted = Permissions.of(docker);
+        boolean isSettled = isTcp() || wanted.equals(permissions);
         try {
             if (address instanceof HttpAddress.Unix(Path path)
                     && wanted.isPresent()
-                    && !wanted.equals(rights)
+                    && !wanted.equals(permissions)
                     && key(path).equals(fileKey)) {
                 Files.setPosixFilePermissions(path, OWNER_ONLY);
-                admit(path, docker);
-                rights = Rights.of(address);
+                copyPermissions(path, docker);
+                permissions = Permissions.of(address);
             }
         } catch (IOException _) {
             // Clients that Docker would refuse are refused by their admission.
@@ -197,11 +198,11 @@ final class Door implements AutoCloseable {
 
     /** The terms for a client of the socket file that has just been accepted. */
     Admission admission(HttpAddress docker) {
-        Optional<Rights> granted = rights;
+        Optional<Permissions> granted = permissions;
         follow(docker);
         return new Admission(
                 Optional.empty(),
-                () -> Rights.of(docker).flatMap(now -> granted.map(now::include)).orElse(true));
+                () -> Permissions.of(docker).flatMap(now -> granted.map(now::include)).orElse(true));
     }
 
     private static Object key(Path path) throws IOException {
@@ -212,7 +213,7 @@ final class Door implements AutoCloseable {
     SocketChannel accept() throws IOException {
         SocketChannel client = listener.accept();
         if (address instanceof HttpAddress.Tcp) {
-            ChannelWire.becomePrompt(client);
+            SocketStream.configureTcp(client);
         }
         return client;
     }
@@ -225,7 +226,7 @@ final class Door implements AutoCloseable {
         return address instanceof HttpAddress.Tcp;
     }
 
-    /** As {@code DOCKER_HOST} has it. */
+    /** In the format of {@code DOCKER_HOST}. */
     @Override
     public String toString() {
         return text(address);
@@ -235,7 +236,7 @@ final class Door implements AutoCloseable {
         return (address instanceof HttpAddress.Unix ? "unix://" : "tcp://") + address;
     }
 
-    /** Removes the file, unless another one has taken its place. */
+    /** Removes the socket file, unless it has been replaced. */
     @Override
     public void close() {
         try {
@@ -243,12 +244,12 @@ final class Door implements AutoCloseable {
                 Files.delete(path);
             }
         } catch (IOException _) {
-            // It is gone, or the next start replaces it.
+            // Already removed, or the next start replaces it.
         }
         try {
             listener.close();
         } catch (IOException _) {
-            // Then nobody can connect either.
+            // The socket is unusable either way.
         }
     }
 }

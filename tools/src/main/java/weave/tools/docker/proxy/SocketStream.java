@@ -10,12 +10,12 @@ import java.time.Duration;
 import weave.tools.support.http.HttpAddress;
 
 /** A unix or TCP socket. */
-record ChannelWire(SocketChannel channel) implements Wire {
-    /** A host that is there answers at once. */
+record SocketStream(SocketChannel channel) implements DuplexStream {
+    /** A reachable host responds much sooner. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     /** Connects to {@code address}. */
-    static ChannelWire to(HttpAddress address) throws IOException {
+    static SocketStream to(HttpAddress address) throws IOException {
         return switch (address) {
             case HttpAddress.Unix unix -> {
                 SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
@@ -25,28 +25,28 @@ record ChannelWire(SocketChannel channel) implements Wire {
                     channel.close();
                     throw e;
                 }
-                yield new ChannelWire(channel);
+                yield new SocketStream(channel);
             }
             case HttpAddress.Tcp tcp -> {
                 SocketChannel channel = SocketChannel.open();
                 try {
                     channel.socket().connect(tcp.address(), (int) CONNECT_TIMEOUT.toMillis());
-                    becomePrompt(channel);
+                    configureTcp(channel);
                 } catch (IOException e) {
                     channel.close();
                     throw e;
                 }
-                yield new ChannelWire(channel);
+                yield new SocketStream(channel);
             }
-            case HttpAddress.Off _ -> throw new IOException("there is no Docker to ask");
+            case HttpAddress.Off _ -> throw new IOException("no Docker API address is configured");
         };
     }
 
     /**
-     * Keystrokes and lines of logs go at once; and who went without a word is noticed, though
-     * nothing may be said for days.
+     * Sends keystrokes and log lines without delay, and detects a dead peer on a connection that
+     * may be idle for days.
      */
-    static void becomePrompt(SocketChannel tcp) throws IOException {
+    static void configureTcp(SocketChannel tcp) throws IOException {
         tcp.setOption(StandardSocketOptions.TCP_NODELAY, true);
         tcp.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     }
@@ -65,7 +65,7 @@ record ChannelWire(SocketChannel channel) implements Wire {
     }
 
     @Override
-    public void end() throws IOException {
+    public void shutdownOutput() throws IOException {
         channel.shutdownOutput();
     }
 
