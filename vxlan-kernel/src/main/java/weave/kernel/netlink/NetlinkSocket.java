@@ -82,9 +82,7 @@ public final class NetlinkSocket implements AutoCloseable {
      */
     public synchronized List<NetlinkMessage> request(String operation, RequestWriter request) {
         send(operation, request, NetlinkConstants.NLM_F_ACK);
-        List<NetlinkMessage> answers = new ArrayList<>();
-        receive(operation, answers);
-        return answers;
+        return receive(_ -> operation, 0, 1).orThrow();
     }
 
     /**
@@ -94,11 +92,11 @@ public final class NetlinkSocket implements AutoCloseable {
      * @throws LinuxException if the kernel refuses
      */
     public synchronized List<NetlinkMessage> dump(String operation, RequestWriter request) {
-        List<NetlinkMessage> answers = new ArrayList<>();
         for (int attempt = 0; attempt < DUMP_ATTEMPTS; attempt++) {
             send(operation, request, NetlinkConstants.NLM_F_DUMP);
-            answers.clear();
-            if (receive(operation, answers)) {
+            Replies replies = receive(_ -> operation, 0, 1);
+            List<NetlinkMessage> answers = replies.orThrow();
+            if (!replies.isInterrupted()) {
                 return answers;
             }
         }
@@ -126,9 +124,8 @@ public final class NetlinkSocket implements AutoCloseable {
         List<Refusal> refusals = new ArrayList<>();
         int index = 0;
         while (index < requests.size()) {
-            int firstSequence = sequence + 1;
             int count = sendSome(operations.apply(index), requests.subList(index, requests.size()));
-            receiveAll(operations, firstSequence, index, count, refusals);
+            refusals.addAll(receive(operations, index, count).refusals());
             index += count;
         }
         return refusals;
@@ -144,33 +141,11 @@ public final class NetlinkSocket implements AutoCloseable {
      */
     public synchronized List<NetlinkMessage> requestTogether(
             String operation, RequestWriter... requests) {
-        int first = sequence + 1;
         int count = sendSome(operation, List.of(requests));
         if (count < requests.length) {
             throw new IllegalArgumentException("more than fits into a datagram");
         }
-        List<NetlinkMessage> answers = new ArrayList<>();
-        LinuxException refusal = null;
-        while (true) {
-            for (NetlinkMessage message : NetlinkMessage.split(datagram(operation))) {
-                if (message.sequence() < first || message.sequence() > sequence) {
-                    continue;
-                }
-                if (message.type() != NetlinkConstants.NLMSG_ERROR) {
-                    answers.add(message);
-                    continue;
-                }
-                if (message.result() < 0 && refusal == null) {
-                    refusal = refusal(operation, message);
-                }
-                if (message.sequence() == sequence) {
-                    if (refusal != null) {
-                        throw refusal;
-                    }
-                    return answers;
-                }
-            }
-        }
+        return receive(_ -> operation, 0, count).orThrow();
     }
 
     /**
@@ -179,6 +154,22 @@ public final class NetlinkSocket implements AutoCloseable {
      * @param index the position of the request, from 0
      */
     public record Refusal(int index, LinuxException reason) {}
+
+    /**
+     * The kernel's replies to the requests of one datagram.
+     *
+     * @param answers all messages except acknowledgements and errors
+     * @param isInterrupted whether a list changed while it was dumped
+     */
+    private record Replies(
+            List<NetlinkMessage> answers, List<Refusal> refusals, boolean isInterrupted) {
+        List<NetlinkMessage> orThrow() {
+            if (!refusals.isEmpty()) {
+                throw refusals.getFirst().reason();
+            }
+            return answers;
+        }
+    }
 
     /** Ends the conversation. */
     @Override
@@ -241,57 +232,42 @@ public final class NetlinkSocket implements AutoCloseable {
         return count;
     }
 
-    /** Waits until the last of {@code count} requests is acknowledged or refused. */
-    private void receiveAll(
-            IntFunction<String> operations,
-            int firstSequence,
-            int firstIndex,
-            int count,
-            List<Refusal> refusals) {
-        int answered = -1;
-        while (answered < count - 1) {
-            String operation = operations.apply(firstIndex + answered + 1);
+    /**
+     * Receives until the last of the {@code count} requests just sent is acknowledged, refused or
+     * dumped completely.
+     *
+     * @param firstIndex the position of the first of them in {@code operations}
+     */
+    private Replies receive(IntFunction<String> operations, int firstIndex, int count) {
+        List<NetlinkMessage> answers = new ArrayList<>();
+        List<Refusal> refusals = new ArrayList<>();
+        boolean isInterrupted = false;
+        int firstSequence = sequence - count + 1;
+        int finished = 0;
+        while (finished < count) {
+            String operation = operations.apply(firstIndex + finished);
             for (NetlinkMessage message : NetlinkMessage.split(datagram(operation))) {
-                int index = message.sequence() - firstSequence;
-                if (message.type() != NetlinkConstants.NLMSG_ERROR || index < 0 || index >= count) {
-                    continue;
-                }
-                answered = index;
-                if (message.result() < 0) {
-                    int position = firstIndex + index;
-                    refusals.add(
-                            new Refusal(position, refusal(operations.apply(position), message)));
-                }
-            }
-        }
-    }
-
-    /** Collects answers up to the last; false if the list changed while it was read. */
-    private boolean receive(String operation, List<NetlinkMessage> answers) {
-        boolean isConsistent = true;
-        while (true) {
-            for (NetlinkMessage message : NetlinkMessage.split(datagram(operation))) {
-                if (message.sequence() != sequence) {
+                int offset = message.sequence() - firstSequence;
+                if (offset < 0 || offset >= count) {
                     // This is left over from a request that failed half-way.
                     continue;
                 }
-                isConsistent &= !message.isInterrupted();
+                isInterrupted |= message.isInterrupted();
                 switch (message.type()) {
                     case NetlinkConstants.NLMSG_ERROR, NetlinkConstants.NLMSG_DONE -> {
-                        check(operation, message);
-                        return isConsistent;
+                        finished = offset + 1;
+                        if (message.result() < 0) {
+                            int index = firstIndex + offset;
+                            refusals.add(
+                                    new Refusal(index, refusal(operations.apply(index), message)));
+                        }
                     }
                     case NetlinkConstants.NLMSG_NOOP -> {}
                     default -> answers.add(message);
                 }
             }
         }
-    }
-
-    private static void check(String operation, NetlinkMessage last) {
-        if (last.result() < 0) {
-            throw refusal(operation, last);
-        }
+        return new Replies(answers, refusals, isInterrupted);
     }
 
     private static LinuxException refusal(String operation, NetlinkMessage message) {
