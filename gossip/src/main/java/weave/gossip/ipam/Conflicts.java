@@ -1,6 +1,5 @@
 package weave.gossip.ipam;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,11 +71,5 @@ final class Conflicts {
     /** The ring that a peer told last, if it contradicts ours. */
     Optional<Ring> ringOf(PeerName teller) {
         return Optional.ofNullable(rings.get(teller));
-    }
-
-    List<AddressRange> disputedRanges() {
-        List<AddressRange> ranges = new ArrayList<>();
-        byTeller.values().forEach(c -> c.disputes().forEach(d -> ranges.add(d.range())));
-        return ranges;
     }
 }

@@ -111,7 +111,7 @@ final class IpamChannel implements GossipChannel {
 
     private void merge(Ring theirs) {
         RingMerge.Result result =
-                RingMerge.mergeYielding(estate.ring(), theirs, estate::isAnyInUse);
+                RingMerge.merge(estate.ring(), theirs, estate::isAnyInUse);
         PeerName teller = theirs.self();
         boolean isAgreed =
                 result.refusal() == RingMerge.Refusal.NONE && result.disputes().isEmpty();

@@ -124,7 +124,7 @@ final class IpamDeltas implements GossipChannel {
             ask(news.teller(), news.origin());
             return;
         }
-        RingMerge.Result result = RingMerge.mergeYielding(ours, theirs.get(), estate::isAnyInUse);
+        RingMerge.Result result = RingMerge.merge(ours, theirs.get(), estate::isAnyInUse);
         if (result.refusal() == RingMerge.Refusal.NONE && result.disputes().isEmpty()) {
             estate.learnNicknames(news.nicknames());
             channel.taken(result);

@@ -20,7 +20,6 @@ final class RingMerge {
     private final Ring ours;
     private final Ring theirs;
     private final Predicate<AddressRange> inUse;
-    private final boolean yieldsTail;
     private final List<RingEntry> merged = new ArrayList<>();
     private final List<Dispute> disputes = new ArrayList<>();
 
@@ -49,38 +48,26 @@ final class RingMerge {
         }
     }
 
-    private RingMerge(Ring ours, Ring theirs, Predicate<AddressRange> inUse, boolean yieldsTail) {
-        this.yieldsTail = yieldsTail;
+    private RingMerge(Ring ours, Ring theirs, Predicate<AddressRange> inUse) {
         this.ours = ours;
         this.theirs = theirs;
         this.inUse = inUse;
     }
 
     /**
-     * Merges another ring into ours.
+     * Merges another ring into ours. An entry behind our last one is a dispute only if it would
+     * take an address in use. Weave Net always disputes it, which strands a peer whose state file
+     * was rolled back.
      *
      * @param theirs untrusted
      * @param inUse whether any of these addresses, which are ours so far, is in use
      */
     static Result merge(Ring ours, Ring theirs, Predicate<AddressRange> inUse) {
-        return merge(ours, theirs, inUse, false);
-    }
-
-    /**
-     * The same, but an entry behind our last one is a dispute only if it would take an address in
-     * use. Weave Net always disputes it, which strands a peer whose state file was rolled back.
-     */
-    static Result mergeYielding(Ring ours, Ring theirs, Predicate<AddressRange> inUse) {
-        return merge(ours, theirs, inUse, true);
-    }
-
-    private static Result merge(
-            Ring ours, Ring theirs, Predicate<AddressRange> inUse, boolean yieldsTail) {
         Refusal refusal = refusal(ours, theirs);
         if (refusal != Refusal.NONE) {
             return new Result(ours, false, List.of(), refusal);
         }
-        return new RingMerge(ours, theirs, inUse, yieldsTail).walk();
+        return new RingMerge(ours, theirs, inUse).walk();
     }
 
     /** Whether two rings were divided separately, so that each gives away the other's ranges. */
@@ -176,7 +163,7 @@ final class RingMerge {
     private void append(RingEntry t) {
         if (wouldTakeFromUs(t)) {
             long end = ours.entries().getFirst().token();
-            if (!yieldsTail || isAnyInUse(t.token(), end)) {
+            if (isAnyInUse(t.token(), end)) {
                 dispute(t, t.token(), end);
                 return;
             }

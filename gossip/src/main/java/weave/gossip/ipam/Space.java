@@ -20,12 +20,6 @@ final class Space {
         added.ranges().forEach(free::add);
     }
 
-    /** Makes these ranges our addresses, and no others. Free addresses elsewhere are gone. */
-    void set(List<AddressRange> owned) {
-        free.clear();
-        add(owned);
-    }
-
     /** Withholds these ranges from now on, and no others. */
     void withhold(List<AddressRange> disputed) {
         withheld.clear();
@@ -55,16 +49,6 @@ final class Space {
         }
         free.remove(AddressRange.of(address));
         used.add(AddressRange.of(address));
-        return true;
-    }
-
-    /** Makes an address free; returns whether it was in use. */
-    boolean release(long address) {
-        if (!used.contains(address)) {
-            return false;
-        }
-        used.remove(AddressRange.of(address));
-        free.add(AddressRange.of(address));
         return true;
     }
 

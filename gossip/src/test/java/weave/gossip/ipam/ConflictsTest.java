@@ -22,9 +22,9 @@ class ConflictsTest {
         assertTrue(conflicts.noted(conflict(2, 100, DISPUTE), ring));
         assertFalse(conflicts.noted(conflict(2, 200, DISPUTE), ring));
         assertEquals(100, conflicts.all().getFirst().sinceSeconds(), "since it began");
-        assertEquals(List.of(RANGE), conflicts.disputedRanges());
+        assertEquals(List.of(DISPUTE), conflicts.all().getFirst().disputes());
         assertTrue(conflicts.noted(conflict(2, 300), ring));
-        assertEquals(List.of(), conflicts.disputedRanges());
+        assertEquals(List.of(), conflicts.all().getFirst().disputes());
         assertEquals(Optional.of(ring), conflicts.ringOf(TELLER));
     }
 
