@@ -1,8 +1,11 @@
 package weave.gossip.dns;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -83,6 +86,15 @@ public final class Answers {
             case RecordType.PTR -> pointers;
             default -> NONE;
         };
+    }
+
+    /** The address in an A or AAAA record. */
+    public static InetAddress address(byte[] record) {
+        try {
+            return InetAddress.getByAddress(Arrays.copyOfRange(record, RECORD_HEAD, record.length));
+        } catch (UnknownHostException e) {
+            throw new IllegalArgumentException("not an address record", e);
+        }
     }
 
     /** Whether the name exists without any record. */

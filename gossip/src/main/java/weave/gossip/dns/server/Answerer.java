@@ -1,5 +1,6 @@
 package weave.gossip.dns.server;
 
+import java.util.Arrays;
 import weave.gossip.dns.Answers;
 import weave.gossip.dns.DnsName;
 import weave.gossip.dns.NameIndex;
@@ -7,7 +8,7 @@ import weave.gossip.dns.RecordType;
 
 /**
  * Answers questions from the index of names, or says who else has to be asked. Bytes in, bytes out;
- * no garbage. Used by one thread.
+ * allocates only to choose among several addresses of a name. Used by one thread.
  */
 final class Answerer {
     /** The longest datagram over IPv4. */
@@ -27,6 +28,7 @@ final class Answerer {
     private int[] order = new int[64];
     private long random;
     private byte[] target;
+    private ClientView client = ClientView.UNRESTRICTED;
 
     /** Says what is to be done with a message. */
     enum Verdict {
@@ -36,6 +38,8 @@ final class Answerer {
         REFUSED,
         /** Do nothing. */
         IGNORED,
+        /** Try again shortly: the answer depends on a client that is not identified yet. */
+        DELAY,
         /** Ask the servers upstream. */
         FORWARD,
         /**
@@ -60,7 +64,7 @@ final class Answerer {
      * Refuses a query of somebody whose questions are not answered. The refusal is not longer than
      * the query, so that nobody can make us send others more than he sends himself.
      */
-    Verdict refuse(byte[] query, int length) {
+    private Verdict refuse(byte[] query, int length) {
         Question.Kind kind = question.read(query, length);
         if (kind == Question.Kind.NONE) {
             return Verdict.IGNORED;
@@ -71,13 +75,24 @@ final class Answerer {
         return Verdict.REFUSED;
     }
 
-    /** Looks at a query, which came by UDP or by TCP. */
-    Verdict answer(byte[] query, int length, boolean datagram) {
+    /** Handles a query, which came by UDP or by TCP. */
+    Verdict answer(byte[] query, int length, boolean datagram, ClientView view) {
+        if (view.access() == ClientView.Access.NONE) {
+            return refuse(query, length);
+        }
+        client = view;
         Verdict verdict = find(query, length, datagram);
+        if (verdict == Verdict.FORWARD && !isRecursive()) {
+            return refuse(query, length);
+        }
         if (verdict == Verdict.ANSWERED) {
             addOpt(isUnknownVersion() ? Opt.BAD_VERSION : 0);
         }
         return verdict;
+    }
+
+    private boolean isRecursive() {
+        return client.access() == ClientView.Access.RECURSIVE;
     }
 
     private void addOpt(int moreCode) {
@@ -192,8 +207,8 @@ final class Answerer {
         byte[][] records = answers.records(question.type);
         int nameLength = question.end - 4 - Question.HEADER_LENGTH;
         if (records.length > 0 || answers.target() == null) {
-            addAll(query, Question.HEADER_LENGTH, nameLength, records);
-            return Verdict.ANSWERED;
+            addAll(query, Question.HEADER_LENGTH, nameLength, preferred(answers));
+            return answeredOrDelayed(answers);
         }
         return follow(query, nameLength, answers);
     }
@@ -214,7 +229,7 @@ final class Answerer {
             nameLength = target.length;
             question.rename(target);
             if (!question.isWithin(domain)) {
-                return isAddress() ? Verdict.FORWARD_TARGET : Verdict.ANSWERED;
+                return isAddress() && isRecursive() ? Verdict.FORWARD_TARGET : Verdict.ANSWERED;
             }
             alias = index.find(question.name, question.nameLength);
             if (alias == null) {
@@ -223,13 +238,44 @@ final class Answerer {
             }
             byte[][] records = alias.records(question.type);
             if (records.length > 0 || alias.target() == null) {
-                addEach(names, from, nameLength, records);
-                return Verdict.ANSWERED;
+                addEach(names, from, nameLength, preferred(alias));
+                return answeredOrDelayed(alias);
             }
         }
         writer.begin(
                 query, question.end, AnswerWriter.SERVER_FAILURE, false, AnswerWriter.LENGTH_MAX);
         return Verdict.ANSWERED;
+    }
+
+    private Verdict answeredOrDelayed(Answers answers) {
+        return client.isPending() && hasChoice(answers) ? Verdict.DELAY : Verdict.ANSWERED;
+    }
+
+    private boolean hasChoice(Answers answers) {
+        return isAddress()
+                && answers.records(RecordType.A).length + answers.records(RecordType.AAAA).length
+                        > 1;
+    }
+
+    /** The requested records in the client's networks; all of them if the name has none there. */
+    private byte[][] preferred(Answers answers) {
+        byte[][] all = answers.records(question.type);
+        if (!hasChoice(answers) || client == ClientView.UNRESTRICTED) {
+            return all;
+        }
+        byte[][] own = inOwnNetworks(all);
+        int otherType = question.type == RecordType.A ? RecordType.AAAA : RecordType.A;
+        boolean isInOwnNetworks =
+                own.length > 0
+                        || client.isDualStack()
+                                && inOwnNetworks(answers.records(otherType)).length > 0;
+        return isInOwnNetworks ? own : all;
+    }
+
+    private byte[][] inOwnNetworks(byte[][] records) {
+        return Arrays.stream(records)
+                .filter(record -> client.ownNetworks().test(Answers.address(record)))
+                .toArray(byte[][]::new);
     }
 
     private boolean isAddress() {

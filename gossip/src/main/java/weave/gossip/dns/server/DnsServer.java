@@ -26,7 +26,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import weave.gossip.dns.DnsName;
 import weave.gossip.dns.NameIndex;
 import weave.gossip.mesh.NettyTrouble;
@@ -48,10 +50,13 @@ public final class DnsServer implements AutoCloseable {
     private static final WriteBufferWaterMark WATER_MARK =
             new WriteBufferWaterMark(64 << 10, 256 << 10);
 
+    private static final SocketOpener HERE = Supplier::get;
+
     private final EventLoopGroup group;
     private final UpstreamServers upstream;
     private final DnsCounters counters = new DnsCounters();
     private InetSocketAddress address;
+    private Queries queries;
 
     private DnsServer(EventLoopGroup group, UpstreamServers upstream) {
         this.group = group;
@@ -94,8 +99,32 @@ public final class DnsServer implements AutoCloseable {
             Duration upstreamTimeout,
             Predicate<InetAddress> admitted)
             throws IOException {
+        return listenWithViews(
+                address,
+                domain,
+                index,
+                upstream,
+                upstreamTimeout,
+                client -> admitted.test(client) ? ClientView.UNRESTRICTED : ClientView.REFUSED);
+    }
+
+    /**
+     * Starts a server whose responses depend on the client.
+     *
+     * @param views by the client's address; called on the server's thread for each query, so it
+     *     must not block
+     * @throws IOException if the address is taken or not ours; the message names it
+     */
+    public static DnsServer listenWithViews(
+            InetSocketAddress address,
+            String domain,
+            NameIndex index,
+            UpstreamServers upstream,
+            Duration upstreamTimeout,
+            Function<InetAddress, ClientView> views)
+            throws IOException {
         return listen(
-                address, domain, index, upstream, upstreamTimeout, admitted, TcpQueries.IDLE_NANOS);
+                address, domain, index, upstream, upstreamTimeout, views, TcpQueries.IDLE_NANOS);
     }
 
     static DnsServer listen(
@@ -104,7 +133,7 @@ public final class DnsServer implements AutoCloseable {
             NameIndex index,
             UpstreamServers upstream,
             Duration upstreamTimeout,
-            Predicate<InetAddress> admitted,
+            Function<InetAddress, ClientView> views,
             long idleNanos)
             throws IOException {
         EventLoopGroup group =
@@ -114,11 +143,62 @@ public final class DnsServer implements AutoCloseable {
                         EpollIoHandler.newFactory());
         DnsServer server = new DnsServer(group, upstream);
         try {
-            server.open(address, domain, index, upstreamTimeout, admitted, idleNanos);
+            server.open(address, domain, index, upstreamTimeout, views, idleNanos);
             return server;
         } catch (IOException | RuntimeException e) {
             server.close();
             throw e;
+        }
+    }
+
+    /**
+     * Also listens on a loopback address, at ports that the kernel chooses. The listener has its
+     * own limit of TCP connections, so its clients cannot use up those of others.
+     *
+     * @param opener creates the two sockets
+     * @param views as for {@link #listenWithViews}
+     * @throws IOException if a socket cannot be opened
+     */
+    public Listener addListener(
+            InetAddress loopback, SocketOpener opener, Function<InetAddress, ClientView> views)
+            throws IOException {
+        InetSocketAddress anyPort = new InetSocketAddress(loopback, 0);
+        Queries own = queries.withViews(views);
+        int connections = TcpQueries.CONNECTIONS_PER_CLIENT_MAX;
+        Shares clients = new Shares(connections, connections);
+        ServerBootstrap tcpServer = tcp(loopback, opener, own, clients, TcpQueries.IDLE_NANOS);
+        Channel tcp = bound(anyPort, tcpServer.bind(anyPort));
+        try {
+            Bootstrap udpServer = udp(loopback, opener, new UdpQueries(own, null));
+            return new Listener(bound(anyPort, udpServer.bind(anyPort)), tcp);
+        } catch (IOException | RuntimeException e) {
+            tcp.close();
+            throw e;
+        }
+    }
+
+    /** The sockets of {@link #addListener}. Closing the server closes them too. */
+    public static final class Listener implements AutoCloseable {
+        private final Channel udp;
+        private final Channel tcp;
+
+        private Listener(Channel udp, Channel tcp) {
+            this.udp = udp;
+            this.tcp = tcp;
+        }
+
+        public InetSocketAddress udpAddress() {
+            return (InetSocketAddress) udp.localAddress();
+        }
+
+        public InetSocketAddress tcpAddress() {
+            return (InetSocketAddress) tcp.localAddress();
+        }
+
+        @Override
+        public void close() {
+            udp.close();
+            tcp.close();
         }
     }
 
@@ -148,7 +228,7 @@ public final class DnsServer implements AutoCloseable {
             String domain,
             NameIndex index,
             Duration upstreamTimeout,
-            Predicate<InetAddress> admitted,
+            Function<InetAddress, ClientView> views,
             long idleNanos)
             throws IOException {
         EventLoop loop = group.next();
@@ -158,34 +238,38 @@ public final class DnsServer implements AutoCloseable {
                 DnsName.wire(domain)
                         .map(DnsName::lower)
                         .orElseThrow(() -> new IllegalArgumentException("domain " + domain));
-        Queries queries =
+        queries =
                 new Queries(
-                        admitted,
+                        views,
                         new Answerer(domainName, index, new SecureRandom().nextLong()),
                         new Upstream(loop, upstream, upstreamTimeout.toNanos()),
-                        counters);
+                        counters,
+                        loop);
+        Shares clients = new Shares(TcpQueries.CLIENTS_MAX, TcpQueries.CONNECTIONS_PER_CLIENT_MAX);
+        ServerBootstrap tcpServer = tcp(wanted.getAddress(), HERE, queries, clients, idleNanos);
         // TCP first: if the kernel chooses the port, it must be one that is free for TCP.
-        Channel tcp = bound(wanted, tcp(wanted.getAddress(), queries, idleNanos).bind(wanted));
+        Channel tcp = bound(wanted, tcpServer.bind(wanted));
         InetSocketAddress chosen = (InetSocketAddress) tcp.localAddress();
         address = new InetSocketAddress(wanted.getAddress(), chosen.getPort());
         upstream.begin(address);
         if (wanted.getAddress().isAnyLocalAddress()) {
-            openAny(queries);
+            openAny();
         } else {
-            bound(address, udp(address.getAddress(), new UdpQueries(queries, null)).bind(address));
+            UdpQueries handler = new UdpQueries(queries, null);
+            bound(address, udp(address.getAddress(), HERE, handler).bind(address));
         }
     }
 
-    private void openAny(Queries queries) throws IOException {
+    private void openAny() throws IOException {
         Bootstrap bootstrap =
                 udp(
                         address.getAddress(),
+                        HERE,
                         new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel channel) {
                                 UdpSources sources =
-                                        new UdpSources(
-                                                source -> openSource(source, queries), channel);
+                                        new UdpSources(DnsServer.this::openSource, channel);
                                 channel.pipeline().addLast(new UdpQueries(queries, sources));
                                 channel.closeFuture().addListener(_ -> sources.close());
                             }
@@ -199,16 +283,17 @@ public final class DnsServer implements AutoCloseable {
         any.config().setOption(ChannelOption.SO_REUSEADDR, true);
     }
 
-    private ChannelFuture openSource(InetAddress source, Queries queries) {
-        return udp(source, new UdpQueries(queries, null))
+    private ChannelFuture openSource(InetAddress source) {
+        return udp(source, HERE, new UdpQueries(queries, null))
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .bind(source, address.getPort());
     }
 
-    private Bootstrap udp(InetAddress listening, ChannelHandler handler) {
+    private Bootstrap udp(InetAddress listening, SocketOpener opener, ChannelHandler handler) {
+        SocketProtocolFamily family = family(listening);
         return new Bootstrap()
                 .group(group)
-                .channelFactory(() -> new EpollDatagramChannel(family(listening)))
+                .channelFactory(() -> opener.open(() -> new EpollDatagramChannel(family)))
                 .option(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES)
                 .option(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES)
                 .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, UdpQueries.QUERY_LENGTH_MAX)
@@ -221,13 +306,18 @@ public final class DnsServer implements AutoCloseable {
                 .handler(handler);
     }
 
-    private ServerBootstrap tcp(InetAddress listening, Queries queries, long idleNanos) {
-        Shares clients = new Shares(TcpQueries.CLIENTS_MAX, TcpQueries.CONNECTIONS_PER_CLIENT_MAX);
+    private ServerBootstrap tcp(
+            InetAddress listening,
+            SocketOpener opener,
+            Queries handler,
+            Shares clients,
+            long idleNanos) {
+        SocketProtocolFamily family = family(listening);
         Shares strangers =
                 new Shares(TcpQueries.STRANGERS_MAX, TcpQueries.CONNECTIONS_PER_STRANGER_MAX);
         return new ServerBootstrap()
                 .group(group)
-                .channelFactory(() -> new EpollServerSocketChannel(family(listening)))
+                .channelFactory(() -> opener.open(() -> new EpollServerSocketChannel(family)))
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
@@ -242,7 +332,7 @@ public final class DnsServer implements AutoCloseable {
                                         .addLast(Frames.decoder())
                                         .addLast(
                                                 new TcpQueries(
-                                                        queries, clients, strangers, idleNanos));
+                                                        handler, clients, strangers, idleNanos));
                             }
                         });
     }

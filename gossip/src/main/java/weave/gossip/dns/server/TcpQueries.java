@@ -78,7 +78,7 @@ final class TcpQueries extends SimpleChannelInboundHandler<ByteBuf> {
             write(context, queries.message(), answerLength);
         } else if (answerLength == Queries.LATER) {
             underWay++;
-            queries.forward(
+            queries.answerLater(
                     query,
                     query.length,
                     false,

@@ -57,7 +57,7 @@ final class UdpQueries extends ChannelInboundHandlerAdapter {
         } else if (answerLength == Queries.LATER) {
             InetSocketAddress recipient = packet.recipient();
             InetSocketAddress sender = packet.sender();
-            queries.forward(
+            queries.answerLater(
                     query,
                     length,
                     true,

@@ -3,6 +3,7 @@ package weave.gossip.dns.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.gossip.dns.server.ClientView.UNRESTRICTED;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -37,7 +38,7 @@ class AliasAnswerTest {
         Answerer answerer =
                 new Answerer(DnsName.wire("weave.local.").orElseThrow(), names.index(), 1);
         byte[] query = Message.query(7, "www.weave.local.", DnsRecordType.A);
-        assertEquals(Verdict.FORWARD_TARGET, answerer.answer(query, query.length, true));
+        assertEquals(Verdict.FORWARD_TARGET, answerer.answer(query, query.length, true, UNRESTRICTED));
         known = Arrays.copyOf(answerer.message(), answerer.messageLength());
     }
 

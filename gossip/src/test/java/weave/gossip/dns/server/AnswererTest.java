@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.gossip.dns.server.ClientView.UNRESTRICTED;
 
 import io.netty.handler.codec.dns.DnsRecordType;
 import java.util.Arrays;
@@ -82,7 +83,7 @@ class AnswererTest {
         Names.add(names, "www.weave.local", RecordType.CNAME, "www.example.com.");
         for (DnsRecordType type : List.of(DnsRecordType.A, DnsRecordType.AAAA)) {
             byte[] query = Message.query(7, "www.weave.local.", type);
-            assertEquals(Verdict.FORWARD_TARGET, answerer.answer(query, query.length, true));
+            assertEquals(Verdict.FORWARD_TARGET, answerer.answer(query, query.length, true, UNRESTRICTED));
             assertArrayEquals(DnsName.wire("www.example.com.").orElseThrow(), answerer.target());
             assertEquals(type.intValue(), answerer.questionType());
             assertEquals(query.length, answerer.questionEnd());
@@ -103,7 +104,7 @@ class AnswererTest {
     void shouldKnowWhatIsForOthersToAnswer(String name, String type, Verdict verdict)
             throws Exception {
         byte[] query = Message.query(7, name, DnsRecordType.valueOf(type));
-        assertEquals(verdict, answerer.answer(query, query.length, true));
+        assertEquals(verdict, answerer.answer(query, query.length, true, UNRESTRICTED));
         if (verdict == Verdict.ANSWERED) {
             assertEquals(AnswerWriter.NAME_ERROR, message().code());
         }
@@ -154,14 +155,14 @@ class AnswererTest {
         byte[] query = Message.query(7, "web.weave.local.", DnsRecordType.A);
         byte[] update = query.clone();
         update[2] |= 5 << 3;
-        assertEquals(Verdict.ANSWERED, answerer.answer(update, update.length, true));
+        assertEquals(Verdict.ANSWERED, answerer.answer(update, update.length, true, UNRESTRICTED));
         assertEquals(AnswerWriter.NOT_IMPLEMENTED, message().code());
         assertEquals(List.of(), message().questions());
-        assertEquals(Verdict.ANSWERED, answerer.answer(query, query.length - 1, true));
+        assertEquals(Verdict.ANSWERED, answerer.answer(query, query.length - 1, true, UNRESTRICTED));
         assertEquals(AnswerWriter.FORMAT_ERROR, message().code());
         byte[] answer = query.clone();
         answer[2] |= (byte) 0x80;
-        assertEquals(Verdict.IGNORED, answerer.answer(answer, answer.length, true));
+        assertEquals(Verdict.IGNORED, answerer.answer(answer, answer.length, true, UNRESTRICTED));
     }
 
     @Test
@@ -175,7 +176,7 @@ class AnswererTest {
         Set<String> first = new HashSet<>(cut.lines());
         assertFalse(first.containsAll(answered("big.weave.local.", DnsRecordType.A).lines()));
         byte[] query = Message.query(7, "big.weave.local.", DnsRecordType.A);
-        answerer.answer(query, query.length, false);
+        answerer.answer(query, query.length, false, UNRESTRICTED);
         assertEquals(100, new HashSet<>(message().lines()).size());
         assertFalse(message().isTruncated());
         assertEquals(AnswerWriter.LENGTH_MAX, answerer.lengthMax(false));
@@ -184,7 +185,7 @@ class AnswererTest {
 
     private Message answered(String name, DnsRecordType type) throws Exception {
         byte[] query = Message.query(7, name, type);
-        assertEquals(Verdict.ANSWERED, answerer.answer(query, query.length, true));
+        assertEquals(Verdict.ANSWERED, answerer.answer(query, query.length, true, UNRESTRICTED));
         Message answer = message();
         assertEquals(7, answer.id());
         assertEquals(1, answer.questions().size());

@@ -2,6 +2,7 @@ package weave.gossip.dns.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.gossip.dns.server.ClientView.UNRESTRICTED;
 
 import io.netty.handler.codec.dns.DnsRecordType;
 import java.io.IOException;
@@ -52,7 +53,7 @@ class HostileQueriesTest {
                         names.index(),
                         UpstreamServers.of(List.of(upstream.address())),
                         Duration.ofMillis(200),
-                        _ -> true,
+                        _ -> UNRESTRICTED,
                         TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS));
     }
 
@@ -128,7 +129,7 @@ class HostileQueriesTest {
                         random.nextLong());
         for (int i = 0; i < REQUESTS; i++) {
             byte[] query = malformed();
-            Answerer.Verdict verdict = answerer.answer(query, query.length, random.nextBoolean());
+            Answerer.Verdict verdict = answerer.answer(query, query.length, random.nextBoolean(), UNRESTRICTED);
             if (verdict == Answerer.Verdict.ANSWERED) {
                 int length = answerer.messageLength();
                 assertTrue(length >= 12 && length <= AnswerWriter.LENGTH_MAX);
