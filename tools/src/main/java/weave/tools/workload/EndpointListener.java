@@ -1,0 +1,24 @@
+package weave.tools.workload;
+
+import java.nio.file.Path;
+
+/**
+ * Receives early notice of Docker endpoints from the network driver. The registry learns of a
+ * container only after Docker has started it, and by then its first packets may have been sent.
+ */
+public interface EndpointListener {
+    /** Ignores all endpoints. */
+    EndpointListener NONE = new EndpointListener() {};
+
+    /**
+     * Docker is about to move an endpoint into a container. It waits for this call, so the call
+     * must not use Docker's API.
+     *
+     * @param sandbox the container's network namespace; it may not exist yet
+     * @param isInternal whether the network was created with {@code --internal}
+     */
+    default void joining(String endpointId, Path sandbox, boolean isInternal) {}
+
+    /** Docker has deleted an endpoint. */
+    default void deleted(String endpointId) {}
+}
