@@ -23,11 +23,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 import weave.linux.LinuxException;
-import weave.tools.cli.capture.Attached;
-import weave.tools.cli.capture.Capture;
-import weave.tools.cli.capture.DaemonSource;
-import weave.tools.cli.capture.Directory;
-import weave.tools.cli.capture.Selection;
+import weave.tools.cli.capture.AttachedContainer;
+import weave.tools.cli.capture.CaptureSession;
+import weave.tools.cli.capture.DaemonMacSource;
+import weave.tools.cli.capture.FrameFilter;
+import weave.tools.cli.capture.MacOwnerCache;
 import weave.tools.cli.client.ReportClient;
 import weave.tools.host.FileTrouble;
 import weave.tools.support.http.BareHttp;
@@ -99,16 +99,16 @@ final class CaptureCommand implements Callable<Integer> {
                 file.equals("-") && isTerminal(),
                 "stdout is a terminal: want -w <file>, or | tshark -r -");
         ReportClient report = weave.report();
-        Optional<Selection> selection = selection(report);
+        Optional<FrameFilter> selection = selection(report);
         if (selection.isEmpty()) {
             return WeaveCommand.FAILED;
         }
         String bridge = report.bridge().orElse("weave");
-        Directory directory = new Directory(new DaemonSource(weave.client(), report.name()));
+        MacOwnerCache directory = new MacOwnerCache(new DaemonMacSource(weave.client(), report.name()));
         int wanted = Math.min(length, LENGTH_MAX);
         try (FileChannel out = open();
-                Capture capture =
-                        new Capture(bridge, report.port(), wanted, directory, selection.get())) {
+                CaptureSession capture =
+                        new CaptureSession(bridge, report.port(), wanted, directory, selection.get())) {
             weave.complain("capturing on " + bridge + "; ^C ends it");
             return run(capture, out);
         } catch (FileSystemException e) {
@@ -120,7 +120,7 @@ final class CaptureCommand implements Callable<Integer> {
     }
 
     /** Whoever interrupts it gets the sum, too, and a file that is whole. */
-    private int run(Capture capture, FileChannel out) {
+    private int run(CaptureSession capture, FileChannel out) {
         CountDownLatch end = new CountDownLatch(1);
         Thread interrupted =
                 new Thread(
@@ -139,7 +139,7 @@ final class CaptureCommand implements Callable<Integer> {
         }
     }
 
-    private boolean write(Capture capture, FileChannel out) {
+    private boolean write(CaptureSession capture, FileChannel out) {
         try {
             capture.run(out, count);
             return true;
@@ -178,8 +178,8 @@ final class CaptureCommand implements Callable<Integer> {
     }
 
     /** What was asked for; empty if there is no such peer or container, which is said. */
-    private Optional<Selection> selection(ReportClient report) throws IOException {
-        Selection selection = Selection.ALL;
+    private Optional<FrameFilter> selection(ReportClient report) throws IOException {
+        FrameFilter selection = FrameFilter.ALL;
         if (peer != null) {
             List<String> names =
                     report.nickNames().entrySet().stream()
@@ -193,38 +193,38 @@ final class CaptureCommand implements Callable<Integer> {
                                 : peer + " is " + String.join(" and ", names) + ": want one");
                 return Optional.empty();
             }
-            selection = selection.and(Selection.ofPeer(names.getFirst()));
+            selection = selection.and(FrameFilter.ofPeer(names.getFirst()));
         }
         if (container != null) {
             Set<Long> macs = macsOfContainer();
             if (macs.isEmpty()) {
                 return Optional.empty();
             }
-            selection = selection.and(Selection.ofContainer(macs));
+            selection = selection.and(FrameFilter.ofContainer(macs));
         }
         return Optional.of(selection);
     }
 
     /** Its MAC addresses; none if there is no such container here, which is said. */
     private Set<Long> macsOfContainer() throws IOException {
-        List<Attached> found = everyone().stream().filter(one -> one.has(container)).toList();
+        List<AttachedContainer> found = everyone().stream().filter(one -> one.has(container)).toList();
         if (found.isEmpty()) {
             BareHttp.Reply answer = weave.client().attached(List.of(container));
             if (!answer.isSuccess()) {
                 weave.print(answer);
                 return Set.of();
             }
-            found = Attached.parse(answer.body());
+            found = AttachedContainer.parse(answer.body());
             if (found.isEmpty()) {
                 weave.complain(container + " is not attached");
             }
         }
-        return found.stream().map(Attached::mac).collect(Collectors.toSet());
+        return found.stream().map(AttachedContainer::mac).collect(Collectors.toSet());
     }
 
-    private List<Attached> everyone() throws IOException {
+    private List<AttachedContainer> everyone() throws IOException {
         BareHttp.Reply answer = weave.client().attached(List.of());
-        return answer.isSuccess() ? Attached.parse(answer.body()) : List.of();
+        return answer.isSuccess() ? AttachedContainer.parse(answer.body()) : List.of();
     }
 
     private void check(boolean isWrong, String line) {

@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Writes frames as {@code pcapng}, the format of Wireshark's. An interface there is whoever sent
- * the frame, so that {@code frame.interface_name} tells.
+ * Writes frames in the {@code pcapng} format. Each sender is recorded as an interface, so that
+ * Wireshark shows it as {@code frame.interface_name}.
  *
  * <pre>
  *   0      4        8                    -4
@@ -25,7 +25,7 @@ final class PcapngWriter {
     private static final int INTERFACE = 1;
     private static final int PACKET = 6;
 
-    /** Type, and length at both ends. */
+    /** The type and both length fields. */
     private static final int BLOCK_OVERHEAD = 3 * Integer.BYTES;
 
     private static final int PACKET_HEADER_LENGTH = 5 * Integer.BYTES;
@@ -39,15 +39,15 @@ final class PcapngWriter {
     private static final byte NANOSECONDS = 9;
     private static final int TEXT_LENGTH_MAX = 1000;
 
-    /** More than any block needs. */
+    /** Larger than any block. */
     private static final int BUFFER_LENGTH = 1 << 20;
 
     private final WritableByteChannel out;
     private final ByteBuffer buffer =
             ByteBuffer.allocateDirect(BUFFER_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
-    private final Map<Sender, Integer> senders = new HashMap<>();
+    private final Map<SenderLabel, Integer> senders = new HashMap<>();
 
-    /** Begins the file. */
+    /** Writes the section header. */
     PcapngWriter(WritableByteChannel out) throws IOException {
         this.out = out;
         int length = BLOCK_OVERHEAD + 2 * Integer.BYTES + Long.BYTES;
@@ -56,7 +56,7 @@ final class PcapngWriter {
         flush();
     }
 
-    void write(Sender sender, Frame frame) throws IOException {
+    void write(SenderLabel sender, CapturedFrame frame) throws IOException {
         Integer number = senders.get(sender);
         if (number == null) {
             number = senders.size();
@@ -73,7 +73,7 @@ final class PcapngWriter {
         buffer.putInt(length);
     }
 
-    private void describe(Sender sender) throws IOException {
+    private void describe(SenderLabel sender) throws IOException {
         byte[] name = text(sender.name());
         byte[] description = text(sender.description());
         byte[] resolution = {NANOSECONDS};
@@ -116,7 +116,7 @@ final class PcapngWriter {
         }
     }
 
-    /** Has whoever reads it see all that was written. */
+    /** Makes all buffered blocks visible to the reader. */
     void flush() throws IOException {
         buffer.flip();
         while (buffer.hasRemaining()) {

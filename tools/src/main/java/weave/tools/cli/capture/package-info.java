@@ -1,10 +1,10 @@
 /**
- * What {@code weave capture} does: every frame of the switch once, whichever way it goes, as a
- * capture file. COLD; a process of its own reads from the kernel, the daemon is asked for names
- * alone.
+ * Implements {@code weave capture}: writes each frame of the switch once to a capture file,
+ * whichever datapath it takes. COLD. The command reads frames from the kernel itself and queries
+ * the daemon only for names.
  *
- * <p>A frame is taken where it enters the switch, as there is one such place for each, before any
- * program of the kernel's can send it past the bridge:
+ * <p>A frame is captured where it enters the switch. Each frame has exactly one such point, and it
+ * precedes every BPF program that could redirect the frame past the bridge:
  *
  * <pre>
  *   a container ────── veth ──▶ ┐

@@ -7,28 +7,28 @@ import java.util.List;
 import weave.gossip.topology.Connections;
 
 /**
- * Who is connected to whom at one moment, as the hosts tell it. A host is the number that it has in
- * the {@link HostBook}. Immutable.
+ * The adjacency matrix of the mesh at one instant, as each host reports it, indexed by the IDs of
+ * the {@link HostTable}. Immutable.
  */
 final class LinkTable {
     static final LinkTable NONE =
             new LinkTable(List.of(), new BitSet(), new BitSet[0], new BitSet[0]);
 
-    private final List<Known.Host> hosts;
+    private final List<DaemonSnapshot.Host> hosts;
     private final BitSet present;
 
-    /** By host: to whom it tells of a connection. */
-    private final BitSet[] told;
+    /** By host: the hosts to which it reports a connection. */
+    private final BitSet[] reported;
 
-    /** By host: which of those it calls established. */
+    /** By host: the subset that it reports as established. */
     private final BitSet[] established;
 
     private final BitSet[] mutual;
 
-    private LinkTable(List<Known.Host> hosts, BitSet present, BitSet[] told, BitSet[] established) {
+    private LinkTable(List<DaemonSnapshot.Host> hosts, BitSet present, BitSet[] reported, BitSet[] established) {
         this.hosts = hosts;
         this.present = present;
-        this.told = told;
+        this.reported = reported;
         this.established = established;
         this.mutual = new BitSet[established.length];
         present.stream().forEach(host -> mutual[host] = both(host));
@@ -42,30 +42,30 @@ final class LinkTable {
         return both;
     }
 
-    /** The same at another moment; this one if nobody tells anything else. */
-    LinkTable followedBy(List<Known.Host> now, HostBook book) {
+    /** The table for a later topology; this instance if nothing has changed. */
+    LinkTable followedBy(List<DaemonSnapshot.Host> now, HostTable table) {
         if (isOf(now)) {
             return this;
         }
-        int[] ids = now.stream().mapToInt(host -> book.id(host.name())).toArray();
-        BitSet there = new BitSet();
+        int[] ids = now.stream().mapToInt(host -> table.id(host.name())).toArray();
+        BitSet presentIds = new BitSet();
         for (int id : ids) {
-            there.set(id);
+            presentIds.set(id);
         }
-        BitSet[] allTold = new BitSet[there.length()];
-        BitSet[] allEstablished = new BitSet[there.length()];
+        BitSet[] allReported = new BitSet[presentIds.length()];
+        BitSet[] allEstablished = new BitSet[presentIds.length()];
         for (int host = 0; host < ids.length; host++) {
-            BitSet ownTold = new BitSet(there.length());
-            BitSet ownEstablished = new BitSet(there.length());
-            read(now, ids, now.get(host).connections(), ownTold, ownEstablished);
-            allTold[ids[host]] = ownTold;
+            BitSet ownReported = new BitSet(presentIds.length());
+            BitSet ownEstablished = new BitSet(presentIds.length());
+            read(now, ids, now.get(host).connections(), ownReported, ownEstablished);
+            allReported[ids[host]] = ownReported;
             allEstablished[ids[host]] = ownEstablished;
         }
-        return new LinkTable(now, there, allTold, allEstablished);
+        return new LinkTable(now, presentIds, allReported, allEstablished);
     }
 
-    /** Connections never change; a host that tells others has new ones. */
-    private boolean isOf(List<Known.Host> now) {
+    /** {@link Connections} are immutable, so comparing references detects every change. */
+    private boolean isOf(List<DaemonSnapshot.Host> now) {
         boolean isSame = now.size() == hosts.size();
         for (int i = 0; isSame && i < now.size(); i++) {
             isSame =
@@ -75,12 +75,12 @@ final class LinkTable {
         return isSame;
     }
 
-    /** Both hosts and connections ascend by name. */
+    /** Merges two lists that are both sorted by peer name. */
     private static void read(
-            List<Known.Host> hosts,
+            List<DaemonSnapshot.Host> hosts,
             int[] ids,
             Connections connections,
-            BitSet told,
+            BitSet reported,
             BitSet established) {
         int at = 0;
         for (int i = 0; i < connections.size(); i++) {
@@ -89,47 +89,47 @@ final class LinkTable {
                 at++;
             }
             if (at < ids.length && hosts.get(at).name().value() == remote) {
-                told.set(ids[at]);
+                reported.set(ids[at]);
                 established.set(ids[at], connections.established(i));
             }
         }
     }
 
-    /** Those who are in the mesh. Not to be changed, like all that is returned here. */
+    /** The hosts in the mesh. Callers must not modify any set that this class returns. */
     BitSet present() {
         return present;
     }
 
-    /** To whom a host tells of a connection. */
-    BitSet told(int host) {
-        return row(told, host);
+    /** The hosts to which a host reports a connection. */
+    BitSet reported(int host) {
+        return row(reported, host);
     }
 
     boolean isEstablished(int from, int to) {
         return row(established, from).get(to);
     }
 
-    /** The others to whom a host tells of no connection. */
+    /** The hosts to which a host reports no connection. */
     BitSet missing(int host) {
         BitSet missing = (BitSet) present.clone();
-        missing.andNot(told(host));
+        missing.andNot(reported(host));
         missing.clear(host);
         return missing;
     }
 
-    /** To whom a host tells of a connection by which no frame has come yet. */
+    /** The hosts to which a host reports a connection that has not received a frame yet. */
     BitSet pending(int host) {
-        BitSet pending = (BitSet) told(host).clone();
+        BitSet pending = (BitSet) reported(host).clone();
         pending.andNot(row(established, host));
         return pending;
     }
 
-    /** With whom a host exchanges frames: both call their connection established. */
+    /** The hosts with which a host exchanges frames: both ends report established. */
     BitSet mutual(int host) {
         return row(mutual, host);
     }
 
-    /** Those to whom frames of a host find a way, itself too. */
+    /** The hosts that a host's frames can reach, including itself. */
     BitSet reachedFrom(int host) {
         BitSet reached = new BitSet();
         reached.set(host);

@@ -15,8 +15,8 @@ import weave.gossip.mesh.NettyControlLoop;
 import weave.tools.daemon.Service;
 
 /**
- * What hosts measure of their connections: tells others of this one's, and asks them while somebody
- * looks at the page here. It answers also where the page is not served.
+ * Exchanges link measurements: answers other hosts' requests for ours, and requests theirs while a
+ * client has the page open. It answers even if this host does not serve the page.
  */
 public final class LinksService implements Service {
     private final MeshRouter mesh;
@@ -25,7 +25,7 @@ public final class LinksService implements Service {
     private final OwnLinks own = new OwnLinks();
     private final LinkExchange others;
 
-    /** Joins the channel of a mesh that is about to start. */
+    /** Registers the gossip channel; the mesh must not have started yet. */
     public LinksService(MeshRouter mesh, NettyControlLoop loop, boolean isEncrypted) {
         this.mesh = mesh;
         this.loop = loop;
@@ -45,21 +45,22 @@ public final class LinksService implements Service {
     }
 
     /**
-     * What this host has to tell, and the others if somebody looks. On the control loop.
+     * This host's link report and, while a client is connected, those of other hosts. Call on the
+     * control loop.
      *
-     * @param looks the names of hosts that are looked at closely, or {@link LivePage#ALL}; empty if
-     *     nobody looks
+     * @param selected the peer names whose measurements are wanted, or {@link LivePage#ALL}; empty
+     *     if no client is connected
      */
-    Map<PeerName, LinkExchange.Heard> told(Optional<Set<String>> looks) {
+    Map<PeerName, LinkExchange.Heard> reports(Optional<Set<String>> selected) {
         Map<PeerName, LinkExchange.Heard> all = new HashMap<>();
-        if (looks.isPresent()) {
-            Set<PeerName> closely =
-                    looks.get().stream()
+        if (selected.isPresent()) {
+            Set<PeerName> measured =
+                    selected.get().stream()
                             .filter(look -> !look.equals(LivePage.ALL))
                             .map(PeerName::parse)
                             .filter(host -> !host.equals(mesh.name()))
                             .collect(Collectors.toSet());
-            others.look(closely, looks.get().contains(LivePage.ALL));
+            others.look(measured, selected.get().contains(LivePage.ALL));
             all.putAll(others.heard());
         }
         all.put(mesh.name(), new LinkExchange.Heard(true, own(), loop.nanoTime()));

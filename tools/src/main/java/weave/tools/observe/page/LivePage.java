@@ -21,81 +21,81 @@ import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 
 /**
- * Keeps the state of the page while somebody reads it. Else it only looks now and then what happens
- * to hosts and connections, so that whoever comes later hears of it. The control loop is asked for
- * what it knows; all else is done on threads that nobody waits for.
+ * Maintains the page's state while a client is connected. Without clients it polls only hosts and
+ * connections, at a lower rate, so that a later client sees their history. The control loop
+ * supplies a snapshot; all processing runs on threads that nothing else waits for.
  */
 public final class LivePage implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved.page");
 
-    /** Changes are gathered for so long. */
-    private static final Duration WHILE_READ = Duration.ofSeconds(1);
+    /** The poll interval while a client is connected; changes within it are sent together. */
+    private static final Duration ACTIVE_INTERVAL = Duration.ofSeconds(1);
 
-    /** Where a look takes long, looks are rarer, but not more than that. */
-    private static final Duration WHILE_READ_MAX = Duration.ofSeconds(2);
+    /** Slow polls lengthen the interval up to this limit. */
+    private static final Duration ACTIVE_INTERVAL_MAX = Duration.ofSeconds(2);
 
-    /** A look takes one part in so many of the time until the next one. */
-    private static final int SHARE = 100;
+    /** The interval is at least this multiple of a poll's duration, within its limits. */
+    private static final int INTERVAL_FACTOR = 100;
 
-    private static final Duration WHILE_UNREAD = Duration.ofSeconds(5);
-    private static final Duration WHILE_UNREAD_MAX = Duration.ofMinutes(1);
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration IDLE_INTERVAL_MAX = Duration.ofMinutes(1);
 
-    /** The daemon has better things to do at first, and little is to be seen. */
-    private static final Duration START = Duration.ofSeconds(10);
+    /** Delays the first poll: the daemon is busy starting, and there is little to record. */
+    private static final Duration START_DELAY = Duration.ofSeconds(10);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Looks at everybody closely. */
+    /** The {@code look} value that requests link measurements from all hosts. */
     public static final String ALL = "all";
 
-    /** More hosts than anybody looks at, one by one. */
-    private static final int LOOKED_AT_MAX = 8;
+    /** The most hosts that one client may select individually. */
+    private static final int SELECTED_MAX = 8;
 
     private final Source source;
 
-    /** Who knows. */
+    /** Supplies snapshots. */
     public interface Source {
         /**
-         * Tells what the daemon knows.
+         * Takes a snapshot of the daemon's state.
          *
-         * @param looks while somebody reads: the names of the hosts that are looked at closely, or
-         *     {@link #ALL}. Then it also tells what the hosts have
+         * @param selected present while a client is connected: the peer names whose link
+         *     measurements are wanted, or {@link #ALL}. The snapshot then includes the inventory
          */
-        CompletionStage<Known> ask(Optional<Set<String>> looks);
+        CompletionStage<DaemonSnapshot> snapshot(Optional<Set<String>> selected);
     }
 
     private final PageState state;
     private final StateStream stream;
     private final Executor threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    /** Whoever has it may use state and stream. */
+    /** Guards {@link #state} and {@link #stream}. */
     private final ReentrantLock lock = new ReentrantLock(true);
 
-    private final Condition reader = lock.newCondition();
+    private final Condition clientConnected = lock.newCondition();
 
-    /** By {@link System#nanoTime}; a reader that has been answered is counted a little later. */
-    private long answeredNanos = System.nanoTime() - WHILE_UNREAD.toNanos();
+    /** When a client was last accepted; the stream counts it as a reader slightly later. */
+    private long acceptedNanos = System.nanoTime() - IDLE_INTERVAL.toNanos();
 
-    private long lookedNanos = System.nanoTime() + START.toNanos();
-    private long lookTookNanos;
+    private long polledNanos = System.nanoTime() + START_DELAY.toNanos();
+    private long pollDurationNanos;
 
-    /** Whether the last look met a bug, which is told once. */
-    private boolean isBroken;
+    /** Whether the last poll failed; only the first failure in a row is logged as an error. */
+    private boolean isFailing;
 
     private Thread watch;
 
-    public LivePage(Source source, About about) {
+    public LivePage(Source source, DaemonInfo info) {
         this.source = source;
-        this.state = new PageState(about);
+        this.state = new PageState(info);
         this.stream = new StateStream(PageFiles.build());
     }
 
-    /** Begins to look. A thread of its own is woken half as often as a virtual one. */
+    /** Starts polling, on a platform thread: it is woken half as often as a virtual one. */
     public void begin() {
         watch = Thread.ofPlatform().daemon().name("weaved-page").start(this::watch);
     }
 
-    /** Adds the page at {@code /}, what browsers load with it, and what they are told. */
+    /** Adds the routes for the page at {@code /}, its static files and its event stream. */
     public void addTo(Routes routes) {
         routes.add("GET", "/", LivePage::document).add("GET", "/page/events", this::events);
         PageFiles.addTo(routes);
@@ -103,41 +103,41 @@ public final class LivePage implements AutoCloseable {
 
     private static CompletionStage<Response> document(Request request) {
         return CompletableFuture.completedStage(
-                PageFiles.isWanted(request)
+                PageFiles.acceptsHtml(request)
                         ? PageFiles.document(request)
                         : Response.refusal(Response.NOT_FOUND, "404 page not found"));
     }
 
     private CompletionStage<Response> events(Request request) {
         request.expect("look");
-        Set<String> looks = Set.copyOf(request.all("look"));
-        if (looks.size() > LOOKED_AT_MAX || !looks.stream().allMatch(LivePage::isPlace)) {
+        Set<String> selected = Set.copyOf(request.all("look"));
+        if (selected.size() > SELECTED_MAX || !selected.stream().allMatch(LivePage::isSelection)) {
             throw new RefusalException(
                     Response.BAD_REQUEST,
-                    "look: want the names of at most " + LOOKED_AT_MAX + " hosts, or all");
+                    "look: want the names of at most " + SELECTED_MAX + " hosts, or all");
         }
-        return CompletableFuture.supplyAsync(() -> answer(looks), threads);
+        return CompletableFuture.supplyAsync(() -> subscribe(selected), threads);
     }
 
-    private static boolean isPlace(String look) {
+    private static boolean isSelection(String value) {
         try {
-            return look.equals(ALL) || !PeerName.parse(look).equals(PeerName.NONE);
+            return value.equals(ALL) || !PeerName.parse(value).equals(PeerName.NONE);
         } catch (IllegalArgumentException _) {
             return false;
         }
     }
 
-    private Response answer(Set<String> looks) {
+    private Response subscribe(Set<String> selected) {
         lock.lock();
         try {
-            if (!isRead()) {
-                Known known = ask(Optional.of(looks));
-                stream.begin(known.atMillis(), state.tell(known));
-                lookedNanos = System.nanoTime();
+            if (!hasClients()) {
+                DaemonSnapshot snapshot = snapshot(Optional.of(selected));
+                stream.begin(snapshot.atMillis(), state.build(snapshot));
+                polledNanos = System.nanoTime();
             }
-            answeredNanos = System.nanoTime();
-            reader.signal();
-            return stream.answer(looks);
+            acceptedNanos = System.nanoTime();
+            clientConnected.signal();
+            return stream.subscribe(selected);
         } catch (InterruptedException | TimeoutException e) {
             throw new RefusalException(
                     Response.SERVICE_UNAVAILABLE, "the daemon is busy: try again later");
@@ -148,60 +148,60 @@ public final class LivePage implements AutoCloseable {
         }
     }
 
-    private boolean isRead() {
-        return stream.isRead() || System.nanoTime() - answeredNanos < 2 * WHILE_READ.toNanos();
+    private boolean hasClients() {
+        return stream.hasClients() || System.nanoTime() - acceptedNanos < 2 * ACTIVE_INTERVAL.toNanos();
     }
 
     private void watch() {
         lock.lock();
         try {
             while (true) {
-                long left = lookedNanos + pauseNanos() - System.nanoTime();
+                long left = polledNanos + intervalNanos() - System.nanoTime();
                 if (left > 0) {
-                    reader.awaitNanos(left);
+                    clientConnected.awaitNanos(left);
                 } else {
-                    look();
+                    poll();
                 }
             }
         } catch (InterruptedException _) {
-            // Closed.
+            // Interrupted by close().
         } finally {
             lock.unlock();
         }
     }
 
-    private long pauseNanos() {
-        return isRead()
-                ? Math.clamp(SHARE * lookTookNanos, WHILE_READ.toNanos(), WHILE_READ_MAX.toNanos())
+    private long intervalNanos() {
+        return hasClients()
+                ? Math.clamp(INTERVAL_FACTOR * pollDurationNanos, ACTIVE_INTERVAL.toNanos(), ACTIVE_INTERVAL_MAX.toNanos())
                 : Math.clamp(
-                        SHARE * lookTookNanos, WHILE_UNREAD.toNanos(), WHILE_UNREAD_MAX.toNanos());
+                        INTERVAL_FACTOR * pollDurationNanos, IDLE_INTERVAL.toNanos(), IDLE_INTERVAL_MAX.toNanos());
     }
 
-    private void look() throws InterruptedException {
-        lookedNanos = System.nanoTime();
-        boolean isRead = isRead();
+    private void poll() throws InterruptedException {
+        polledNanos = System.nanoTime();
+        boolean hasClients = hasClients();
         try {
-            Known known = ask(isRead ? Optional.of(stream.looks()) : Optional.empty());
-            if (isRead) {
-                stream.update(known.atMillis(), state.tell(known));
+            DaemonSnapshot snapshot = snapshot(hasClients ? Optional.of(stream.selected()) : Optional.empty());
+            if (hasClients) {
+                stream.update(snapshot.atMillis(), state.build(snapshot));
             } else {
-                state.note(known);
+                state.observe(snapshot);
             }
-            lookTookNanos = System.nanoTime() - lookedNanos;
-            isBroken = false;
+            pollDurationNanos = System.nanoTime() - polledNanos;
+            isFailing = false;
         } catch (TimeoutException _) {
-            LOG.log(Level.DEBUG, "the control loop takes its time");
+            LOG.log(Level.DEBUG, "page update skipped: timeout waiting for the control loop");
         } catch (ExecutionException | RuntimeException failure) {
-            LOG.log(isBroken ? Level.DEBUG : Level.ERROR, "the page stands still", failure);
-            isBroken = true;
+            LOG.log(isFailing ? Level.DEBUG : Level.ERROR, "cannot update the live page", failure);
+            isFailing = true;
         }
     }
 
-    private Known ask(Optional<Set<String>> looks)
+    private DaemonSnapshot snapshot(Optional<Set<String>> selected)
             throws InterruptedException, ExecutionException, TimeoutException {
-        return source.ask(looks)
+        return source.snapshot(selected)
                 .toCompletableFuture()
-                .get(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+                .get(SNAPSHOT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override

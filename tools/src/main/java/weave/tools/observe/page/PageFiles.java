@@ -17,22 +17,22 @@ import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 
 /**
- * The live page as browsers load it: a document, style sheets and scripts from the class path. They
- * are read when somebody first asks for one. All bear one {@link #build}, so that a page that was
- * loaded from an older daemon notices, and loads itself again.
+ * Serves the page's document, style sheets and scripts from the class path, loading them on the
+ * first request. They share one {@link #build} ID, by which a page that was loaded from an older
+ * daemon detects the upgrade and reloads.
  */
 public final class PageFiles {
-    /** Where one looks first: what the daemon has at {@code /}. */
+    /** The document served at {@code /}. */
     private static final String DOCUMENT = "index.html";
 
     private static final String BUILD = "BUILD";
 
-    /** Where the names of all scripts go, so that browsers ask for them in one go. */
+    /** Placeholder for the preload links, which let browsers fetch all scripts in parallel. */
     private static final String MODULES = "<!-- MODULES -->";
 
     private static final int BUILD_LENGTH = 16;
 
-    /** Nothing from elsewhere, and no script in the document: names of strangers stay text. */
+    /** Forbids other origins and inline scripts, so names from other hosts cannot inject code. */
     private static final Map<String, String> HEADERS =
             Map.of(
                     "content-security-policy",
@@ -53,7 +53,7 @@ public final class PageFiles {
                     "js", "text/javascript; charset=utf-8",
                     "svg", "image/svg+xml");
 
-    /** Class paths have no folders to list. */
+    /** Listed here because a class path directory cannot be enumerated. */
     static final String[] NAMES = {
         DOCUMENT,
         "base.css",
@@ -92,7 +92,7 @@ public final class PageFiles {
 
     private PageFiles() {}
 
-    /** What was read, once. */
+    /** Lazily loaded file contents. */
     private static final class Files {
         private static final Map<String, byte[]> ALL = read();
         private static final String ID = id(ALL);
@@ -134,7 +134,7 @@ public final class PageFiles {
         }
     }
 
-    /** Another one whenever a file has changed; the page compares it with its own. */
+    /** A hash of all files; the page compares it with the one it was loaded with. */
     public static String build() {
         return Files.ID;
     }
@@ -150,12 +150,12 @@ public final class PageFiles {
                 });
     }
 
-    /** Whether it is a browser that asks for {@code /}; programs get what they always got there. */
-    public static boolean isWanted(Request request) {
+    /** Whether the client is a browser. Other clients get the released 404 at {@code /}. */
+    public static boolean acceptsHtml(Request request) {
         return request.header("accept").orElse("").contains("text/html");
     }
 
-    /** The page itself. */
+    /** The response for {@code /}. */
     public static Response document(Request request) {
         return file(request, DOCUMENT);
     }
@@ -166,10 +166,10 @@ public final class PageFiles {
             return Response.refusal(Response.NOT_FOUND, "404 page not found");
         }
         String tag = '"' + build() + '"';
-        boolean isKnown = request.header("if-none-match").orElse("").contains(tag);
+        boolean isCached = request.header("if-none-match").orElse("").contains(tag);
         String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
         Response response =
-                isKnown
+                isCached
                         ? new Response(Response.NOT_MODIFIED, type, "")
                         : new Response(Response.OK, type, content);
         for (Map.Entry<String, String> header : HEADERS.entrySet()) {

@@ -82,8 +82,8 @@ public final class PageService implements Service, ContainerListener {
         boolean isServed =
                 config.page().isAt(config.httpAddress())
                         || config.page().isAt(config.statusAddress());
-        About about =
-                new About(
+        DaemonInfo about =
+                new DaemonInfo(
                         Version.current(),
                         range.map(Cidr::toString).orElse(""),
                         domain.orElse(""),
@@ -94,7 +94,7 @@ public final class PageService implements Service, ContainerListener {
                 : Optional.empty();
     }
 
-    private PageService(About about, MeshRouter mesh, NettyControlLoop loop, Sources sources) {
+    private PageService(DaemonInfo about, MeshRouter mesh, NettyControlLoop loop, Sources sources) {
         this.mesh = mesh;
         this.loop = loop;
         this.sources = sources;
@@ -116,15 +116,15 @@ public final class PageService implements Service, ContainerListener {
         page.addTo(routes);
     }
 
-    private CompletionStage<Known> known(Optional<Set<String>> looks) {
+    private CompletionStage<DaemonSnapshot> known(Optional<Set<String>> looks) {
         return CompletableFuture.supplyAsync(
                 () ->
-                        new Known(
+                        new DaemonSnapshot(
                                 System.currentTimeMillis(),
                                 sources.isReady().getAsBoolean(),
                                 hosts(mesh),
                                 mesh.ownStatus(),
-                                sources.links().map(links -> links.told(looks)).orElse(Map.of()),
+                                sources.links().map(links -> links.reports(looks)).orElse(Map.of()),
                                 sources.findings().get(),
                                 sources.addresses().map(Supplier::get),
                                 looks.isPresent() ? Optional.of(stock()) : Optional.empty()),
@@ -132,31 +132,31 @@ public final class PageService implements Service, ContainerListener {
     }
 
     /** Without those of whom nothing is known but that somebody has a connection to them. */
-    private static List<Known.Host> hosts(MeshRouter mesh) {
+    private static List<DaemonSnapshot.Host> hosts(MeshRouter mesh) {
         return mesh.peers().all().stream()
                 .filter(peer -> peer.uid() != 0)
-                .map(peer -> new Known.Host(peer.name(), peer.nickName(), peer.connections()))
+                .map(peer -> new DaemonSnapshot.Host(peer.name(), peer.nickName(), peer.connections()))
                 .toList();
     }
 
-    private Known.Stock stock() {
-        return new Known.Stock(
+    private DaemonSnapshot.Inventory stock() {
+        return new DaemonSnapshot.Inventory(
                 sources.directory().map(ContainerDirectory::byHost).orElse(Map.of()),
                 residents(),
                 sources.names().map(Nameserver::unordered).orElse(List.of()),
                 sources.cluster().map(Supplier::get).orElse(List.of()));
     }
 
-    private List<Known.Resident> residents() {
-        List<Known.Resident> all = new ArrayList<>();
+    private List<DaemonSnapshot.Resident> residents() {
+        List<DaemonSnapshot.Resident> all = new ArrayList<>();
         List<String> own = sources.exposed().get().stream().map(one -> text(one.cidr())).toList();
         if (!own.isEmpty()) {
-            all.add(new Known.Resident(AddressPool.EXPOSE, "", own, true));
+            all.add(new DaemonSnapshot.Resident(AddressPool.EXPOSE, "", own, true));
         }
         synchronized (here) {
             here.forEach((ident, one) ->
                     all.add(
-                            new Known.Resident(
+                            new DaemonSnapshot.Resident(
                                     ident,
                                     one.who,
                                     one.addresses.stream().map(PageService::text).toList(),

@@ -3,62 +3,61 @@ package weave.tools.observe.page;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * What the page shows, as a flat map of keys to small values. To be asked by one thread at a time.
- */
+/** Builds the page's state, a flat map from keys to small values. Not thread-safe. */
 final class PageState {
     private static final double PERCENT = 100;
     private static final double TENTHS = 10;
 
-    private final About about;
-    private final Story story = new Story();
-    private final ToldLinks links = new ToldLinks(story.hosts());
-    private final Findings findings = new Findings(story);
+    private final DaemonInfo info;
+    private final MeshHistory history = new MeshHistory();
+    private final LinkReportCache links = new LinkReportCache(history.hosts());
+    private final FindingBuilder findings = new FindingBuilder(history);
 
-    PageState(About about) {
-        this.about = about;
+    PageState(DaemonInfo info) {
+        this.info = info;
     }
 
-    /** Takes note of how things are, for what is told later. */
-    void note(Known known) {
-        story.follow(known);
-        findings.follow(known);
+    /** Updates the history from a snapshot without building the state. */
+    void observe(DaemonSnapshot snapshot) {
+        history.update(snapshot);
+        findings.update(snapshot);
     }
 
     /**
-     * All that is told, in no order but that hosts come before what speaks of them.
+     * Builds the complete state. Hosts precede the values that refer to them; the order is
+     * otherwise unspecified.
      *
-     * @param known with stock
+     * @param snapshot must include the inventory
      */
-    Map<String, Object> tell(Known known) {
-        story.follow(known);
+    Map<String, Object> build(DaemonSnapshot snapshot) {
+        history.update(snapshot);
         Map<String, Object> state = new LinkedHashMap<>();
-        state.put("self", self(known));
-        for (HostBook.Seen host : story.hosts().all()) {
+        state.put("self", self(snapshot));
+        for (HostTable.HostEntry host : history.hosts().all()) {
             state.put("host/" + host.name(), host(host));
         }
-        new LinkValues(known, story, links.follow(known)).addTo(state);
-        Containers.addTo(state, known);
-        findings.follow(known).forEach((key, finding) -> state.put("finding/" + key, finding));
-        story.news().addTo(state);
+        new LinkStateBuilder(snapshot, history, links.update(snapshot)).addTo(state);
+        ContainerStateBuilder.addTo(state, snapshot);
+        findings.update(snapshot).forEach((key, finding) -> state.put("finding/" + key, finding));
+        history.events().addTo(state);
         return state;
     }
 
-    private Values.Self self(Known known) {
-        return new Values.Self(
-                known.own().name().toString(),
-                about.version(),
-                known.own().encryption(),
-                about.range(),
-                about.domain(),
-                about.bridge(),
-                known.isReady(),
-                about.sinceMillis());
+    private PageJson.Self self(DaemonSnapshot snapshot) {
+        return new PageJson.Self(
+                snapshot.own().name().toString(),
+                info.version(),
+                snapshot.own().encryption(),
+                info.range(),
+                info.domain(),
+                info.bridge(),
+                snapshot.isReady(),
+                info.sinceMillis());
     }
 
-    private Values.Host host(HostBook.Seen host) {
-        double percent = story.shares().of(host.name()) * PERCENT;
-        return new Values.Host(
+    private PageJson.Host host(HostTable.HostEntry host) {
+        double percent = history.shares().of(host.name()) * PERCENT;
+        return new PageJson.Host(
                 host.id(),
                 host.nickName(),
                 host.weaved(),

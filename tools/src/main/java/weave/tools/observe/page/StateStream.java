@@ -10,8 +10,8 @@ import weave.tools.support.http.EventStream;
 import weave.tools.support.http.Response;
 
 /**
- * Readers of a state: each gets it as a whole, and from then on what changes. For one thread at a
- * time.
+ * Streams the state as server-sent events: a new client receives all of it, and from then on only
+ * the changes. Not thread-safe.
  */
 final class StateStream {
     private final String build;
@@ -20,23 +20,23 @@ final class StateStream {
     private long atMillis;
 
     /**
-     * @param build of the scripts that read it; those of another one are to be loaded anew
+     * @param build the version of the scripts; a client with another version reloads the page
      */
     StateStream(String build) {
         this.build = build;
     }
 
-    boolean isRead() {
+    boolean hasClients() {
         return events.isRead();
     }
 
-    /** Begins anew, for those who are about to read. */
+    /** Sets the state without sending an event, before the first client subscribes. */
     void begin(long nowMillis, Map<String, Object> now) {
         state = now;
         atMillis = nowMillis;
     }
 
-    /** Tells readers what is new, if anything is. */
+    /** Sends the difference from the previous state, if there is one. */
     void update(long nowMillis, Map<String, Object> next) {
         Map<String, Object> set = new LinkedHashMap<>();
         Map<String, Object> gone = new HashMap<>(state);
@@ -50,20 +50,20 @@ final class StateStream {
         if (!set.isEmpty() || !gone.isEmpty()) {
             List<String> deleted = new ArrayList<>(gone.keySet());
             deleted.sort(null);
-            events.offer("change", Values.json(new Values.Change(nowMillis, set, deleted)));
+            events.offer("change", PageJson.json(new PageJson.Change(nowMillis, set, deleted)));
         }
     }
 
-    /** What readers look at closely. */
-    Set<String> looks() {
+    /** The hosts that the connected clients have selected. */
+    Set<String> selected() {
         return events.wishes();
     }
 
     /**
-     * @param looks at what somebody looks closely
+     * @param selected the hosts whose link measurements this client wants
      */
-    Response answer(Set<String> looks) {
+    Response subscribe(Set<String> selected) {
         return events.answer(
-                "state", () -> Values.json(new Values.State(build, atMillis, state)), looks);
+                "state", () -> PageJson.json(new PageJson.State(build, atMillis, state)), selected);
     }
 }

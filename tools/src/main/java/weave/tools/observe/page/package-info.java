@@ -1,2 +1,2 @@
-/** The live page at {@code /}: what browsers load, and the state that they are told. COLD. */
+/** The live page at {@code /}: its static files, and the state streamed to browsers. COLD. */
 package weave.tools.observe.page;

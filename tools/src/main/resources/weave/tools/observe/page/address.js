@@ -1,9 +1,9 @@
-// What is looked at, in the address: #host=host3&view=map can be sent to a colleague.
+// Keeps the selection in the URL fragment, so a link like #host=host3&view=map can be shared.
 
 /** @type {(keyof Place)[]} */
 const FIELDS = ["host", "view", "list", "search", "from", "to", "colour"];
 
-/** The address as an object of texts; what is not said is empty. */
+/** Parses the fragment; absent fields are empty strings. */
 export function read(hash = location.hash) {
     const given = new URLSearchParams(hash.slice(1));
     return /** @type {Place} */ (
@@ -22,7 +22,7 @@ function written(place) {
     return `#${given}`;
 }
 
-/** Goes there, in a way that the browser's back button undoes. @param {Partial<Place>} part */
+/** Navigates and adds a history entry for the back button. @param {Partial<Place>} part */
 export function go(part) {
     const hash = written({ ...read(), ...part });
     if (hash !== (location.hash || "#")) {
@@ -32,7 +32,7 @@ export function go(part) {
 }
 
 /**
- * The same without an entry in the history: for what is still being typed.
+ * Navigates without a history entry, for input that is still being typed.
  *
  * @param {Partial<Place>} part
  */
@@ -42,8 +42,8 @@ export function adjust(part) {
 }
 
 /**
- * Links change the part of the address that they name and leave the rest, which they could not know
- * when they were made. Opened in another tab, they lead there as well.
+ * Makes each link change only the fields that it names, since the others were unknown when it was
+ * created. This also applies when it is opened in another tab.
  */
 export function followLinks() {
     document.addEventListener("click", (event) => {

@@ -1,9 +1,9 @@
-// Elements. What comes from other hosts gets here as text and stays text.
+// DOM helpers. Data from other hosts is only ever inserted as text.
 
 const SVG = "http://www.w3.org/2000/svg";
 
 /**
- * An element with attributes; children are elements or text, and what is null is left out.
+ * Creates an element with attributes. Children are elements or text; null is skipped.
  *
  * @template {keyof HTMLElementTagNameMap} K
  * @param {K} name
@@ -39,7 +39,7 @@ function filled(element, attributes, children) {
 }
 
 /**
- * Sets or, with null or false, removes an attribute; does nothing if it is so already.
+ * Sets an attribute, or removes it for null or false; skips the update if it is unchanged.
  *
  * @param {Element} element
  * @param {string} name
@@ -65,7 +65,7 @@ export function write(element, text) {
     }
 }
 
-/** Has screen readers say it when they have a moment. @param {string} text */
+/** Announces text to screen readers without interrupting them. @param {string} text */
 export function say(text) {
     write(/** @type {HTMLElement} */ (document.getElementById("said")), text);
 }
@@ -74,13 +74,13 @@ const SIGNS = {
     fail: "Fault",
     warn: "Warning",
     note: "Note",
-    ok: "In order",
+    ok: "OK",
     gone: "Gone",
     none: "",
 };
 
 /**
- * A shape for each level, so that colour is not needed; readers hear the word.
+ * An icon whose shape shows the level without relying on colour, labelled for screen readers.
  *
  * @param {Level} level
  */
@@ -90,16 +90,17 @@ export function sign(level, spoken = SIGNS[level]) {
     return svg("svg", { class: `sign ${level}`, viewBox: "0 0 16 16", ...label }, shape);
 }
 
-/** A link to a host; see address.js for what a click does. @param {Host} host */
+/** A link to a host; address.js handles the click. @param {Host} host */
 export function hostLink(host, text = host.short) {
     return el("a", { href: `#host=${encodeURIComponent(host.key)}`, title: host.label }, text);
 }
 
-/** More hosts than that are found by their names. */
+/** The most hosts that get links; with more, the user searches by name. */
 const LINKED = 12;
 
 /**
- * A sentence with a link wherever one of these hosts is named, and links to one or two that are not.
+ * Turns each mention of these hosts in a sentence into a link, and adds links for one or two that
+ * are not mentioned.
  *
  * @param {string} text
  * @param {Host[]} hosts
@@ -109,7 +110,7 @@ export function linked(text, hosts) {
     const known = new Map(hosts.slice(0, LINKED).map((host) => [host.label, host]));
     const names = [...known.keys()].sort((one, other) => other.length - one.length);
     const any = names.map((name) => name.replace(/[^\w\s]/g, "\\$&")).join("|");
-    // host1 is not named by host10.
+    // "host10" must not match host1.
     const parts = any ? text.split(new RegExp(`(?<![\\w-])(${any})(?![\\w-])`)) : [text];
     /** @type {Set<Host | null | undefined>} */
     const said = new Set();
@@ -123,16 +124,16 @@ export function linked(text, hosts) {
 }
 
 /**
- * Makes the children of an element those of a list, in its order: elements stay with their item,
- * and only what is new is made.
+ * Reconciles an element's children with a list, in order. An item keeps its element; only new items
+ * get new ones.
  *
  * @template T
  * @template {Element} E
  * @param {Element & {kept?: Map<string, E>}} parent
  * @param {T[]} items
- * @param {(item: T) => string} keyOf an item's name
- * @param {(item: T) => E} make makes an element from an item
- * @param {(element: E, item: T) => void} [change] brings an element up to date
+ * @param {(item: T) => string} keyOf returns an item's key
+ * @param {(item: T) => E} make creates an item's element
+ * @param {(element: E, item: T) => void} [change] updates an element
  */
 export function keep(parent, items, keyOf, make, change = () => {}) {
     /** @type {Map<string, E>} */

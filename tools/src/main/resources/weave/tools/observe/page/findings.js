@@ -1,14 +1,14 @@
-// What is wrong, put so that the cause is seen first. Pure functions.
+// Groups and orders findings so that the cause comes first. Pure functions.
 
 import { count, lasting, number } from "./words.js";
 import { deviates, LINKS, MISSING, PENDING } from "./mesh.js";
 
-/** From so many findings of one kind on that have a host in common, they are one about that host. */
+/** This many findings of one kind that share a host are merged into one about that host. */
 const MANY = 4;
 
 /**
- * Groups of findings, the worst first: {reason, level, subject, text, advice, since, hosts, items}.
- * A host behind a firewall makes a finding for each of its connections, and is one trouble.
+ * Groups findings, most severe first. A host behind a firewall causes a finding for each of its
+ * connections, but is one problem.
  *
  * @param {Finding[]} findings
  */
@@ -40,7 +40,11 @@ function rank({ level, advisory, reason }) {
     return level === "fail" ? 0 : 1;
 }
 
-/** The host that most of them concern, if it is in many. @param {Finding[]} findings */
+/**
+ * The host that occurs in most findings, if it occurs in at least MANY.
+ *
+ * @param {Finding[]} findings
+ */
 function common(findings) {
     /** @type {Map<Host | undefined, number>} */
     const times = new Map();
@@ -76,7 +80,7 @@ function aboutOne(host, items) {
 }
 
 /**
- * One sentence for all, {level, text, more}.
+ * The one-line status of the mesh.
  *
  * @param {Model} model
  * @param {number} now
@@ -125,7 +129,7 @@ function meshVerdict(model, now) {
     const [level, text] = !model.self().ready
         ? ["warn", "This host is not ready yet"]
         : isOdd
-          ? ["warn", "Some connections are out of the ordinary"]
+          ? ["warn", "Some connections are abnormal"]
           : ["ok", "All is well"];
     return { level, text, more: summary(model) };
 }
@@ -150,7 +154,7 @@ function connections(model) {
         parts.push(`split into ${apart.length - alone + 1} parts that do not reach each other`);
     }
     if (alone) {
-        parts.push(`${count(alone, "host")} connected with nobody`);
+        parts.push(`${count(alone, "host")} without connections`);
     }
     for (let state = LINKS.length - 1; state > 0; state--) {
         if (isFound(mesh, state)) {
@@ -162,7 +166,7 @@ function connections(model) {
         }
     }
     if (!parts.length) {
-        parts.push(model.hosts().length > 1 ? "all connected" : "alone so far");
+        parts.push(model.hosts().length > 1 ? "all connected" : "no peers yet");
     }
     return `${parts.join(", ")}, ${model.self().encryption ? "encrypted" : "not encrypted"}`;
 }

@@ -1,4 +1,4 @@
-// How a host is, in a level and a few words. Pure functions.
+// Summarises each host's health as a level and a short text. Pure functions.
 
 import { LINKS, PENDING } from "./mesh.js";
 import { count, lasting, number } from "./words.js";
@@ -7,7 +7,7 @@ import { count, lasting, number } from "./words.js";
 const RANKS = ["ok", "warn", "fail", "gone"];
 
 /**
- * From each host to {level, text, short, since}; the texts are empty if all is well.
+ * Maps each host to {level, text, short, since}; the texts are empty for a healthy host.
  *
  * @param {Host[]} hosts
  * @param {Mesh} mesh
@@ -23,7 +23,7 @@ export function healthOf(hosts, mesh, findings) {
         healths.set(host, ofConnections(host, mesh.sums[at], isCutOff));
     });
     for (const { level, subject, text, since, hosts: concerned, items } of findings) {
-        // Of a connection between two, the mesh knows better whose fault it is.
+        // For a connection between two hosts, the mesh model determines which end is at fault.
         const [host] = concerned;
         if (
             concerned.length === 1 &&
@@ -46,7 +46,7 @@ function ofConnections(host, { own, connected, worst }, isCutOff) {
         return { level: "gone", text: "not reachable", short: "gone", since: host.gone };
     }
     if (isCutOff) {
-        const text = connected ? "no way there from this host" : "connected with nobody";
+        const text = connected ? "no path from this host" : "no connections";
         return { level: "fail", text, short: "cut off" };
     }
     if (!own || LINKS[worst].level === "note") {
@@ -61,7 +61,7 @@ function ofConnections(host, { own, connected, worst }, isCutOff) {
 }
 
 /**
- * The same in words, with how long it has been so.
+ * The health as text, with its duration.
  *
  * @param {Health} health
  * @param {number} now

@@ -1,4 +1,4 @@
-// The selected host: its connections with their numbers, its containers, its addresses.
+// The selected host: its connections with their measurements, its containers and its addresses.
 
 import { el, hostLink, keep, set, sign, write } from "./dom.js";
 import { told } from "./health.js";
@@ -21,7 +21,7 @@ export class HostView {
         this.facts = el("dl");
         this.containers = el("ul", { class: "chips", "aria-label": "Containers" });
         this.vague = el("p", { class: "vague" });
-        this.way = el("a", { class: "action" }, "Show the way from here");
+        this.way = el("a", { class: "action" }, "Trace from this host");
         this.table = connectionTable();
         this.element = el(
             "section",
@@ -51,7 +51,7 @@ export class HostView {
             write(
                 this.state,
                 place.host
-                    ? "No host here is called so. It may have left, or has another name now."
+                    ? "No host has this name. It may have left the mesh or been renamed."
                     : "",
             );
             for (const part of [
@@ -82,14 +82,14 @@ export class HostView {
         const isVague =
             host.weaved && !host.gone && this.#model.told(host)?.partial && relations.length > 1;
         this.vague.hidden = !isVague;
-        write(this.vague, `What ${host.short} measures, its own page tells.`);
+        write(this.vague, `For measurements, open the page on ${host.short}.`);
         this.way.hidden = false;
         set(this.way, "href", `#view=way&from=${encodeURIComponent(host.key)}`);
     }
 
     /**
-     * @param {boolean} isFocused whether the keyboard goes on here
-     * @param {boolean} isBelow whether it may have to be scrolled to
+     * @param {boolean} isFocused whether to move the keyboard focus here
+     * @param {boolean} isBelow whether it may need scrolling into view
      */
     reveal(isFocused, isBelow) {
         if (isFocused) {
@@ -125,7 +125,7 @@ export class HostView {
                 "Addresses",
                 host.addresses ? `${host.addresses} % of ${self.range ?? "the range"}` : "",
             ],
-            ["On the host itself", own.flatMap((one) => one.addresses).join(", ")],
+            ["Exposed on the host", own.flatMap((one) => one.addresses).join(", ")],
             ["Runs", programOf(host, self, now)],
             ["Bridge", host.isSelf ? (self.bridge ?? "") : ""],
         ]).filter(([, text]) => text);
@@ -170,7 +170,7 @@ function programOf(host, { version, since = 0 }, now) {
     if (host.isSelf) {
         return `weaved ${version}, for ${lasting(now - since)}`;
     }
-    return host.weaved ? "weaved" : "Weave Net, which tells little of its connections";
+    return host.weaved ? "weaved" : "Weave Net, which reports few connection details";
 }
 
 function connectionTable() {

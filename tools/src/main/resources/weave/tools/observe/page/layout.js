@@ -1,11 +1,11 @@
-// Where hosts are on the map: always in the order of their names, so that everybody finds them again.
-// Pure functions, in pixels.
+// Positions hosts on the map, always in name order so that they are easy to find again. Pure
+// functions; all sizes are in pixels.
 
-/** So few stand in a ring, where every line between two has a free way. */
+/** Up to this many hosts form a ring, in which no line crosses a box. */
 const RING = 10;
 const RING_WIDTH = 520;
 const RING_MARGIN = 18;
-/** From so many on they are put together by the part of their names that they share. */
+/** From this many hosts on, they are grouped by the common part of their names. */
 const SHORT = 60;
 const GROUP = 4;
 const CHARACTER = 7.2;
@@ -37,7 +37,7 @@ function ring(labels, width) {
         const y = Math.round(middle.y + radius.y * Math.sin(angle) - h / 2);
         return { x, y, w, h, text };
     });
-    // Three do not fill the height of a circle.
+    // Three hosts do not fill the height of the circle.
     const top = Math.min(...boxes.map((box) => box.y)) - RING_MARGIN;
     boxes.forEach((box) => (box.y -= top));
     const bottom = Math.max(...boxes.map((box) => box.y));
@@ -61,7 +61,7 @@ function grid(labels, width) {
 }
 
 /**
- * Groups of names like worker-017 begin with a head "worker-…"; their boxes show the rest.
+ * Names like worker-017 are grouped under a heading "worker-…"; their boxes show the suffix.
  *
  * @param {string[]} labels
  * @param {number} width
@@ -94,7 +94,7 @@ function groups(labels, width) {
 }
 
 /**
- * Runs of labels that differ by a number only; a run of few is no group.
+ * Splits labels into runs that differ only by a number; a short run is not a group.
  *
  * @param {string[]} labels
  */
@@ -119,8 +119,8 @@ function split(labels) {
 }
 
 /**
- * A line between two boxes, as an SVG path. In the ring it is straight; elsewhere it runs between
- * the rows and columns, like a thread, and never behind a name.
+ * The SVG path between two boxes: straight in the ring, otherwise routed between rows and columns
+ * so that it never passes behind a name.
  *
  * @param {Plan} plan
  * @param {number} from

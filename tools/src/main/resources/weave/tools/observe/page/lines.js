@@ -1,18 +1,18 @@
-// Which connections the map draws, and what their lines mean.
+// Selects the connections that the map draws, and builds their legend.
 
 import { el, keep, svg } from "./dom.js";
 import { line } from "./layout.js";
 import { deviates, deviations, LINKS, MISSING, OK, pair, SLEEVE } from "./mesh.js";
 
-/** More lines than that say nothing; the matrix does. */
+/** More lines than this are unreadable; the matrix covers that case. */
 const LINES = 150;
 const MIDDLE = 2;
-/** Up to so many hosts, all connections of the selected one are drawn. */
+/** Up to this many hosts, all connections of the selected host are drawn. */
 const STAR = 60;
 
 /**
- * Lines {key, path, name}: connections that deviate, but for those of a host that has trouble with
- * most others, as its tile says so; those of the selected host; and all where there is a ring.
+ * The lines to draw: abnormal connections, those of the selected host, and all in the ring layout.
+ * A host whose connections are mostly abnormal gets none, because its tile shows that.
  *
  * @param {Model} model
  * @param {Plan} plan
@@ -27,7 +27,7 @@ export function linesOf(model, plan, chosen) {
     const add = (a, b, state) => {
         const [from, to] = a < b ? [a, b] : [b, a];
         const isNear = from === at || to === at;
-        // Threads from one host run together like a tree; others keep apart.
+        // Lines from the selected host merge like a tree; others use separate lanes.
         const lane = isNear && !deviates(mesh, state) ? MIDDLE : from + to;
         const name = `${deviates(mesh, state) ? LINKS[state].name : "ok"}${isNear ? " near" : ""}`;
         const key = `${mesh.hosts[from].id} ${mesh.hosts[to].id}`;
@@ -55,20 +55,20 @@ export function linesOf(model, plan, chosen) {
 }
 
 /**
- * Explains the lines that are there.
+ * Fills the legend for the lines that are drawn.
  *
  * @param {Element} list
  * @param {Line[]} lines
  */
 export function legend(list, lines) {
-    // Lines of the selected host come last, and are the ones to explain.
+    // The selected host's lines come last, so their labels take precedence.
     const names = new Map(lines.map(({ name }) => [name.split(" ")[0], name]));
     const entries = LINKS.filter(({ name }) => names.has(name)).map(({ name, word }) => [
         names.get(name),
         word,
     ]);
     if (!names.has("ok")) {
-        entries.unshift(["", "no line: connected as usual"]);
+        entries.unshift(["", "no line: normal connection"]);
     }
     keep(list, entries, String, ([name, word]) => {
         const sample = svg("svg", { class: "lines", viewBox: "0 0 28 8", "aria-hidden": "true" });

@@ -1,4 +1,4 @@
-// The table of hosts and that of containers, one at a time, and the search that both obey.
+// The host table and the container table, shown one at a time, and the search that filters both.
 
 import { adjust, go, read } from "./address.js";
 import { el, hostLink, set, sign, write } from "./dom.js";
@@ -18,7 +18,7 @@ export class List {
     /**
      * @param {Model} model
      * @param {HTMLInputElement} search
-     * @param {MediaQueryList} isWide whether the list is there beside other views
+     * @param {MediaQueryList} isWide whether the list is shown beside the other views
      */
     constructor(model, search, isWide) {
         this.#model = model;
@@ -40,7 +40,7 @@ export class List {
         );
         search.addEventListener("input", () => {
             clearTimeout(this.#timer);
-            // What is found has to be seen: the selected host is in its place.
+            // Clear the selected host, whose panel would cover the results.
             const place = {
                 search: search.value,
                 host: "",
@@ -59,7 +59,7 @@ export class List {
 
     /** @param {Place} place */
     show(place) {
-        // What is being typed is newer than the address.
+        // Pending input is newer than the URL.
         if (!this.#timer && this.search.value !== place.search) {
             this.search.value = place.search;
         }
@@ -68,7 +68,7 @@ export class List {
         this.first = hosts[0] ?? containers[0]?.host;
         this.found = place.search ? foundAt(hosts, containers) : null;
         const wanted = place.list === "containers" ? "containers" : "hosts";
-        // Whoever searches for a container need not say so.
+        // Switch tables automatically if only the other one has matches.
         const isOther = place.search && !(wanted === "hosts" ? hosts : containers).length;
         const isHosts =
             (wanted === "hosts") !== Boolean(isOther && hosts.length + containers.length);
@@ -90,11 +90,11 @@ export class List {
         this.nothing.hidden = Boolean(isHosts ? hosts.length : containers.length);
         write(
             this.nothing,
-            place.search ? `Nothing here is called “${place.search}”.` : "None yet.",
+            place.search ? `No match for “${place.search}”.` : "None yet.",
         );
     }
 
-    /** Where one was before a host took the place of the list. @param {Host | undefined} host */
+    /** Returns to the host's row after its panel is closed. @param {Host | undefined} host */
     reveal(host) {
         const links = /** @type {HTMLElement[]} */ ([
             ...this.element.querySelectorAll("tbody th a"),
@@ -102,7 +102,7 @@ export class List {
         links.find((link) => link.title === host?.label)?.focus();
     }
 
-    /** Enter leads to what is found. */
+    /** Enter opens the first match. */
     #openFirst() {
         clearTimeout(this.#timer);
         this.#timer = 0;
@@ -115,7 +115,7 @@ export class List {
 }
 
 /**
- * From hosts to the containers that were found there; none where it is the host itself.
+ * Maps each host to its matching containers; the list is empty if the host itself matches.
  *
  * @param {Host[]} hosts
  * @param {Container[]} containers
@@ -151,7 +151,7 @@ function hostTable(model) {
         {
             title: "Host",
             name: "name",
-            hint: "Sort by trouble",
+            hint: "Sort by severity",
             by: (host) => worst.indexOf(healthOf(host).level),
             fill: (host) => [
                 sign(healthOf(host).level),

@@ -1,4 +1,4 @@
-// Puts the page together: one state feeds all views, and the address says what is looked at.
+// Assembles the page: one state feeds all views, and the URL fragment holds the selection.
 
 import { followLinks, read } from "./address.js";
 import { say, set, write } from "./dom.js";
@@ -7,17 +7,17 @@ import { List } from "./list.js";
 import { HostMap } from "./map.js";
 import { Matrix } from "./matrix.js";
 import { Model } from "./model.js";
-import { Names } from "./names.js";
-import { News } from "./news.js";
+import { AddressView } from "./names.js";
+import { EventLogView } from "./news.js";
 import { Store } from "./store.js";
 import { Stream } from "./stream.js";
-import { Top } from "./top.js";
-import { Way } from "./way.js";
+import { SummaryView } from "./top.js";
+import { TraceView } from "./way.js";
 import { clock, lasting } from "./words.js";
 
-/** Where there is room for it, the list has a place beside the views; page.css knows the same width. */
+/** On wide screens the list is shown beside the views; page.css uses the same breakpoint. */
 const wide = matchMedia("(min-width: 1000px)");
-/** How long something lasts is told anew so often. */
+/** The interval at which displayed durations are refreshed, in ms. */
 const AGE = 10_000;
 
 /** @param {string} name */
@@ -25,27 +25,27 @@ const part = (name) => /** @type {HTMLElement} */ (document.getElementById(name)
 const store = new Store();
 const model = new Model(store);
 
-const top = new Top(model, render);
+const top = new SummaryView(model, render);
 const list = new List(model, /** @type {HTMLInputElement} */ (part("search")), wide);
 const host = new HostView(model);
-const beside = new News(model, "news-beside");
+const beside = new EventLogView(model, "news-beside");
 /**
  * @type {Record<string, {element: HTMLElement, show(place: Place, found?: Found | null): void}>}
  */
 const views = {
     map: new HostMap(model, render),
     matrix: new Matrix(model, render),
-    way: new Way(model),
-    names: new Names(model),
-    news: new News(model),
+    way: new TraceView(model),
+    names: new AddressView(model),
+    news: new EventLogView(model),
 };
 /** @type {Connection} */
 let connection = { state: "connecting" };
 let planned = 0;
-/** The host that was selected before, to which the way back leads. @type {string | null} */
+/** The previously selected host, to which the focus returns. @type {string | null} */
 let former = null;
 
-/** Many changes make one picture. */
+/** Coalesces many changes into one frame. */
 function render() {
     planned ||= requestAnimationFrame(() => {
         planned = 0;
@@ -85,7 +85,7 @@ function draw() {
 }
 
 /**
- * Whoever selects a host with the keyboard goes on there, and comes back where he was.
+ * Moves the keyboard focus to a selected host, and back when it is closed.
  *
  * @param {string} key
  */
@@ -102,14 +102,14 @@ function follow(key) {
     former = key;
 }
 
-/** Old news are worse than none if they look like new ones. */
+/** Marks stale data, which must not look current. */
 function showConnection() {
     const { state, since = 0, why } = connection;
     const now = Date.now();
     set(document.body, "data-connection", state);
-    const seen = store.heard ? " What you see is as it was then." : "";
+    const seen = store.heard ? " The data shown is from that time." : "";
     const reason = why
-        ? `The daemon answers, but tells this page nothing: ${why}.`
+        ? `The daemon refused the event stream: ${why}.`
         : `No contact with the daemon since ${clock(since, now)}.`;
     const texts = {
         connecting: "Connecting",
@@ -120,10 +120,10 @@ function showConnection() {
     write(part("live"), state === "lost" ? `No contact for ${lasting(now - since)}` : texts[state]);
     write(part("lost"), state === "lost" ? texts.lost : "");
     part("lost").hidden = state !== "lost";
-    write(part("pause"), state === "paused" ? "Go on" : "Pause");
+    write(part("pause"), state === "paused" ? "Resume" : "Pause");
 }
 
-/** The sum of it all, for those who do not see it change. */
+/** The last status announced to screen readers. */
 let known = "";
 function tellSum() {
     const [worst] = model.findings();
@@ -149,7 +149,7 @@ function take(...[name, event]) {
 }
 
 /**
- * The daemon is a newer one; once only, in case something between us keeps the old scripts.
+ * Reloads after a daemon upgrade; only once, in case a proxy caches the old scripts.
  *
  * @param {string} build
  */
@@ -164,7 +164,7 @@ part("top").append(top.element);
 part("list").append(list.element);
 part("host").append(host.element, beside.element);
 part("view").append(...Object.values(views).map(({ element }) => element));
-// Hundreds of links would be in the way of whoever has no mouse.
+// Lets keyboard users skip hundreds of links.
 part("past").addEventListener("click", () =>
     /** @type {HTMLElement} */ (part("views").querySelector("[aria-current]")).focus(),
 );

@@ -1,4 +1,4 @@
-// Hosts as tiles, and the connections among them that are worth a look.
+// The map: hosts as tiles, and the notable connections between them.
 
 import { el, keep, set, sign, svg, write } from "./dom.js";
 import { told } from "./health.js";
@@ -49,7 +49,7 @@ export class HostMap {
 
     /**
      * @param {Place} place
-     * @param {Found | null} [found] from hosts to containers there, if something is searched for
+     * @param {Found | null} [found] the search results, during a search
      */
     show(place, found) {
         const hosts = this.#model.hosts();
@@ -78,12 +78,12 @@ export class HostMap {
         const all = `${count(hosts.length, "host")}; arrows move, Enter selects`;
         set(this.tiles, "aria-label", all);
         if (!this.aim.textContent) {
-            write(this.aim, "Point at a host to read more of it.");
+            write(this.aim, "Hover over a host for details.");
         }
     }
 
     /**
-     * Computed again only when hosts come, go or are renamed, or the window changes.
+     * Recomputes the layout only when hosts are added, removed or renamed, or the window resizes.
      *
      * @param {Host[]} hosts
      */
@@ -143,7 +143,7 @@ export class HostMap {
         keep(this.tiles, hosts, (host) => host.peer, make, change);
     }
 
-    /** Arrows go to the tile that lies next in that direction. @param {KeyboardEvent} event */
+    /** Arrow keys move to the nearest tile in that direction. @param {KeyboardEvent} event */
     #walk(event) {
         const step = STEPS[event.key];
         const here = /** @type {Element} */ (event.target).closest("a");
@@ -161,7 +161,7 @@ export class HostMap {
     }
 
     /**
-     * The whole name and what there is to say, of which a tile has no room for all.
+     * Shows the full name and the details that do not fit on a tile.
      *
      * @param {Tile | null} tile
      */
@@ -202,7 +202,7 @@ function classOf({ health, relation, found }, isSearched) {
 /** @param {Tile} tile @param {TileView} view */
 function fill(tile, { host, box, health, containers, kind }) {
     const isOdd = health.level !== "ok";
-    const parts = [host.label, health.text || "in order", count(containers.length, "container")];
+    const parts = [host.label, health.text || "healthy", count(containers.length, "container")];
     set(tile, "href", `#host=${encodeURIComponent(host.key)}`);
     set(tile, "aria-label", parts.join(", "));
     set(tile, "title", host.label);
@@ -212,8 +212,8 @@ function fill(tile, { host, box, health, containers, kind }) {
 }
 
 /**
- * Below the name: what was found there, or what is wrong, or how it is connected with the selected
- * one, or who is there.
+ * The line below the name, by priority: search matches, a problem, the connection to the selected
+ * host, or the containers.
  *
  * @param {Model} model
  * @param {TileView} view
@@ -238,7 +238,7 @@ function describe(model, host) {
     const sum = model.mesh().sums[model.mesh().places.get(host.id)];
     const health = model.health().get(host);
     const containers = count(model.at().get(host.peer)?.length ?? 0, "container");
-    const state = told(health, model.now()) || "in order";
+    const state = told(health, model.now()) || "healthy";
     const links = host.gone ? "" : `, connected with ${sum.connected} of ${sum.wanted}`;
     return `${host.label}: ${state}${links}, ${containers}`;
 }

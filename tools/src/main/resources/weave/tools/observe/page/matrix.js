@@ -1,4 +1,4 @@
-// All pairs of hosts at once: a row for each that tells, a column for each that it tells of.
+// The matrix of all host pairs: a row for each reporting host, a column for each remote host.
 
 import { go } from "./address.js";
 import { el, hostLink, say, set, sign, write } from "./dom.js";
@@ -7,7 +7,7 @@ import { explain, SCALES, stepOf } from "./scale.js";
 import { Table } from "./table.js";
 import { count, loss, roundTrip } from "./words.js";
 
-/** Sizes in CSS pixels. Names are written where rows have room for them. */
+/** Sizes in CSS pixels. Names are drawn only if the rows are tall enough. */
 const CELL_MAX = 22;
 const NAMED = 11;
 const NAMES = 130;
@@ -20,7 +20,7 @@ export class Matrix {
     #model;
     /** @type {Cell | null} */
     #cursor = null;
-    #aimed = "Point at a square to read of that connection.";
+    #aimed = "Hover over a cell for details of the connection.";
     #drawn = "";
     scale = SCALES[""];
     names = 0;
@@ -81,13 +81,13 @@ export class Matrix {
         set(
             this.canvas,
             "aria-label",
-            `${count(mesh.size, "host")}, each with each; ${count(total, "connection")} out of the ordinary`,
+            `${count(mesh.size, "host")}, all pairs; ${count(total, "abnormal connection")}`,
         );
         write(this.aim, this.#aimed);
         write(
             this.first,
             total > odd.length
-                ? `The first ${LISTED} of ${count(total, "connection")} out of the ordinary:`
+                ? `The first ${LISTED} of ${count(total, "abnormal connection")}:`
                 : "",
         );
         this.table.element.hidden = !odd.length;
@@ -107,7 +107,7 @@ export class Matrix {
         this.canvas.style.height = `${down}px`;
     }
 
-    /** One pixel for each pair, made larger as a whole. @param {Mesh} mesh */
+    /** Draws one pixel per pair, then scales the image. @param {Mesh} mesh */
     #draw(mesh) {
         const { size } = mesh;
         const paint = this.#painter(mesh, (name) => rgb(this.#colour(name)));
@@ -128,7 +128,7 @@ export class Matrix {
     }
 
     /**
-     * Where there is room: names, gaps, and a mark for what is missing.
+     * If there is room, adds names, gaps and a mark for each missing connection.
      *
      * @param {CanvasRenderingContext2D} context
      * @param {Mesh} mesh
@@ -155,7 +155,7 @@ export class Matrix {
         });
     }
 
-    /** As it is at the moment, light or dark. @param {string} name */
+    /** The colour in the current theme, light or dark. @param {string} name */
     #colour(name) {
         this.canvas.style.color = `var(${name})`;
         const { color } = getComputedStyle(this.canvas);
@@ -267,7 +267,7 @@ function pairTable(model) {
     /** @param {Deviation} one */
     const signOf = (one) =>
         [one.state, host(one.a).label, host(one.b).label, reason(one)].join("\n");
-    return new Table("Connections out of the ordinary", columns, { keyOf, signOf });
+    return new Table("Abnormal connections", columns, { keyOf, signOf });
 }
 
 /** @param {CanvasRenderingContext2D} context @param {string} text @param {number} width */
@@ -279,7 +279,7 @@ function shortened(context, text, width) {
     return short;
 }
 
-/** A colour like rgb(29, 122, 70) as a word of an image. @param {string} colour */
+/** Converts a colour like rgb(29, 122, 70) to a 32-bit pixel. @param {string} colour */
 function rgb(colour) {
     const [red, green, blue] = /** @type {string[]} */ (colour.match(/\d+/g)).map(Number);
     return ((255 << 24) | (blue << 16) | (green << 8) | red) >>> 0;

@@ -1,6 +1,6 @@
-// How any two hosts are connected, as each of them tells it. Pure functions.
+// The state of the connection between any two hosts, as each end reports it. Pure functions.
 
-/** States of a connection, the worse the higher; what is below SLEEVE is in order. */
+/** Connection states, in increasing severity; those below SLEEVE are healthy. */
 export const OK = 0;
 export const SELF = 1;
 export const APART = 2;
@@ -14,12 +14,12 @@ export const MISSING = 7;
 export const LINKS = [
     { name: "ok", word: "connected", level: "ok" },
     { name: "self", word: "itself", level: "none" },
-    { name: "apart", word: "not connected, on purpose", level: "none" },
+    { name: "apart", word: "not connected, as configured", level: "none" },
     { name: "gone", word: "host is gone", level: "none" },
     {
         name: "sleeve",
-        word: "slower way (sleeve)",
-        sum: "by sleeve, the slower way",
+        word: "slower datapath (sleeve)",
+        sum: "on the slower sleeve datapath",
         level: "note",
     },
     { name: "clear", word: "not encrypted", sum: "not encrypted", level: "warn" },
@@ -27,15 +27,14 @@ export const LINKS = [
     { name: "missing", word: "not connected", sum: "missing", level: "fail" },
 ];
 
-/** One host has the trouble if it has so many times as much of it as the other end. */
+/** A host is blamed if it has this many times as many faults as the other end. */
 const CULPRIT = 3;
 
 /**
- * All pairs.
+ * Computes the states of all pairs.
  *
  * @param {Host[]} hosts in the order of rows and columns
- * @param {Map<string, Wire.Links>} told from peer names to what these hosts tell of their
- *     connections
+ * @param {Map<string, Wire.Links>} told each host's connections, by peer name
  */
 export function meshOf(hosts, told) {
     const size = hosts.length;
@@ -48,7 +47,7 @@ export function meshOf(hosts, told) {
     const counts = new Uint32Array(LINKS.length);
     /** @type {Mesh} */
     const mesh = { hosts, size, cells, places, told, counts, usual: OK, sums: [], islands: [] };
-    // Of others, a host may know no more than whether they are connected.
+    // For some hosts, only the existence of their connections is known.
     const isVague = hosts.map((host) => Boolean(told.get(host.peer)?.partial));
     let known = 0;
     for (let a = 0; a < size; a++) {
@@ -65,7 +64,7 @@ export function meshOf(hosts, told) {
 }
 
 /**
- * The state of a connection: what the end tells that is worse off.
+ * The state of a connection: the worse of the two ends' reports.
  *
  * @param {Mesh} mesh
  * @param {number} a
@@ -76,7 +75,7 @@ export function pair(mesh, a, b) {
 }
 
 /**
- * Whether it is worth a look: it is worse than most connections of this mesh.
+ * Whether a state is abnormal, that is, worse than that of most connections in this mesh.
  *
  * @param {Mesh} mesh
  * @param {number} state
@@ -86,7 +85,7 @@ export function deviates(mesh, state) {
 }
 
 /**
- * What one of the ends says of the reason; else empty.
+ * The reason that either end reports; empty if there is none.
  *
  * @param {Mesh} mesh
  * @param {number} a
@@ -102,7 +101,7 @@ export function why(mesh, a, b) {
 }
 
 /**
- * Pairs that deviate, the worst first, at most so many.
+ * Up to `limit` abnormal pairs, most severe first.
  *
  * @param {Mesh} mesh
  * @param {number} limit
@@ -161,7 +160,7 @@ function fillRow(cells, row, size, places, told) {
 }
 
 /**
- * No connection is a fault that leads to a host which is gone, or keeps fewer on purpose.
+ * A missing connection is not a fault if a host is gone or limits its connections.
  *
  * @param {Uint8Array} cells
  * @param {number} at
@@ -184,7 +183,7 @@ function settle(cells, at, hosts, limited) {
 }
 
 /**
- * Where most connections of which that is known go by sleeve, say, it is how it is meant to be.
+ * The prevailing state counts as intended, for example sleeve if most known connections use it.
  *
  * @param {Uint32Array} counts
  * @param {number} known
@@ -194,8 +193,8 @@ function usual(counts, known) {
 }
 
 /**
- * For each host: connections it should have, those that carry frames, and those that deviate by its
- * own fault. Where a host has no connection at all, all others miss one: that is not their trouble.
+ * Counts for each host its expected connections, those that carry frames, and the abnormal ones
+ * that it causes. An isolated host is not held against the hosts that lack a connection to it.
  *
  * @param {Mesh} mesh
  */
@@ -225,13 +224,13 @@ function blame(mesh) {
     });
 }
 
-/** Whether frames pass, by whatever way. @param {number} state */
+/** Whether frames pass, over any datapath. @param {number} state */
 function carries(state) {
     return state === OK || state === SLEEVE || state === CLEAR;
 }
 
 /**
- * Groups of hosts that are connected with each other, at least by way of others; the largest first.
+ * The connected components of the mesh, largest first.
  *
  * @param {Mesh} mesh
  */

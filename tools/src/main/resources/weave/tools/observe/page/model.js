@@ -1,4 +1,4 @@
-// From the daemon's state to what the views show. Each part is computed anew only after a change.
+// Derives the views' data from the daemon's state. Each part is recomputed only after a change.
 
 import { meshOf } from "./mesh.js";
 import { gathered } from "./findings.js";
@@ -45,7 +45,7 @@ export class Model {
         );
         this.now = () => store.now();
         let version = 0;
-        /** Another one whenever anything about connections has changed. */
+        /** Changes whenever anything about connections changes. */
         this.version = store.derive(["host", "self", "links", "rates"], () => ++version);
         /** @param {Host} host */
         this.rates = (host) => store.all("rates").get(host.peer);
@@ -54,7 +54,7 @@ export class Model {
     }
 
     /**
-     * The host that an address means: by its name, or by its peer name.
+     * The host for a key in the URL: its nickname or its peer name.
      *
      * @param {string | undefined} key
      */
@@ -67,7 +67,7 @@ export class Model {
 }
 
 /**
- * Of thousands, few change at a time: `compute` gets what came out last, by key.
+ * Passes `compute` its previous results by key, since few of thousands change at a time.
  *
  * @template T
  * @param {(former: Map<string, T>) => T[]} compute
@@ -93,8 +93,8 @@ function indexOf(items, keyOf) {
 }
 
 /**
- * In the order of their names. `label` is what a host is called, `short` the same where all know the
- * rest, and `key` what it is in addresses.
+ * The hosts in name order. `label` is the display name, `short` omits the common domain, and `key`
+ * identifies the host in URLs.
  *
  * @param {Map<string, Wire.Host>} told
  * @param {Partial<Wire.Self>} self
@@ -132,7 +132,7 @@ function hostsOf(told, self, former) {
 }
 
 /**
- * What is as it was keeps its place in the order, so that little is left to sort.
+ * Unchanged containers keep their position, which leaves little to sort.
  *
  * @param {Map<string, Wire.Container>} told
  * @param {Map<string, Host>} hosts
@@ -181,7 +181,7 @@ function byHost(containers) {
 }
 
 /**
- * With hosts in place of their numbers, as far as they are still known.
+ * Resolves host IDs to hosts, dropping those that are no longer known.
  *
  * @template {{hosts?: number[]}} T
  * @param {Map<string, T>} told

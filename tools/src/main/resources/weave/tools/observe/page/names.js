@@ -1,9 +1,9 @@
-// Who has which part of the address range, and who answers to which DNS name.
+// Each host's share of the allocation range, and the containers behind each DNS name.
 
 import { el, hostLink, svg, write } from "./dom.js";
 import { share, Table } from "./table.js";
 
-export class Names {
+export class AddressView {
     #model;
 
     /** @param {Model} model */
@@ -30,13 +30,13 @@ export class Names {
         const hosts = this.#model.hosts().filter((host) => host.addresses);
         const gone = hosts.filter((host) => host.gone);
         const lost = gone.length
-            ? ` Hosts that are gone keep theirs until “weave rmpeer” gives them to others.`
+            ? ` Lost hosts keep their share until “weave rmpeer” reassigns it.`
             : "";
         write(
             this.range,
             self.range
-                ? `Containers get addresses of ${self.range}.${lost}`
-                : "This host hands out no addresses.",
+                ? `Addresses are allocated from ${self.range}.${lost}`
+                : "Address allocation is disabled on this host.",
         );
         this.shares.element.hidden = !hosts.length;
         this.shares.show(hosts);
@@ -46,14 +46,14 @@ export class Names {
             this.domain,
             names.length
                 ? `${share(names.length, names.length, "name")} in ${domain}.`
-                : "No container has a name yet.",
+                : "No container has a DNS name yet.",
         );
         this.names.element.hidden = !names.length;
         this.names.show(names);
     }
 }
 
-/** Names with all who answer to them: {name, containers}. @param {Container[]} containers */
+/** Groups containers by DNS name: {name, containers}. @param {Container[]} containers */
 function byName(containers) {
     /** @type {Map<string, Container[]>} */
     const names = new Map();

@@ -1,9 +1,9 @@
-// What changed in the last hour.
+// The event log of the last hour.
 
 import { el, keep, linked, sign, write } from "./dom.js";
 import { clock, lasting } from "./words.js";
 
-export class News {
+export class EventLogView {
     #model;
 
     /** @param {Model} model */

@@ -1,10 +1,10 @@
-// How one host is connected with another, in words. Pure functions.
+// Describes the connection from one host to another. Pure functions.
 
 import { deviates, LINKS, OK, pair, why } from "./mesh.js";
 import { loss, rate, roundTrip } from "./words.js";
 
 /**
- * The others as a host sees them: {host, state, level, word, why, numbers}, the worst first.
+ * A host's connections to all others, most severe first.
  *
  * @param {Model} model
  * @param {Host} host
@@ -25,8 +25,7 @@ export function relationsOf(model, host) {
  * @param {Mesh} mesh
  * @param {number} from
  * @param {number} to
- * @param {Wire.Numbers | undefined} numbers as the daemon tells them: round trip, received, sent,
- *     lost
+ * @param {Wire.Numbers | undefined} numbers round-trip time, received, sent, lost
  * @return {Relation}
  */
 export function relation(mesh, from, to, numbers) {
@@ -45,7 +44,7 @@ export function relation(mesh, from, to, numbers) {
 }
 
 /**
- * What the other end sends is received here.
+ * Swaps received and sent, for measurements taken at the other end.
  *
  * @param {Wire.Numbers | undefined} numbers
  * @return {Wire.Numbers | undefined}

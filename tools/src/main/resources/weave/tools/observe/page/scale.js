@@ -1,4 +1,4 @@
-// What the colours of the matrix stand for.
+// The colour scales of the matrix.
 
 import { el, keep } from "./dom.js";
 import { deviates, GONE, LINKS, OK } from "./mesh.js";
@@ -7,7 +7,7 @@ import { loss, roundTrip } from "./words.js";
 const STEPS = 4;
 
 /**
- * The state, or a number of a connection: good up to `low`, and bad from `high` on.
+ * The state, or a measurement that is good up to `low` and bad from `high`.
  *
  * @type {Record<string, Scale>}
  */
@@ -18,7 +18,7 @@ export const SCALES = {
 };
 
 /**
- * Which of five colours a number has: 0 for good.
+ * The colour step of a value, one of five; 0 is best.
  *
  * @param {NumberScale} scale
  * @param {number} value
@@ -29,7 +29,7 @@ export function stepOf({ low, high }, value) {
 }
 
 /**
- * The greatest number of a step.
+ * The upper bound of a step.
  *
  * @param {NumberScale} scale
  * @param {number} step
@@ -39,7 +39,7 @@ function endOf({ low, high }, step) {
 }
 
 /**
- * Explains the colours that there are.
+ * Fills the legend for the colours in use.
  *
  * @param {Element} list
  * @param {Scale} scale

@@ -1,10 +1,10 @@
-// Finds hosts and containers by whatever people know of them. Pure functions.
+// Searches hosts and containers by any of their names and addresses. Pure functions.
 
 /** @type {WeakMap<object, string>} */
 const texts = new WeakMap();
 
 /**
- * Everything by which something is found, in lower case; made once for each item.
+ * An item's searchable text in lower case, cached per item.
  *
  * @template {object} T
  * @param {T} item
@@ -40,7 +40,7 @@ export function findContainers(containers, search) {
 }
 
 /**
- * Those that have every word; first those that are called exactly so: 10.32.0.1, not 10.32.0.10.
+ * The items that contain every word, exact matches first: 10.32.0.1 before 10.32.0.10.
  *
  * @template {object} T
  * @param {T[]} items
@@ -66,7 +66,7 @@ function find(items, search, parts) {
 }
 
 /**
- * Hosts and containers that are called exactly so, or by the first part of their DNS name.
+ * The hosts and containers that match exactly, or by the first label of a DNS name.
  *
  * @param {Model} model
  * @param {string} text

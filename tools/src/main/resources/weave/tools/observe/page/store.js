@@ -1,8 +1,8 @@
-// The daemon's state as it was told: one flat map, taken apart by the first word of its keys.
+// The state received from the daemon: a flat map, partitioned by the first segment of its keys.
 
 export class Store {
     /**
-     * Kind, such as "host", to a map from the rest of the key to the value.
+     * Maps a kind, such as "host", to its values by the rest of the key.
      *
      * @type {Map<string, Map<string, unknown>>}
      */
@@ -11,16 +11,16 @@ export class Store {
     #versions = new Map();
     /** The daemon's clock minus ours. */
     #ahead = 0;
-    /** When we last heard something, by the daemon's clock; 0 before. */
+    /** The time of the last event, by the daemon's clock; 0 before the first. */
     heard = 0;
 
-    /** The daemon's time, in ms since 1970. */
+    /** The daemon's time, in ms since the epoch. */
     now() {
         return Date.now() + this.#ahead;
     }
 
     /**
-     * All that there is: what was here before and is not in it is gone.
+     * Replaces the whole state; keys that are absent from it are deleted.
      *
      * @param {Wire.State} state
      */
@@ -37,7 +37,7 @@ export class Store {
         this.#hear(at);
     }
 
-    /** What is new, and what is gone. @param {Wire.Change} change */
+    /** Applies set and deleted keys. @param {Wire.Change} change */
     change({ at, set = {}, del = [] }) {
         for (const key of del) {
             const [kind, name] = split(key);
@@ -53,7 +53,7 @@ export class Store {
     }
 
     /**
-     * From the names of a kind to their values.
+     * All values of a kind, by name.
      *
      * @template {keyof Wire.Kinds} K
      * @param {K} kind
@@ -71,7 +71,7 @@ export class Store {
     }
 
     /**
-     * A function that computes anew only after something of these kinds has changed.
+     * Memoises `compute` until a value of one of these kinds changes.
      *
      * @template T
      * @param {(keyof Wire.Kinds)[]} kinds
@@ -95,7 +95,7 @@ export class Store {
     }
 
     /**
-     * After a reconnect nearly everything is as it was, and whoever shows it has nothing to do.
+     * Keeps the identity of unchanged values, so that a reconnect causes no redrawing.
      *
      * @param {string} kind
      * @param {Map<string, unknown>} old

@@ -1,11 +1,12 @@
-// Hears from the daemon. Browsers have few connections for each host, so a hidden tab gives its own back.
+// The event stream from the daemon. Browsers allow few connections per host, so a hidden tab closes
+// its stream.
 
 const RETRY_MIN = 1_000;
 const RETRY_MAX = 10_000;
-/** A connection that is dead but not closed tells nothing, like one of a mesh in which nothing happens. */
+/** A dead connection is as silent as an idle mesh, so silence has a timeout. */
 const SILENCE = 20_000;
 const ANSWER = 5_000;
-/** Whoever walks through a list of hosts does not want to know the numbers of each. */
+/** Debounces the selection, so that stepping through a list does not query every host. */
 const SETTLED = 250;
 
 export class Stream {
@@ -21,9 +22,8 @@ export class Stream {
     #lost = 0;
 
     /**
-     * @param {(...event: Wire.Event) => void} take gets the name of each event, and its data
-     * @param {(connection: Connection) => void} tell gets {state: "live", "lost" or "paused",
-     *     since, why} whenever that changes
+     * @param {(...event: Wire.Event) => void} take receives each event's name and data
+     * @param {(connection: Connection) => void} tell receives each change of the connection state
      */
     constructor(take, tell) {
         this.#take = take;
@@ -33,7 +33,11 @@ export class Stream {
         this.#adapt();
     }
 
-    /** Whose numbers are wanted: peer names, or "all". @param {string[]} peers */
+    /**
+     * Selects the hosts whose measurements are wanted: peer names, or "all".
+     *
+     * @param {string[]} peers
+     */
     look(peers) {
         const looked = peers.map((peer) => `look=${encodeURIComponent(peer)}`).join("&");
         if (looked !== this.#looked) {
@@ -66,7 +70,7 @@ export class Stream {
         }
     }
 
-    /** The old connection tells on until the new one does. */
+    /** The old connection stays open until the new one delivers events. */
     #open() {
         const source = new EventSource(`/page/events${this.#looked ? `?${this.#looked}` : ""}`);
         const old = this.#source;
@@ -128,7 +132,7 @@ async function answers() {
     }
 }
 
-/** What the daemon says when it does not let us listen, which an EventSource keeps for itself. */
+/** Fetches the daemon's error message, which EventSource does not expose. */
 async function refusal() {
     const leave = new AbortController();
     try {

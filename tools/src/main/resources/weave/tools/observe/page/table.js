@@ -1,9 +1,9 @@
-// A table that is sorted by its heads and changes rows instead of building them anew.
+// A sortable table that updates its rows in place.
 
 import { el, keep, set, write } from "./dom.js";
 import { count, number } from "./words.js";
 
-/** So many rows are looked through; who looks for one among thousands searches. */
+/** The rows shown at first; in a table of thousands, users search rather than scroll. */
 const ROWS = 200;
 
 /** @template T */
@@ -18,12 +18,11 @@ export class Table {
     #describe;
 
     /**
-     * @param {string} caption what is in it, for screen readers
+     * @param {string} caption describes the table to screen readers
      * @param {Column<T>[]} columns each {title, fill, by, hint, name}: `fill` gives a cell's
      *     content from an item, `by` the number or text to sort by, `name` a class. The first one
      *     names the row
-     * @param {RowIdentity<T>} describe {keyOf, signOf}: a row is filled again when its item's sign
-     *     is another one
+     * @param {RowIdentity<T>} describe a row is refilled when its item's signature changes
      */
     constructor(caption, columns, describe, limit = ROWS) {
         this.#columns = columns;
@@ -89,7 +88,7 @@ export class Table {
     }
 
     /**
-     * First as the column wants it, then the other way round, then as it was.
+     * Cycles through the column's default order, its reverse, and unsorted.
      *
      * @param {Column<T>} column
      */
@@ -151,7 +150,7 @@ function cell(column, at, item) {
 }
 
 /**
- * "12 of 300 hosts", or all.
+ * "12 of 300 hosts", or just the total if all match.
  *
  * @param {number} found
  * @param {number} all

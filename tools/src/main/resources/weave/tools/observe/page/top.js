@@ -1,13 +1,13 @@
-// What an operator has to know first: is anything wrong, where, since when, and what to do.
+// The status summary: what is wrong, where, since when, and the remedy.
 
 import { el, keep, linked, set, sign, write } from "./dom.js";
 import { verdict } from "./findings.js";
 import { clock, count, lasting } from "./words.js";
 
-/** Findings that are shown at once; the rest opens. */
+/** The findings shown initially; the rest can be expanded. */
 const SHOWN = 4;
 
-export class Top {
+export class SummaryView {
     #model;
     #isOpen = false;
 
@@ -15,7 +15,7 @@ export class Top {
     constructor(model, render) {
         this.#model = model;
         this.sign = el("span");
-        this.text = el("h1", {}, "Looking around …");
+        this.text = el("h1", {}, "Loading …");
         this.rest = el("p");
         this.findings = el("ul", { class: "findings" });
         this.more = el("button", { type: "button", class: "more", hidden: true });

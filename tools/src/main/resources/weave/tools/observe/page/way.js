@@ -1,4 +1,4 @@
-// The way of frames between two places, as the daemon works it out for "weave trace".
+// The path of frames between two endpoints, as the daemon computes it for "weave trace".
 
 import { go } from "./address.js";
 import { el, hostLink, say, sign } from "./dom.js";
@@ -7,7 +7,7 @@ import { called, findContainers, findHosts } from "./search.js";
 const HOP = /^ *\d+ {2}([0-9a-f:]{17})(?:\(.*\))? -> ([0-9a-f:]{17})(?:\(.*?\))? {2}(.*)$/;
 const SUGGESTIONS = 20;
 
-export class Way {
+export class TraceView {
     #model;
     #asked = "";
 
@@ -32,14 +32,14 @@ export class Way {
             {},
             el("label", {}, "From ", this.from),
             el("label", {}, "To ", this.to),
-            el("button", { type: "submit" }, "Show the way"),
+            el("button", { type: "submit" }, "Trace"),
             this.known,
         );
         this.answer = el("div", { class: "answer" });
         const hint = "Hosts and containers, by name, DNS name or address.";
         this.element = el(
             "section",
-            { class: "way", "aria-label": "Way" },
+            { class: "way", "aria-label": "Trace" },
             this.form,
             el("p", { class: "hint" }, hint),
             this.answer,
@@ -70,7 +70,7 @@ export class Way {
         }
     }
 
-    /** Of thousands, a browser would look through all at each key. @param {string} text */
+    /** Limits suggestions, or the browser would filter thousands per key. @param {string} text */
     #suggest(text) {
         const found = [
             ...findHosts(this.#model.hosts(), text)
@@ -101,12 +101,13 @@ export class Way {
             }
         } catch {
             this.#asked = "";
-            this.#refuse("The daemon does not answer.");
+            this.#refuse("No response from the daemon.");
         }
     }
 
     /**
-     * What is called so here; else the daemon may know: it has heard of addresses outside, say.
+     * Resolves an endpoint locally if possible. Otherwise the text goes to the daemon, which knows
+     * more, such as addresses learned by ARP.
      *
      * @param {string} text
      * @return {TraceEnd | {question: string}}
@@ -121,7 +122,7 @@ export class Way {
                     ({ host, container }) =>
                         `${container?.addresses[0] ?? host.peer} on ${host.label}`,
                 );
-            return { question: `“${text}” is in several places. Say which: ${which.join(", ")}` };
+            return { question: `“${text}” is ambiguous. Use one of: ${which.join(", ")}` };
         }
         return found.length ? { peer: found[0].host.peer, ...found[0] } : { peer: text };
     }
@@ -133,7 +134,7 @@ export class Way {
     }
 
     /**
-     * Containers at both ends, hosts between, and each hop with what is known of it.
+     * Draws the containers at both ends, the hosts between them and the details of each hop.
      *
      * @param {string} text
      * @param {TraceEnd[]} ends
@@ -182,7 +183,7 @@ export class Way {
         const raw = el(
             "details",
             {},
-            el("summary", {}, "As “weave trace” prints it"),
+            el("summary", {}, "Output of “weave trace”"),
             el("pre", { tabindex: 0 }, text),
         );
         this.answer.replaceChildren(steps, el("p", { class: "reason" }, reason), raw);

@@ -1,11 +1,11 @@
-// Numbers, times and names as people read them.
+// Formats numbers, times and names for display.
 
 const numbers = new Intl.NumberFormat("en");
 const clocks = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
 const days = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" });
 const DAY = 86_400_000;
 
-/** Texts in whose order names are sorted: host2 comes before host10. @param {string} name */
+/** A key for natural sorting: host2 comes before host10. @param {string} name */
 export function orderOf(name) {
     return name.toLowerCase().replace(/\d+/g, (digits) => digits.padStart(12, "0"));
 }
@@ -26,7 +26,7 @@ export function count(many, noun) {
 }
 
 /**
- * "14:03:12"; with the day if that was not lately.
+ * "14:03:12", preceded by the date unless it is recent.
  *
  * @param {number} at
  * @param {number} now
@@ -36,7 +36,7 @@ export function clock(at, now) {
     return now - at < DAY / 2 ? time : `${days.format(at)}, ${time}`;
 }
 
-/** How long something lasts: "40 s", "12 min", "3 h", "5 days". @param {number} ms */
+/** Formats a duration: "40 s", "12 min", "3 h", "5 days". @param {number} ms */
 export function lasting(ms) {
     const seconds = Math.max(0, Math.round(ms / 1000));
     if (seconds < 60) {
@@ -51,8 +51,8 @@ export function lasting(ms) {
 }
 
 /**
- * Names without the end that most have in common, like .example.com, as it tells nobody apart; in
- * full where another one would be the same then.
+ * Strips the domain that most names share, such as .example.com, except where the result would
+ * collide with another name.
  *
  * @param {string[]} names
  */
@@ -67,7 +67,7 @@ export function withoutDomain(names) {
 }
 
 /**
- * A DNS name without the domain that all have: web, not web.weave.local.
+ * Strips the DNS domain from a name: web, not web.weave.local.
  *
  * @param {string} name
  * @param {string | undefined} domain
@@ -77,7 +77,7 @@ export function withoutEnd(name, domain) {
     return name.endsWith(end) ? name.slice(0, -end.length) : name.replace(/\.$/, "");
 }
 
-/** Bytes a second. @param {number | undefined} bytes */
+/** Formats bytes per second. @param {number | undefined} bytes */
 export function rate(bytes) {
     return bytes ? `${scaled(bytes, ["B", "kB", "MB", "GB"])}/s` : "–";
 }
@@ -87,7 +87,7 @@ export function roundTrip(micros) {
     return micros ? scaled(micros, ["µs", "ms", "s"]) : "–";
 }
 
-/** Lost datagrams; below 0 nobody knows. @param {number} perMille */
+/** Formats datagram loss; a negative value means unknown. @param {number} perMille */
 export function loss(perMille) {
     return perMille < 0 ? "–" : `${perMille / 10} %`;
 }

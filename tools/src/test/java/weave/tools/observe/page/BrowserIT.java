@@ -95,7 +95,7 @@ class BrowserIT {
             browser.awaitText("#list", "node-03");
         }
         browser.type("#search", "nobody");
-        browser.awaitText("#list", "Nothing here is called “nobody”.");
+        browser.awaitText("#list", "No match for “nobody”.");
         browser.type("#search", "10.32.7.2");
         browser.press(Keys.ENTER);
         browser.awaitText("#host", "node-07.example.com");
@@ -151,7 +151,7 @@ class BrowserIT {
         assertEquals("Map", browser.run("return document.activeElement.innerText"));
         browser.run("document.querySelector('.tile[tabindex=\"0\"]').focus()");
         browser.press(Keys.ARROW_RIGHT, Keys.ARROW_DOWN);
-        browser.awaitText(".aim", "node-06.example.com: in order, connected with 29 of 29");
+        browser.awaitText(".aim", "node-06.example.com: healthy, connected with 29 of 29");
         browser.press(Keys.ENTER);
         browser.awaitText("#host h2", "node-06.example.com");
         browser.click(".close");
@@ -190,7 +190,7 @@ class BrowserIT {
                                         + "]"));
 
         open("#view=way&from=queue.weave.local&to=node-02.example.com", "All is well");
-        browser.awaitText(".answer", "“queue.weave.local” is in several places. Say which:");
+        browser.awaitText(".answer", "“queue.weave.local” is ambiguous. Use one of:");
         server.answerTrace(Response.refusal(Response.NOT_FOUND, "nobody knows 10.99.0.1"));
         open("#view=way&from=10.99.0.1&to=node-02.example.com", "All is well");
         browser.awaitText(".answer", "nobody knows 10.99.0.1");
@@ -202,7 +202,7 @@ class BrowserIT {
         open("", "All is well");
         server.end();
         browser.awaitText("#lost", "No contact with the daemon since ");
-        browser.awaitText("#lost", "What you see is as it was then.");
+        browser.awaitText("#lost", "The data shown is from that time.");
         server.begin();
         browser.await("contact", "document.querySelector('#lost').hidden");
         browser.awaitText("#live", "Live");
@@ -215,7 +215,7 @@ class BrowserIT {
         browser.open(server.address());
         browser.awaitText(
                 "#lost",
-                "The daemon answers, but tells this page nothing: 32 listen already: try again"
+                "The daemon refused the event stream: 32 listen already: try again"
                         + " later.");
         server.show(thirty);
         browser.awaitText("h1", "All is well");

@@ -41,7 +41,7 @@ class LivePageTest {
 
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
-    private final SomeMesh mesh = new SomeMesh(3);
+    private final FakeMesh mesh = new FakeMesh(3);
     private final ConcurrentLinkedQueue<Boolean> asked = new ConcurrentLinkedQueue<>();
     private final List<Thread> readers = new ArrayList<>();
     private LivePage page;
@@ -50,7 +50,7 @@ class LivePageTest {
 
     @BeforeEach
     void serve() throws IOException {
-        page = new LivePage(this::known, new About("1", "", "", "weave", 1));
+        page = new LivePage(this::known, new DaemonInfo("1", "", "", "weave", 1));
         page.begin();
         Routes routes = new Routes();
         page.addTo(routes);
@@ -66,7 +66,7 @@ class LivePageTest {
         loop.shutdownGracefully();
     }
 
-    private CompletionStage<Known> known(Optional<Set<String>> looks) {
+    private CompletionStage<DaemonSnapshot> known(Optional<Set<String>> looks) {
         asked.add(looks.isPresent());
         synchronized (mesh) {
             return CompletableFuture.completedStage(mesh.later(1).known());
@@ -94,13 +94,13 @@ class LivePageTest {
     @Test
     void shouldTellAllFirstAndThenWhatChanges() {
         ConcurrentLinkedQueue<String> lines = read();
-        Await.until("the state", SOON, () -> has(lines, "\"host/" + SomeMesh.name(3)));
+        Await.until("the state", SOON, () -> has(lines, "\"host/" + FakeMesh.name(3)));
         assertEquals("event: state", lines.poll());
         synchronized (mesh) {
             mesh.lose(3);
         }
         Await.until(lines::toString, SOON, () -> has(lines, "\"finding/lost/3\""));
-        assertTrue(has(lines, "\"del\":[\"links/" + SomeMesh.name(3) + "\"]"), lines::toString);
+        assertTrue(has(lines, "\"del\":[\"links/" + FakeMesh.name(3) + "\"]"), lines::toString);
         assertTrue(lines.contains("event: change"));
     }
 
@@ -123,7 +123,7 @@ class LivePageTest {
                 String who = round + "x".repeat(2 << 20);
                 synchronized (mesh) {
                     mesh.here.clear();
-                    mesh.here.add(new Known.Resident("c", who, List.of(), false));
+                    mesh.here.add(new DaemonSnapshot.Resident("c", who, List.of(), false));
                 }
                 String beginning = "\"name\":\"" + round + "x";
                 Await.until("round " + round, SOON, () -> has(lines, beginning));

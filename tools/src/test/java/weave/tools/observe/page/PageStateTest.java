@@ -20,12 +20,12 @@ class PageStateTest {
     private static final int SETTLED = 20;
     private static final int HOUR = 3_600;
 
-    private final SomeMesh mesh = new SomeMesh(4);
+    private final FakeMesh mesh = new FakeMesh(4);
     private final PageState state =
-            new PageState(new About("1.2", "10.32.0.0/12", "weave.local.", "weave", 5));
+            new PageState(new DaemonInfo("1.2", "10.32.0.0/12", "weave.local.", "weave", 5));
 
     private Map<String, Object> tell() {
-        return state.tell(mesh.known());
+        return state.build(mesh.known());
     }
 
     private Map<String, Object> tellLater(int seconds) {
@@ -40,20 +40,20 @@ class PageStateTest {
     }
 
     private static String json(Map<String, Object> state, String key) {
-        return Values.json(state.get(key));
+        return PageJson.json(state.get(key));
     }
 
     private static String name(int host) {
-        return SomeMesh.name(host).toString();
+        return FakeMesh.name(host).toString();
     }
 
     private static List<String> texts(Map<String, Object> state, String prefix) {
         return state.entrySet().stream()
                 .filter(one -> one.getKey().startsWith(prefix))
                 .map(one ->
-                        one.getValue() instanceof Values.News news
+                        one.getValue() instanceof PageJson.News news
                                 ? news.text()
-                                : ((Values.Finding) one.getValue()).text())
+                                : ((PageJson.Finding) one.getValue()).text())
                 .sorted()
                 .toList();
     }
@@ -93,30 +93,30 @@ class PageStateTest {
         assertTrue(texts(now, "news/").toString().contains("go by the kernel again"));
     }
 
-    private static Values.Finding finding(Map<String, Object> state, String key) {
-        return (Values.Finding) state.get("finding/" + key);
+    private static PageJson.Finding finding(Map<String, Object> state, String key) {
+        return (PageJson.Finding) state.get("finding/" + key);
     }
 
     /** Three hundred hosts with three thousand containers. */
     @Test
     void shouldStaySmallInALargeMesh() {
-        SomeMesh large = new SomeMesh(300).fill(10);
-        state.tell(large.known());
-        Map<String, Object> before = state.tell(large.later(SETTLED).known());
-        assertTrue(Values.json(before).length() < 600_000);
+        FakeMesh large = new FakeMesh(300).fill(10);
+        state.build(large.known());
+        Map<String, Object> before = state.build(large.later(SETTLED).known());
+        assertTrue(PageJson.json(before).length() < 600_000);
         large.bytes += 1_234_567;
         large.cut(20, 30);
-        Map<String, Object> now = state.tell(large.later(1).known());
+        Map<String, Object> now = state.build(large.later(1).known());
         now.entrySet().removeAll(before.entrySet());
-        assertTrue(Values.json(now).length() < 10_000, now::toString);
+        assertTrue(PageJson.json(now).length() < 10_000, now::toString);
         assertEquals(3, now.size(), now::toString);
     }
 
     @Test
     void shouldRememberWhoIsGone() {
-        state.note(mesh.known());
+        state.observe(mesh.known());
         mesh.later(SETTLED).lose(3);
-        state.note(mesh.known());
+        state.observe(mesh.known());
         Map<String, Object> now = tellLater(60);
         assertTrue(json(now, "host/" + name(3)).contains("\"gone\":1800000020000"));
         assertFalse(now.containsKey("links/" + name(3)));
@@ -153,7 +153,7 @@ class PageStateTest {
     void shouldMarkNoHostWhenAFindingIsAnAdvisory() {
         tell();
         mesh.services.add(FindingReport.of("hardening", Finding.warn("Open", "flag", "open", "")));
-        Values.Finding shown = finding(tellSoon(), "service/hardening/Open/flag");
+        PageJson.Finding shown = finding(tellSoon(), "service/hardening/Open/flag");
         assertTrue(shown.advisory());
         assertEquals("warn", shown.level());
         assertEquals(List.of(), shown.hosts());
@@ -170,10 +170,10 @@ class PageStateTest {
 
     @Test
     void shouldTellOfManyWhoAreLostAtOnceInOneLine() {
-        SomeMesh large = new SomeMesh(20);
-        state.tell(large.known());
+        FakeMesh large = new FakeMesh(20);
+        state.build(large.known());
         large.later(SETTLED).lose(2, 3, 4, 5, 6, 7);
-        Map<String, Object> now = state.tell(large.known());
+        Map<String, Object> now = state.build(large.known());
         List<String> expected = List.of("host2, host3, host4 and 3 more are not reachable");
         assertEquals(expected, texts(now, "finding/"));
         assertTrue(texts(now, "news/").containsAll(expected));
@@ -231,11 +231,11 @@ class PageStateTest {
 
     @Test
     void shouldTellToWhomALonelyHostIsConnected() {
-        SomeMesh large = new SomeMesh(9);
+        FakeMesh large = new FakeMesh(9);
         for (int other = 3; other <= 9; other++) {
             large.cut(2, other);
         }
-        Map<String, Object> now = state.tell(large.known());
+        Map<String, Object> now = state.build(large.known());
         assertEquals("{\"only\":[1],\"partial\":true}", json(now, "links/" + name(2)));
     }
 
@@ -302,9 +302,9 @@ class PageStateTest {
         Map<String, Object> now = tell();
         assertTrue(json(now, "links/" + name(2)).contains("\"partial\":true"));
         Link slow =
-                new Link(SomeMesh.name(3), Link.Way.USER_SPACE, true, "UDP blocked", 900, 0, 70);
-        mesh.heard.put(SomeMesh.name(2), new LinkExchange.Heard(false, List.of(slow), 0));
-        mesh.heard.put(SomeMesh.name(4), new LinkExchange.Heard(true, List.of(slow), 0));
+                new Link(FakeMesh.name(3), Link.Way.USER_SPACE, true, "UDP blocked", 900, 0, 70);
+        mesh.heard.put(FakeMesh.name(2), new LinkExchange.Heard(false, List.of(slow), 0));
+        mesh.heard.put(FakeMesh.name(4), new LinkExchange.Heard(true, List.of(slow), 0));
         now = tellLater(2);
         assertEquals(
                 "{\"sleeve\":[3],\"clear\":[3],\"why\":{\"3\":\"UDP blocked\"}}",

@@ -55,7 +55,7 @@ final class RecordedStates {
     RecordedStates withoutPassword() {
         state.put(
                 "finding/service/hardening/NoPassword",
-                new Values.Finding(
+                new PageJson.Finding(
                         "NoPassword",
                         "warn",
                         "hardening",

@@ -10,70 +10,70 @@ import weave.tools.host.OdpNames;
 import weave.tools.host.OwnLinks;
 import weave.tools.host.WeaveBridge;
 
-/** What a frame at an interface of the host means. */
-enum Entrance {
-    /** It has nothing to do with the switch, or is on its way out. */
+/** The role of a host interface, which determines the direction in which it is captured. */
+enum InterfaceRole {
+    /** Unrelated to the switch, or shows only frames that are leaving it. */
     NONE(false, false),
-    /** A container, or whatever else somebody has plugged in, sends it. */
+    /** A port of the switch: receives the frames of a container or another attached device. */
     PORT(true, false),
-    /** This host sends it. */
+    /** The bridge itself: sends this host's frames. */
     HOST(false, true),
-    /** It comes from another host. */
+    /** A tunnel or TAP: receives frames from other hosts. */
     OTHER_HOSTS(true, false),
     /**
-     * The kernel does not know whom a frame from another host is for, and hands it to the daemon.
-     * It comes again by the TAP, if at all, so the first time does not count.
+     * Passes a frame from another host to the daemon when the kernel does not know its destination.
+     * If delivered, the frame re-enters through the TAP, so its first appearance is discarded.
      */
     UPCALL(false, true);
 
     private static final String BRIDGE = "bridge";
 
-    /** Whether frames count that the interface receives. */
+    /** Whether frames that the interface receives are captured. */
     final boolean isReceived;
 
-    /** Whether frames count that it sends. */
+    /** Whether frames that the interface sends are captured. */
     final boolean isSent;
 
-    Entrance(boolean isReceived, boolean isSent) {
+    InterfaceRole(boolean isReceived, boolean isSent) {
         this.isReceived = isReceived;
         this.isSent = isSent;
     }
 
-    /** Whether a frame at such an interface has come there as it means. */
-    boolean counts(Frame frame) {
+    /** Whether the frame's direction is captured for this role. */
+    boolean captures(CapturedFrame frame) {
         return frame.isSent() ? isSent : isReceived;
     }
 
     /**
-     * Looks at all interfaces of the host.
+     * Classifies all interfaces of the host.
      *
-     * @param bridge what containers are on: a bridge, or Open vSwitch's datapath in its place
-     * @param port of the mesh
-     * @return by their indexes
+     * @param bridge the name of the bridge, or of the Open vSwitch datapath that replaces it
+     * @param port the mesh port
+     * @return the roles by interface index
      */
-    static Map<Integer, Entrance> of(List<Link> links, String bridge, int port) {
+    static Map<Integer, InterfaceRole> of(List<Link> links, String bridge, int port) {
         Link own =
                 links.stream().filter(link -> link.name().equals(bridge)).findFirst().orElse(null);
-        Map<Integer, Entrance> entrances = new HashMap<>();
+        Map<Integer, InterfaceRole> roles = new HashMap<>();
         if (own != null) {
-            boolean hasPair = isThere(links, OdpNames.of(bridge).bridgeEnd(), own);
+            boolean hasPair = isBridgePort(links, OdpNames.of(bridge).bridgeEnd(), own);
             List<String> tunnels = VxlanDatapath.deviceNames(port + VxlanLayout.PORT_OFFSET);
             for (Link link : links) {
-                // Behind the pair is Open vSwitch, whose tunnel would show the same frames.
+                // The veth pair leads to Open vSwitch, whose tunnel would show the same frames.
                 boolean isTunnel =
                         tunnels.contains(link.name()) && !(hasPair && link.masterIndex() != 0);
-                entrances.put(link.index(), isTunnel ? OTHER_HOSTS : of(link, own));
+                roles.put(link.index(), isTunnel ? OTHER_HOSTS : of(link, own));
             }
         }
-        return entrances;
+        return roles;
     }
 
-    private static boolean isThere(List<Link> links, String name, Link bridge) {
+    private static boolean isBridgePort(List<Link> links, String name, Link bridge) {
         return links.stream()
                 .anyMatch(link -> link.name().equals(name) && link.masterIndex() == bridge.index());
     }
 
-    private static Entrance of(Link link, Link bridge) {
+    private static InterfaceRole of(Link link, Link bridge) {
         if (link.index() == bridge.index()) {
             return HOST;
         }
@@ -84,10 +84,10 @@ enum Entrance {
                 || link.name().equals(OdpNames.of(bridge.name()).bridgeEnd())) {
             return OTHER_HOSTS;
         }
-        boolean isPlugged =
+        boolean isPort =
                 bridge.kind().equals(BRIDGE)
                         ? link.masterIndex() == bridge.index()
                         : link.masterIndex() != 0 && OwnLinks.isPort(link);
-        return isPlugged ? PORT : NONE;
+        return isPort ? PORT : NONE;
     }
 }

@@ -5,29 +5,29 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 
-/** What has changed within the last hour. For one thread at a time. */
-final class NewsLog {
+/** The mesh events of the last hour, published under {@code news/}. Not thread-safe. */
+final class EventLog {
     static final String OK = "ok";
     static final String WARN = "warn";
     static final String FAIL = "fail";
 
-    private static final int NEWS_MAX = 200;
+    private static final int EVENTS_MAX = 200;
 
     private final Deque<Item> items = new ArrayDeque<>();
     private long lastNumber;
 
-    private record Item(long number, Values.News news) {}
+    private record Item(long number, PageJson.News news) {}
 
     void add(long atMillis, String level, String text, List<Integer> hosts) {
-        items.add(new Item(++lastNumber, new Values.News(atMillis, text, level, hosts)));
-        if (items.size() > NEWS_MAX) {
+        items.add(new Item(++lastNumber, new PageJson.News(atMillis, text, level, hosts)));
+        if (items.size() > EVENTS_MAX) {
             items.remove();
         }
     }
 
-    /** Forgets what is old. */
+    /** Drops expired events. */
     void prune(long nowMillis) {
-        while (!items.isEmpty() && nowMillis - items.peek().news().at() > HostBook.MEMORY_MILLIS) {
+        while (!items.isEmpty() && nowMillis - items.peek().news().at() > HostTable.RETENTION_MILLIS) {
             items.remove();
         }
     }

@@ -7,8 +7,8 @@ import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_lookup_elem;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
-import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R10;
+import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R6;
 import static weave.linux.bpf.Register.R7;
@@ -22,11 +22,11 @@ import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.SkBuff;
 
 /**
- * Has the kernel leave out frames that do not enter the switch, which on a busy host are most. What
- * comes from an interface that it has not been told of is passed on, so that none is missed of a
- * container that has just come. It goes with the socket.
+ * A BPF socket filter that drops frames that are not entering the switch, which on a busy host are
+ * the majority. Frames received on an unclassified interface pass, so that none from a new
+ * container is missed. The kernel removes the filter with the socket.
  */
-final class LinkFilter implements AutoCloseable {
+final class InterfaceFilter implements AutoCloseable {
     private static final int LINKS_MAX = 1 << 16;
     private static final int RECEIVED = 1;
     private static final int SENT = 2;
@@ -41,9 +41,9 @@ final class LinkFilter implements AutoCloseable {
     private final BpfProgram program;
 
     /**
-     * @param length how many bytes of a frame are wanted
+     * @param length the snapshot length in bytes
      */
-    LinkFilter(int length) {
+    InterfaceFilter(int length) {
         BpfAssembler asm = new BpfAssembler();
         asm.mov(R6, R1)
                 .load32(R7, R6, SkBuff.PKT_TYPE_OFFSET)
@@ -58,9 +58,9 @@ final class LinkFilter implements AutoCloseable {
                 .mov(R2, SENT)
                 .label("known")
                 .mov(R1, RECEIVED)
-                .jumpIf(R0, EQUAL, 0, "judge")
+                .jumpIf(R0, EQUAL, 0, "match")
                 .load32(R1, R0, 0)
-                .label("judge")
+                .label("match")
                 .and(R1, R2)
                 .mov(R0, 0)
                 .jumpIf(R1, EQUAL, 0, "end")
@@ -74,15 +74,15 @@ final class LinkFilter implements AutoCloseable {
         return program.fd();
     }
 
-    /** Tells it what frames at an interface mean. */
-    void set(int link, Entrance entrance) {
+    /** Sets the role of an interface. */
+    void set(int link, InterfaceRole role) {
         index.set(JAVA_INT, 0, link);
         directions.set(
-                JAVA_INT, 0, (entrance.isReceived ? RECEIVED : 0) | (entrance.isSent ? SENT : 0));
+                JAVA_INT, 0, (role.isReceived ? RECEIVED : 0) | (role.isSent ? SENT : 0));
         links.update(index, directions);
     }
 
-    void forget(int link) {
+    void remove(int link) {
         index.set(JAVA_INT, 0, link);
         links.delete(index);
     }

@@ -13,31 +13,31 @@ import weave.gossip.dns.NameEntry;
 import weave.gossip.dns.RecordData;
 
 /** Who tells of containers, and what the page says of them. */
-class ContainersTest {
-    private static final String HOST1 = "container/" + SomeMesh.name(1) + "/";
-    private static final String HOST2 = "container/" + SomeMesh.name(2) + "/";
-    private static final String HOST3 = "container/" + SomeMesh.name(3) + "/";
+class ContainerStateBuilderTest {
+    private static final String HOST1 = "container/" + FakeMesh.name(1) + "/";
+    private static final String HOST2 = "container/" + FakeMesh.name(2) + "/";
+    private static final String HOST3 = "container/" + FakeMesh.name(3) + "/";
 
-    private final SomeMesh mesh = new SomeMesh(4);
+    private final FakeMesh mesh = new FakeMesh(4);
 
     private Map<String, Object> tell() {
         Map<String, Object> state = new TreeMap<>();
-        Containers.addTo(state, mesh.known());
+        ContainerStateBuilder.addTo(state, mesh.known());
         return state;
     }
 
-    private static Values.Container container(
+    private static PageJson.Container container(
             String name, String namespace, String address, String... names) {
-        return new Values.Container(name, namespace, List.of(address), List.of(names), false);
+        return new PageJson.Container(name, namespace, List.of(address), List.of(names), false);
     }
 
     @Test
     void shouldKnowContainersByWhateverTellsOfThem() {
         announce(1, "late", "found out later", "10.32.0.4");
         announce(2, "c1", "box", "10.32.0.1");
-        mesh.here.add(new Known.Resident("weave:expose", "", List.of("10.32.0.9"), true));
-        mesh.here.add(new Known.Resident("p1", "default/web-1", List.of("10.32.0.2"), false));
-        mesh.here.add(new Known.Resident("late", "", List.of("10.32.0.4"), false));
+        mesh.here.add(new DaemonSnapshot.Resident("weave:expose", "", List.of("10.32.0.9"), true));
+        mesh.here.add(new DaemonSnapshot.Resident("p1", "default/web-1", List.of("10.32.0.2"), false));
+        mesh.here.add(new DaemonSnapshot.Resident("late", "", List.of("10.32.0.4"), false));
         name("c1", 2, "www", "10.32.0.1");
         name("c1", 2, "box", "10.32.0.1");
         name("of-weave-net", 3, "old", "10.32.0.3");
@@ -45,7 +45,7 @@ class ContainersTest {
         assertEquals(
                 Map.of(
                         HOST1 + "weave:expose",
-                        new Values.Container("", "", List.of("10.32.0.9"), List.of(), true),
+                        new PageJson.Container("", "", List.of("10.32.0.9"), List.of(), true),
                         HOST1 + "p1",
                         container("web-1", "default", "10.32.0.2"),
                         HOST1 + "late",
@@ -59,7 +59,7 @@ class ContainersTest {
 
     private void announce(int host, String ident, String name, String address) {
         mesh.containers.put(
-                SomeMesh.name(host),
+                FakeMesh.name(host),
                 List.of(new Entry(ident, "", name, Map.of(), List.of(address))));
     }
 
@@ -67,7 +67,7 @@ class ContainersTest {
         mesh.names.add(
                 new NameEntry(
                         ident,
-                        SomeMesh.name(host),
+                        FakeMesh.name(host),
                         RecordData.address(address).orElseThrow(),
                         name + ".weave.local.",
                         0,
@@ -77,7 +77,7 @@ class ContainersTest {
     /** The range is divided among four hosts. */
     @Test
     void shouldKnowThePodsOfAClusterByTheirAddresses() {
-        mesh.here.add(new Known.Resident("p1", "default/web-1", List.of("10.32.0.2"), false));
+        mesh.here.add(new DaemonSnapshot.Resident("p1", "default/web-1", List.of("10.32.0.2"), false));
         mesh.cluster.add(pod("web-1", "10.32.0.2"));
         mesh.cluster.add(pod("web-2", "10.40.0.7"));
         mesh.cluster.add(pod("outside", "192.0.2.7"));

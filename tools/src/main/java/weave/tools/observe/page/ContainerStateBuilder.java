@@ -20,7 +20,7 @@ import weave.tools.workload.Identity;
  * The containers of all hosts, with their names. Hosts that announce none, like those of Weave Net,
  * have those that are in the DNS.
  */
-final class Containers {
+final class ContainerStateBuilder {
     /** Under this the DNS has names of what is not in the network. */
     private static final String OUTSIDE = "weave:extern";
 
@@ -36,24 +36,24 @@ final class Containers {
 
     private record Named(Set<String> names, Set<String> addresses) {}
 
-    private Containers(Map<String, Object> state) {
+    private ContainerStateBuilder(Map<String, Object> state) {
         this.state = state;
     }
 
     /**
      * @param known with stock
      */
-    static void addTo(Map<String, Object> state, Known known) {
-        Containers containers = new Containers(state);
+    static void addTo(Map<String, Object> state, DaemonSnapshot known) {
+        ContainerStateBuilder containers = new ContainerStateBuilder(state);
         PeerName self = known.own().name();
-        Known.Stock stock = known.stock().orElseThrow();
+        DaemonSnapshot.Inventory stock = known.inventory().orElseThrow();
         stock.names().forEach(containers::note);
         Map<String, Entry> announced = new HashMap<>();
         stock.containers()
                 .getOrDefault(self, List.of())
                 .forEach(entry -> announced.put(entry.ident(), entry));
         Set<String> here = new HashSet<>();
-        for (Known.Resident resident : stock.here()) {
+        for (DaemonSnapshot.Resident resident : stock.here()) {
             here.add(resident.ident());
             containers.put(self, resident, announced.get(resident.ident()));
         }
@@ -67,12 +67,12 @@ final class Containers {
                 });
         containers.putRest();
         if (!stock.cluster().isEmpty()) {
-            containers.putPods(stock.cluster(), new Pods(known.addresses()));
+            containers.putPods(stock.cluster(), new PodLocator(known.addresses()));
         }
     }
 
     /** A cluster tells of all its pods, those that hosts have announced too. */
-    private void putPods(Collection<Workload> cluster, Pods pods) {
+    private void putPods(Collection<Workload> cluster, PodLocator pods) {
         for (Workload pod : cluster) {
             List<String> its = pod.addresses().stream().map(AddressPrefix::toString).toList();
             if (Collections.disjoint(addressed, its)) {
@@ -97,7 +97,7 @@ final class Containers {
     /**
      * @param announced what others hear of it, which may have been found out later; or {@code null}
      */
-    private void put(PeerName host, Known.Resident resident, Entry announced) {
+    private void put(PeerName host, DaemonSnapshot.Resident resident, Entry announced) {
         boolean isKnownLater = resident.who().isEmpty() && announced != null;
         String who = isKnownLater ? announced.name() : resident.who();
         int slash = who.indexOf('/');
@@ -138,7 +138,7 @@ final class Containers {
         List<String> names = its == null ? List.of() : its.names().stream().sorted().toList();
         state.put(
                 "container/" + host + "/" + ident,
-                new Values.Container(
+                new PageJson.Container(
                         name.isEmpty() && !isHost ? Identity.shown(ident) : name,
                         namespace,
                         addresses,

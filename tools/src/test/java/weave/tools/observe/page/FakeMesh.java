@@ -36,12 +36,12 @@ import weave.tools.mesh.diagnosis.AbsentHosts;
 import weave.tools.mesh.diagnosis.FindingList;
 
 /** A mesh as the daemon of its first host knows it, in which tests have things happen. */
-final class SomeMesh {
+final class FakeMesh {
     static final Cidr RANGE = Cidr.parse("10.32.0.0/12");
     private static final long START = 1_800_000_000_000L;
 
     final Map<PeerName, List<Entry>> containers = new HashMap<>();
-    final List<Known.Resident> here = new ArrayList<>();
+    final List<DaemonSnapshot.Resident> here = new ArrayList<>();
     final List<NameEntry> names = new ArrayList<>();
     final List<Workload> cluster = new ArrayList<>();
     final List<FindingReport> services = new ArrayList<>();
@@ -68,7 +68,7 @@ final class SomeMesh {
     private final AbsentHosts absent =
             new AbsentHosts(this::isThere, () -> addresses().entries(), () -> now * 1_000_000);
 
-    SomeMesh(int hosts) {
+    FakeMesh(int hosts) {
         for (int host = 1; host <= hosts; host++) {
             there.add(host);
             owners.add(host);
@@ -79,7 +79,7 @@ final class SomeMesh {
         return new PeerName(0x02_00_00_00_00_00L + host);
     }
 
-    SomeMesh later(int seconds) {
+    FakeMesh later(int seconds) {
         now += seconds * 1_000L;
         return this;
     }
@@ -128,31 +128,31 @@ final class SomeMesh {
         pending.add(List.of(from, to));
     }
 
-    Known known() {
+    DaemonSnapshot known() {
         try {
             update();
         } catch (TopologyException e) {
             throw new AssertionError(e);
         }
-        List<Known.Host> hosts =
+        List<DaemonSnapshot.Host> hosts =
                 there.stream()
                         .map(host -> peers.find(name(host)).orElseThrow())
                         .map(host ->
-                                new Known.Host(host.name(), host.nickName(), host.connections()))
+                                new DaemonSnapshot.Host(host.name(), host.nickName(), host.connections()))
                         .toList();
         MeshStatus own = own();
         Map<PeerName, LinkExchange.Heard> links = new HashMap<>(heard);
         List<Link> ownLinks = looks.look(own.connections(), false, now * 1_000_000);
         links.put(name(1), new LinkExchange.Heard(true, ownLinks, 0));
-        return new Known(
+        return new DaemonSnapshot(
                 now,
                 true,
                 hosts,
                 own,
                 links,
-                FindingList.of(true, services, own, absent.list(), SomeMesh::peerAt),
+                FindingList.of(true, services, own, absent.list(), FakeMesh::peerAt),
                 Optional.of(addresses()),
-                Optional.of(new Known.Stock(containers, here, names, cluster)));
+                Optional.of(new DaemonSnapshot.Inventory(containers, here, names, cluster)));
     }
 
     /** Only those who have something new to say raise their versions. */
@@ -271,7 +271,7 @@ final class SomeMesh {
     }
 
     /** Gives every host so many containers, each with a name. */
-    SomeMesh fill(int each) {
+    FakeMesh fill(int each) {
         for (int host : there) {
             List<Entry> its = new ArrayList<>();
             for (int i = 0; i < each; i++) {

@@ -7,31 +7,31 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import weave.gossip.mesh.MeshStatus;
-import weave.tools.observe.page.HostBook.Seen;
+import weave.tools.observe.page.HostTable.HostEntry;
 
 /**
- * What has to be remembered of the mesh to tell what has changed, and since when things are as they
- * are. For one thread at a time.
+ * Compares successive snapshots of the mesh to log events and to record when each state began. Not
+ * thread-safe.
  */
-final class Story {
-    /** Of many hosts, so many are named. */
+final class MeshHistory {
+    /** The most hosts that one message lists by name. */
     private static final int NAMED_MAX = 3;
 
-    private final HostBook hosts = new HostBook();
-    private final NewsLog news = new NewsLog();
-    private final Shares shares = new Shares();
+    private final HostTable hosts = new HostTable();
+    private final EventLog events = new EventLog();
+    private final AddressShares shares = new AddressShares();
     private LinkTable links = LinkTable.NONE;
 
-    /** Neighbours to whom frames have gone by the kernel's way, and those who have lost it. */
+    /** Neighbours reached over the kernel datapath; {@link #slowed} fell back from it to sleeve. */
     private final Set<Integer> fast = new HashSet<>();
 
     private final Set<Integer> slowed = new HashSet<>();
 
-    Shares shares() {
+    AddressShares shares() {
         return shares;
     }
 
-    HostBook hosts() {
+    HostTable hosts() {
         return hosts;
     }
 
@@ -39,42 +39,42 @@ final class Story {
         return links;
     }
 
-    NewsLog news() {
-        return news;
+    EventLog events() {
+        return events;
     }
 
-    /** Takes note of how things are now. */
-    void follow(Known known) {
-        long now = known.atMillis();
-        HostBook.Turnover turnover = hosts.follow(known);
-        // A daemon is no news to itself.
-        turnover.come().removeIf(come -> come.name().equals(known.own().name()));
-        tell(now, NewsLog.OK, turnover.come(), " has joined", " have joined");
-        tell(now, NewsLog.OK, turnover.back(), " is back", " are back");
-        tell(now, NewsLog.FAIL, turnover.lost(), " is not reachable", " are not reachable");
-        shares.follow(known);
+    /** Applies a new snapshot. */
+    void update(DaemonSnapshot snapshot) {
+        long now = snapshot.atMillis();
+        HostTable.MembershipChange change = hosts.update(snapshot);
+        // This host's own start is not an event.
+        change.joined().removeIf(joined -> joined.name().equals(snapshot.own().name()));
+        log(now, EventLog.OK, change.joined(), " has joined", " have joined");
+        log(now, EventLog.OK, change.returned(), " is back", " are back");
+        log(now, EventLog.FAIL, change.lost(), " is not reachable", " are not reachable");
+        shares.update(snapshot);
         LinkTable before = links;
-        links = links.followedBy(known.hosts(), hosts);
+        links = links.followedBy(snapshot.hosts(), hosts);
         if (links != before) {
             compare(now, before);
         }
         fast.removeIf(id -> hosts.find(id) == null);
         slowed.removeIf(id -> hosts.find(id) == null);
-        known.own().connections().forEach(connection -> compare(now, connection));
-        news.prune(now);
+        snapshot.own().connections().forEach(connection -> compare(now, connection));
+        events.prune(now);
     }
 
-    private void tell(long now, String level, List<Seen> who, String does, String areDoing) {
-        if (!who.isEmpty()) {
-            List<Integer> ids = who.stream().map(Seen::id).toList();
-            news.add(now, level, names(ids) + (who.size() == 1 ? does : areDoing), ids);
+    private void log(long now, String level, List<HostEntry> subjects, String singular, String plural) {
+        if (!subjects.isEmpty()) {
+            List<Integer> ids = subjects.stream().map(HostEntry::id).toList();
+            events.add(now, level, names(ids) + (subjects.size() == 1 ? singular : plural), ids);
         }
     }
 
-    /** Connections of hosts that were there before, and still are. */
+    /** Logs connection changes between hosts that are present in both tables. */
     private void compare(long now, LinkTable before) {
-        Pairs lost = new Pairs();
-        Pairs back = new Pairs();
+        HostPairGrouper lost = new HostPairGrouper();
+        HostPairGrouper back = new HostPairGrouper();
         before.present().stream()
                 .filter(links.present()::get)
                 .forEach(host -> {
@@ -88,54 +88,54 @@ final class Story {
                                     (before.mutual(host).get(other) ? lost : back)
                                             .add(host, other));
                 });
-        lost.take().forEach(group -> tell(now, NewsLog.WARN, group, "no connection"));
-        back.take().stream()
+        lost.drainGroups().forEach(group -> log(now, EventLog.WARN, group, "no connection"));
+        back.drainGroups().stream()
                 .filter(group -> hosts.find(group.host()).isSettled(now))
-                .forEach(group -> tell(now, NewsLog.OK, group, "a connection"));
+                .forEach(group -> log(now, EventLog.OK, group, "a connection"));
     }
 
-    private void tell(long now, String level, Pairs.Group group, String what) {
+    private void log(long now, String level, HostPairGrouper.Group group, String what) {
         List<Integer> others = group.others().stream().boxed().toList();
         String text = names(List.of(group.host())) + " has " + what + " to " + names(others);
-        news.add(now, level, text, with(group.host(), others));
+        events.add(now, level, text, prepend(group.host(), others));
     }
 
-    /** The way of frames to a neighbour. */
+    /** Logs a change of the datapath to a neighbour. */
     private void compare(long now, MeshStatus.Connection connection) {
         int id = hosts.id(connection.remote());
         if (connection.overlay() == null || id == 0) {
             return;
         }
-        boolean isFast = !connection.overlay().overlay().equals(LinkValues.SLEEVE);
+        boolean isFast = !connection.overlay().overlay().equals(LinkStateBuilder.SLEEVE);
         if (isFast && fast.add(id) && slowed.remove(id)) {
-            news.add(
+            events.add(
                     now,
-                    NewsLog.OK,
+                    EventLog.OK,
                     "frames to " + names(List.of(id)) + " go by the kernel again",
                     List.of(id));
         } else if (!isFast && fast.remove(id)) {
             slowed.add(id);
-            news.add(
+            events.add(
                     now,
-                    NewsLog.WARN,
+                    EventLog.WARN,
                     "frames to " + names(List.of(id)) + " go by sleeve, not by the kernel any more",
                     List.of(id));
         }
     }
 
-    /** One host and others, as findings and news name them. */
-    static List<Integer> with(int host, List<Integer> others) {
+    /** The host list of a finding or event: its subject first, then the other hosts. */
+    static List<Integer> prepend(int host, List<Integer> others) {
         List<Integer> all = new ArrayList<>(List.of(host));
         all.addAll(others);
         return all;
     }
 
-    /** Hosts for people: {@code host1, host2, host3 and 9 more}. */
+    /** Formats hosts for a message: {@code host1, host2, host3 and 9 more}. */
     String names(List<Integer> ids) {
         String named =
                 ids.stream()
                         .limit(NAMED_MAX)
-                        .map(id -> hosts.find(id).shown())
+                        .map(id -> hosts.find(id).displayName())
                         .collect(Collectors.joining(", "));
         return ids.size() <= NAMED_MAX
                 ? named

@@ -10,13 +10,13 @@ import weave.core.policy.Workload;
 import weave.gossip.ipam.IpamStatus;
 
 /** At which hosts pods are, of which a cluster tells: by whom their addresses were handed out. */
-final class Pods {
+final class PodLocator {
     private final NavigableMap<Long, Part> ring = new TreeMap<>();
 
     /** Addresses that one host hands out. */
     private record Part(long size, PeerName host) {}
 
-    Pods(Optional<IpamStatus> addresses) {
+    PodLocator(Optional<IpamStatus> addresses) {
         addresses.ifPresent(status ->
                 status.entries()
                         .forEach(entry ->

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import weave.kernel.link.Link;
 
-class EntranceTest {
+class InterfaceRoleTest {
     private static final int PORT = 6783;
     private static final Link BRIDGE = link(1, "weave", "bridge", 0);
     private static final Link DATAPATH = link(1, "weave", "openvswitch", 2);
@@ -28,16 +28,16 @@ class EntranceTest {
 
         assertEquals(
                 Map.of(
-                        1, Entrance.HOST,
-                        2, Entrance.NONE,
-                        3, Entrance.OTHER_HOSTS,
-                        4, Entrance.UPCALL,
-                        5, Entrance.OTHER_HOSTS,
-                        6, Entrance.OTHER_HOSTS,
-                        7, Entrance.PORT,
-                        8, Entrance.NONE,
-                        9, Entrance.NONE),
-                Entrance.of(links, "weave", PORT));
+                        1, InterfaceRole.HOST,
+                        2, InterfaceRole.NONE,
+                        3, InterfaceRole.OTHER_HOSTS,
+                        4, InterfaceRole.UPCALL,
+                        5, InterfaceRole.OTHER_HOSTS,
+                        6, InterfaceRole.OTHER_HOSTS,
+                        7, InterfaceRole.PORT,
+                        8, InterfaceRole.NONE,
+                        9, InterfaceRole.NONE),
+                InterfaceRole.of(links, "weave", PORT));
     }
 
     /** Its tunnel shows what comes to the bridge by the pair. */
@@ -53,12 +53,12 @@ class EntranceTest {
 
         assertEquals(
                 Map.of(
-                        1, Entrance.HOST,
-                        2, Entrance.NONE,
-                        3, Entrance.OTHER_HOSTS,
-                        4, Entrance.NONE,
-                        5, Entrance.NONE),
-                Entrance.of(links, "weave", PORT));
+                        1, InterfaceRole.HOST,
+                        2, InterfaceRole.NONE,
+                        3, InterfaceRole.OTHER_HOSTS,
+                        4, InterfaceRole.NONE,
+                        5, InterfaceRole.NONE),
+                InterfaceRole.of(links, "weave", PORT));
     }
 
     @Test
@@ -72,11 +72,11 @@ class EntranceTest {
 
         assertEquals(
                 Map.of(
-                        1, Entrance.HOST,
-                        2, Entrance.NONE,
-                        3, Entrance.PORT,
-                        4, Entrance.OTHER_HOSTS),
-                Entrance.of(links, "weave", PORT));
+                        1, InterfaceRole.HOST,
+                        2, InterfaceRole.NONE,
+                        3, InterfaceRole.PORT,
+                        4, InterfaceRole.OTHER_HOSTS),
+                InterfaceRole.of(links, "weave", PORT));
     }
 
     private static Link link(int index, String name, String kind, int master) {

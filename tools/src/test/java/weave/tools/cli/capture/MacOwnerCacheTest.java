@@ -8,16 +8,16 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class DirectoryTest {
-    private static final Directory.Owner OWNER =
-            new Directory.Owner("02:00:00:00:00:01", new Sender("one", ""));
+class MacOwnerCacheTest {
+    private static final MacOwnerCache.Owner OWNER =
+            new MacOwnerCache.Owner("02:00:00:00:00:01", new SenderLabel("one", ""));
 
-    private final Map<Long, Directory.Owner> known = new HashMap<>(Map.of(1L, OWNER));
+    private final Map<Long, MacOwnerCache.Owner> known = new HashMap<>(Map.of(1L, OWNER));
     private int asked;
 
     @Test
     void shouldAskOnceForManyFramesOfOneWhomNobodyKnows() {
-        Directory directory = new Directory(this::ask);
+        MacOwnerCache directory = new MacOwnerCache(this::ask);
 
         for (int i = 0; i < 1000; i++) {
             assertEquals(OWNER, directory.require(1));
@@ -29,15 +29,15 @@ class DirectoryTest {
 
     @Test
     void shouldGoOnWithoutNamesWhenTheDaemonIsAway() {
-        Directory directory =
-                new Directory(() -> {
+        MacOwnerCache directory =
+                new MacOwnerCache(() -> {
                     throw new IOException("nobody answers");
                 });
 
         assertNull(directory.find(1));
     }
 
-    private Map<Long, Directory.Owner> ask() {
+    private Map<Long, MacOwnerCache.Owner> ask() {
         asked++;
         return known;
     }

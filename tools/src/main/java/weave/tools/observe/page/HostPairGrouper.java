@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Pairs of hosts, told in few lines: a host that is in many of them is named with all the others,
- * as the reason is most likely there.
+ * Condenses pairs of hosts into few messages: a host that occurs in many pairs is grouped with all
+ * of its partners, since it is the likely cause.
  */
-final class Pairs {
-    /** More lines than anybody reads. */
+final class HostPairGrouper {
+    /** Further groups are dropped; the list would be too long to read. */
     private static final int GROUPS_MAX = 50;
 
     private final Map<Integer, BitSet> others = new TreeMap<>();
 
-    /** One host, and those with whom it makes pairs. */
+    /** A host and the hosts that it is paired with. */
     record Group(int host, BitSet others) {
         boolean isPair() {
             return others.cardinality() == 1;
@@ -28,8 +28,8 @@ final class Pairs {
         others.computeIfAbsent(other, _ -> new BitSet()).set(one);
     }
 
-    /** The largest first. Takes the pairs out. */
-    List<Group> take() {
+    /** Returns the groups, largest first, and removes all pairs. */
+    List<Group> drainGroups() {
         List<Group> groups = new ArrayList<>();
         while (!others.isEmpty() && groups.size() < GROUPS_MAX) {
             int most = 0;
@@ -47,8 +47,8 @@ final class Pairs {
     }
 
     private BitSet remove(int host) {
-        BitSet its = others.remove(host);
-        its.stream()
+        BitSet partners = others.remove(host);
+        partners.stream()
                 .forEach(other ->
                         others.computeIfPresent(
                                 other,
@@ -56,6 +56,6 @@ final class Pairs {
                                     left.clear(host);
                                     return left.isEmpty() ? null : left;
                                 }));
-        return its;
+        return partners;
     }
 }

@@ -5,32 +5,32 @@ import java.util.List;
 import weave.core.peer.PeerName;
 
 /**
- * Somebody on this host's switch, as the daemon lists them.
+ * A container on this host's switch, as listed by {@code weave ps}.
  *
  * @param mac 48 bits
- * @param addresses with their prefix lengths
+ * @param addresses in CIDR notation
  */
-public record Attached(String ident, long mac, List<String> addresses) {
-    /** Reads lines of {@code weave ps}: ident, MAC and addresses, with blanks between. */
-    public static List<Attached> parse(String list) {
+public record AttachedContainer(String ident, long mac, List<String> addresses) {
+    /** Parses the output of {@code weave ps}: ID, MAC and addresses, separated by spaces. */
+    public static List<AttachedContainer> parse(String list) {
         return list.lines()
                 .map(line -> line.split(" "))
                 .filter(words -> words.length > 1)
                 .map(words ->
-                        new Attached(
+                        new AttachedContainer(
                                 words[0],
                                 PeerName.parse(words[1]).value(),
                                 Arrays.asList(words).subList(2, words.length)))
                 .toList();
     }
 
-    /** Whether it has an IP address, with or without prefix length. */
+    /** Whether it has this IP address, given with or without a prefix length. */
     public boolean has(String address) {
         return addresses.stream()
                 .anyMatch(own -> own.equals(address) || own.startsWith(address + "/"));
     }
 
-    Sender sender() {
-        return new Sender(ident, String.join(" ", addresses));
+    SenderLabel sender() {
+        return new SenderLabel(ident, String.join(" ", addresses));
     }
 }

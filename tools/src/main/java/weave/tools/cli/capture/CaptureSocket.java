@@ -26,18 +26,18 @@ import weave.linux.socket.TpacketAuxdata;
 import weave.linux.socket.TpacketStats;
 
 /**
- * Hears the frames of all interfaces that a filter lets through, with the kernel's time. It is
- * bound to none of them: where somebody listens at a container's port, the fast datapath would no
- * longer pass it by. One thread.
+ * A packet socket that receives, with kernel timestamps, the frames of all interfaces that pass a
+ * filter. It is not bound to an interface, because a listener on a container's port would disable
+ * the fast datapath's bypass of that port. Not thread-safe.
  */
-final class PacketTap implements AutoCloseable {
-    private static final String OPERATION = "listen to frames";
+final class CaptureSocket implements AutoCloseable {
+    private static final String OPERATION = "open the capture socket";
     private static final int SLOTS = 32;
 
-    /** For super-frames, which the kernel cuts later. */
+    /** Large enough for GSO frames, which the kernel segments later. */
     private static final int SLOT_LENGTH = 1 << 17;
 
-    /** For bursts: some hundred thousand small frames. */
+    /** Absorbs a burst of some hundred thousand small frames. */
     private static final int BUFFER_LENGTH = 64 << 20;
 
     private static final long TIME_LENGTH = 2 * Long.BYTES;
@@ -58,10 +58,10 @@ final class PacketTap implements AutoCloseable {
     private long lost;
 
     /**
-     * @throws LinuxException if the kernel refuses
+     * @throws LinuxException if the socket cannot be opened or configured
      */
-    PacketTap(LinkFilter filter) {
-        // Of no protocol until bound, or frames would come before there is a filter.
+    CaptureSocket(InterfaceFilter filter) {
+        // Protocol 0 until bind, so that no frame arrives before the filter is attached.
         int type = SocketConstants.SOCK_RAW | SocketConstants.SOCK_CLOEXEC;
         file =
                 new FileDescriptor(
@@ -106,17 +106,17 @@ final class PacketTap implements AutoCloseable {
     }
 
     /**
-     * Hands over the frames that are there, in the order in which the kernel had them; if there are
-     * none, waits for some.
+     * Passes the queued frames to the consumer in the order received, waiting up to the timeout if
+     * there are none.
      *
-     * @return how many there were
+     * @return the number of frames received
      */
-    int receive(Consumer<Frame> taker, int patienceMillis) {
+    int receive(Consumer<CapturedFrame> consumer, int timeoutMillis) {
         for (int i = 0; i < SLOTS; i++) {
             Msghdr.msg_namelen(messages, header(i), (int) SockaddrLl.SIZE);
             Msghdr.msg_controllen(messages, header(i), CONTROL_SPACE);
         }
-        if (Polling.poll(state, waiting.address(), 1, patienceMillis) <= 0) {
+        if (Polling.poll(state, waiting.address(), 1, timeoutMillis) <= 0) {
             return 0;
         }
         int count =
@@ -128,18 +128,18 @@ final class PacketTap implements AutoCloseable {
                         SocketConstants.MSG_DONTWAIT,
                         0);
         for (int i = 0; i < count; i++) {
-            if (Mmsghdr.msg_len(messages, i * Mmsghdr.SIZE) >= Frame.HEADER_LENGTH) {
-                taker.accept(frame(i));
+            if (Mmsghdr.msg_len(messages, i * Mmsghdr.SIZE) >= CapturedFrame.HEADER_LENGTH) {
+                consumer.accept(frame(i));
             }
         }
         return Math.max(count, 0);
     }
 
-    private Frame frame(int slot) {
-        int there = Mmsghdr.msg_len(messages, slot * Mmsghdr.SIZE);
-        MemorySegment content = frames.asSlice((long) slot * SLOT_LENGTH, there);
+    private CapturedFrame frame(int slot) {
+        int captured = Mmsghdr.msg_len(messages, slot * Mmsghdr.SIZE);
+        MemorySegment content = frames.asSlice((long) slot * SLOT_LENGTH, captured);
         byte[] bytes = content.toArray(JAVA_BYTE);
-        int length = there;
+        int length = captured;
         long nanos = 0;
         long at = slot * CONTROL_SPACE;
         long end = at + Msghdr.msg_controllen(messages, header(slot));
@@ -163,10 +163,10 @@ final class PacketTap implements AutoCloseable {
         long address = slot * SockaddrLl.SIZE;
         boolean isSent =
                 SockaddrLl.sll_pkttype(addresses, address) == PacketConstants.PACKET_OUTGOING;
-        return new Frame(nanos, SockaddrLl.sll_ifindex(addresses, address), isSent, bytes, length);
+        return new CapturedFrame(nanos, SockaddrLl.sll_ifindex(addresses, address), isSent, bytes, length);
     }
 
-    /** The kernel keeps VLAN tags beside frames; here it goes back to its place. */
+    /** Reinserts the VLAN tag, which the kernel passes as metadata. */
     private byte[] tagged(byte[] bytes, long data) {
         byte[] whole = new byte[bytes.length + TAG_LENGTH];
         short type = TpacketAuxdata.tp_vlan_tpid(controls, data);
@@ -181,7 +181,7 @@ final class PacketTap implements AutoCloseable {
         return whole;
     }
 
-    /** How many frames there was no room for, since this was opened. */
+    /** The number of frames dropped for lack of buffer space since the socket was opened. */
     long lost() {
         MemorySegment counters = arena.allocate(TpacketStats.LAYOUT);
         MemorySegment length = arena.allocate(JAVA_INT);

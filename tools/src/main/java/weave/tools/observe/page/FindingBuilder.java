@@ -12,15 +12,15 @@ import weave.core.peer.PeerName;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.FindingReport;
 import weave.tools.daemon.findings.Reasons;
-import weave.tools.observe.page.HostBook.Seen;
+import weave.tools.observe.page.HostTable.HostEntry;
 
 /**
- * The page's findings: the daemon's list, and what the link tables show of the paths between other
- * hosts. For one thread at a time.
+ * Builds the page's findings: the daemon's list, plus the faults between other hosts that the link
+ * table shows. Not thread-safe.
  */
-final class Findings {
-    /** What mends itself sooner is not worth a word. */
-    private static final long RIPE_MILLIS = TimeUnit.SECONDS.toMillis(2);
+final class FindingBuilder {
+    /** A fault that clears sooner than this is not shown. */
+    private static final long DEBOUNCE_MILLIS = TimeUnit.SECONDS.toMillis(2);
 
     /** The page rates the whole mesh, in which a lost host is a fault and not just a warning. */
     private static final String LOST_LEVEL = "fail";
@@ -28,34 +28,34 @@ final class Findings {
     private static final Set<String> OF_WHOLE_SERVICE =
             Set.of(Reasons.NOT_READY, Reasons.SERVICE_TROUBLE, Reasons.UPLINK_LOSS);
 
-    private final Story story;
+    private final MeshHistory history;
 
-    /** Since when things are wrong, by the keys of findings. */
-    private Map<String, Long> begun = new HashMap<>();
+    /** When each current finding was first seen, by key. */
+    private Map<String, Long> firstSeen = new HashMap<>();
 
-    private Map<String, Long> begunBefore = Map.of();
-    private Map<String, Values.Finding> latest = new TreeMap<>();
-    private Known known;
+    private Map<String, Long> previousFirstSeen = Map.of();
+    private Map<String, PageJson.Finding> latest = new TreeMap<>();
+    private DaemonSnapshot snapshot;
 
-    Findings(Story story) {
-        this.story = story;
+    FindingBuilder(MeshHistory history) {
+        this.history = history;
     }
 
-    Map<String, Values.Finding> follow(Known now) {
-        known = now;
+    Map<String, PageJson.Finding> update(DaemonSnapshot now) {
+        snapshot = now;
         latest = new TreeMap<>();
-        begunBefore = begun;
-        begun = new HashMap<>();
+        previousFirstSeen = firstSeen;
+        firstSeen = new HashMap<>();
         int self = id(now.own().name());
-        BitSet told = new BitSet();
+        BitSet covered = new BitSet();
         List<FindingReport> lost = new ArrayList<>();
         for (FindingReport finding : now.findings()) {
             switch (finding.area()) {
                 case FindingReport.HOST -> lost.add(finding);
                 case FindingReport.CONNECTION -> {
-                    Seen other = peer(finding);
+                    HostEntry other = peer(finding);
                     if (other != null) {
-                        told.set(other.id());
+                        covered.set(other.id());
                     }
                     add(
                             "connection/" + finding.connections().getFirst(),
@@ -70,8 +70,8 @@ final class Findings {
             }
         }
         lostHosts(lost);
-        unreached();
-        links(told);
+        unreachableHosts();
+        links(covered);
         return latest;
     }
 
@@ -83,36 +83,36 @@ final class Findings {
     }
 
     private int id(PeerName host) {
-        return story.hosts().id(host);
+        return history.hosts().id(host);
     }
 
-    /** The other host that a finding concerns; {@code null} if the page does not know it. */
-    private Seen peer(FindingReport finding) {
-        return finding.peer().isEmpty() ? null : story.hosts().find(PeerName.parse(finding.peer()));
+    /** The remote host that a finding concerns; {@code null} if it is not in the host table. */
+    private HostEntry peer(FindingReport finding) {
+        return finding.peer().isEmpty() ? null : history.hosts().find(PeerName.parse(finding.peer()));
     }
 
-    /** Takes note of it, and tells of it if it lasts. */
+    /** Records a finding, and publishes it once it has persisted for {@link #DEBOUNCE_MILLIS}. */
     private void add(String key, FindingReport finding, List<Integer> hosts) {
         long since = since(key);
-        if (known.atMillis() - since >= RIPE_MILLIS) {
+        if (snapshot.atMillis() - since >= DEBOUNCE_MILLIS) {
             latest.put(key, value(finding, finding.severity(), since, hosts));
         }
     }
 
-    /** The same for a finding of the page's own, whose subject is a kind of object. */
+    /** Records a finding that the page derived itself; its subject is a kind of object. */
     private void add(String key, Finding finding, List<Integer> hosts) {
         add(key, FindingReport.of(finding.subject(), finding), hosts);
     }
 
     private long since(String key) {
-        long since = begunBefore.getOrDefault(key, known.atMillis());
-        begun.put(key, since);
+        long since = previousFirstSeen.getOrDefault(key, snapshot.atMillis());
+        firstSeen.put(key, since);
         return since;
     }
 
-    private static Values.Finding value(
+    private static PageJson.Finding value(
             FindingReport finding, String level, long since, List<Integer> hosts) {
-        return new Values.Finding(
+        return new PageJson.Finding(
                 finding.reason(),
                 level,
                 finding.area(),
@@ -124,13 +124,13 @@ final class Findings {
     }
 
     /**
-     * Hosts that were lost at once are shown as one finding: the cause is most likely the same. So
-     * are those that only the ring names, which the page has never seen or has forgotten.
+     * Hosts that were lost at the same time become one finding, since they probably share a cause.
+     * The same applies to hosts that appear only in the ring and not in the host table.
      */
     private void lostHosts(List<FindingReport> lost) {
         Map<Long, List<FindingReport>> byTime = new HashMap<>();
         for (FindingReport finding : lost) {
-            Seen host = peer(finding);
+            HostEntry host = peer(finding);
             long gone = host == null ? 0 : host.gone();
             byTime.computeIfAbsent(gone, _ -> new ArrayList<>()).add(finding);
         }
@@ -157,67 +157,67 @@ final class Findings {
                         : Finding.warn(
                                 reason,
                                 "hosts",
-                                story.names(ids) + " are not reachable",
+                                history.names(ids) + " are not reachable",
                                 "do the hosts run, and is the network between them and these"
                                         + " whole?"));
     }
 
-    /** Hosts that gossip reaches, and frames do not. */
-    private void unreached() {
-        int self = id(known.own().name());
-        BitSet reached = story.links().reachedFrom(self);
+    /** Reports hosts that gossip reaches but frames do not. */
+    private void unreachableHosts() {
+        int self = id(snapshot.own().name());
+        BitSet reached = history.links().reachedFrom(self);
         List<Integer> cut =
-                story.hosts().all().stream()
-                        .filter(host -> host.isSettled(known.atMillis()))
-                        .map(Seen::id)
+                history.hosts().all().stream()
+                        .filter(host -> host.isSettled(snapshot.atMillis()))
+                        .map(HostEntry::id)
                         .filter(host -> !reached.get(host))
                         .toList();
-        if (!cut.isEmpty() && story.hosts().find(self).isSettled(known.atMillis())) {
+        if (!cut.isEmpty() && history.hosts().find(self).isSettled(snapshot.atMillis())) {
             add(
                     "cut",
                     Finding.fail(
                             "NoDataPath",
                             "frames",
-                            "find no way from here to " + story.names(cut),
+                            "find no way from here to " + history.names(cut),
                             "weave trace says which connections it would take"),
                     cut);
         }
     }
 
     /**
-     * Connections between two hosts that do not carry frames.
+     * Reports pairs of hosts whose connection does not carry frames.
      *
-     * @param told those to whom this host's own are told of already
+     * @param covered the hosts whose connection to this one already has a finding
      */
-    private void links(BitSet told) {
-        Pairs missing = new Pairs();
-        LinkTable links = story.links();
-        int self = id(known.own().name());
-        BitSet judgedHosts = new BitSet();
-        story.hosts().all().stream()
-                .filter(host -> host.isSettled(known.atMillis()))
-                .filter(host -> !LinkValues.isLimited(known.own(), links, host.id()))
-                .forEach(host -> judgedHosts.set(host.id()));
-        judgedHosts.stream()
+    private void links(BitSet covered) {
+        HostPairGrouper missing = new HostPairGrouper();
+        LinkTable links = history.links();
+        int self = id(snapshot.own().name());
+        BitSet checkedHosts = new BitSet();
+        history.hosts().all().stream()
+                .filter(host -> host.isSettled(snapshot.atMillis()))
+                .filter(host -> !LinkStateBuilder.isLimited(snapshot.own(), links, host.id()))
+                .forEach(host -> checkedHosts.set(host.id()));
+        checkedHosts.stream()
                 .forEach(host -> {
-                    BitSet lacking = (BitSet) judgedHosts.clone();
+                    BitSet lacking = (BitSet) checkedHosts.clone();
                     lacking.andNot(links.mutual(host));
                     lacking.clear(0, host + 1);
                     lacking.stream()
-                            .filter(other -> host != self || !told.get(other))
-                            .filter(other -> other != self || !told.get(host))
+                            .filter(other -> host != self || !covered.get(other))
+                            .filter(other -> other != self || !covered.get(host))
                             .forEach(other -> missing.add(host, other));
                 });
-        for (Pairs.Group group : missing.take()) {
+        for (HostPairGrouper.Group group : missing.drainGroups()) {
             List<Integer> others = group.others().stream().boxed().toList();
             String key = group.host() + (group.isPair() ? "-" + others.getFirst() : "");
-            add("link/" + key, finding(group, others), Story.with(group.host(), others));
+            add("link/" + key, finding(group, others), MeshHistory.prepend(group.host(), others));
         }
     }
 
-    private Finding finding(Pairs.Group group, List<Integer> others) {
-        String host = story.names(List.of(group.host()));
-        String rest = story.names(others);
+    private Finding finding(HostPairGrouper.Group group, List<Integer> others) {
+        String host = history.names(List.of(group.host()));
+        String rest = history.names(others);
         if (!group.isPair()) {
             return Finding.warn(
                     "LinkMissing",
@@ -226,8 +226,8 @@ final class Findings {
                     "let TCP and UDP of the mesh's ports through between the hosts, both ways");
         }
         int other = others.getFirst();
-        boolean there = story.links().told(group.host()).get(other);
-        boolean back = story.links().told(other).get(group.host());
+        boolean there = history.links().reported(group.host()).get(other);
+        boolean back = history.links().reported(other).get(group.host());
         if (there && back) {
             return Finding.warn(
                     "LinkPending",

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The values of the state, with the names that the page knows them by. A field that has its usual
- * value, such as false or an empty list, is left out. Hosts are meant by their numbers.
+ * The JSON values of the page's state; the component names are the released keys. Fields with a
+ * default value, such as false or an empty list, are omitted. Hosts are referred to by ID.
  */
-final class Values {
+final class PageJson {
     private static final ObjectMapper MAPPER =
             JsonMapper.builder()
                     .defaultPropertyInclusion(
@@ -20,7 +20,7 @@ final class Values {
                                     JsonInclude.Include.NON_DEFAULT, JsonInclude.Include.ALWAYS))
                     .build();
 
-    private Values() {}
+    private PageJson() {}
 
     static String json(Object value) {
         try {
@@ -30,7 +30,7 @@ final class Values {
         }
     }
 
-    /** This host. */
+    /** The host that serves the page. */
     record Self(
             String host,
             String version,
@@ -44,20 +44,20 @@ final class Values {
     /**
      * A host.
      *
-     * @param id never that of another host, as long as the daemon runs
-     * @param weaved whether it has what only weaved has
-     * @param gone when it was lost; 0 if it is there
-     * @param addresses its share of the range, in percent
+     * @param id not reused while the daemon runs
+     * @param weaved whether it runs weaved rather than Weave Net
+     * @param gone when it was lost; 0 while it is present
+     * @param addresses its share of the allocation range, in percent
      */
     record Host(int id, String name, boolean weaved, long since, long gone, double addresses) {}
 
     /**
-     * Where a host's connections are not as usual.
+     * A host's abnormal connections.
      *
-     * @param only to whom it is connected, where that is shorter than {@code missing}
-     * @param why by number
+     * @param only the connected hosts, sent instead of {@code missing} when that list is longer
+     * @param why the reason for a connection's state, by host ID
      * @param partial whether only {@code missing} and {@code pending} are known
-     * @param limited whether it is to have fewer connections than others
+     * @param limited whether it is expected to have fewer connections than a full mesh
      */
     record Links(
             List<Integer> missing,
@@ -69,7 +69,7 @@ final class Values {
             boolean partial,
             boolean limited) {}
 
-    /** A container, or the host's own addresses. */
+    /** A container, or the addresses exposed on the host. */
     record Container(
             String name,
             String namespace,
@@ -77,7 +77,7 @@ final class Values {
             List<String> names,
             @JsonProperty("host") boolean isHost) {}
 
-    /** Something that is wrong. */
+    /** A fault, warning or advisory. */
     record Finding(
             String reason,
             String level,
@@ -88,12 +88,12 @@ final class Values {
             List<Integer> hosts,
             boolean advisory) {}
 
-    /** Something that has changed. */
+    /** An entry of the event log. */
     record News(long at, String text, String level, List<Integer> hosts) {}
 
-    /** What a reader gets first. */
+    /** The first event of a stream: the complete state. */
     record State(String build, long at, Map<String, Object> set) {}
 
-    /** What has changed since. */
+    /** Every later event: the keys set and deleted since the previous one. */
     record Change(long at, @JsonInclude Map<String, Object> set, @JsonInclude List<String> del) {}
 }

@@ -15,18 +15,18 @@ import weave.gossip.topology.Connections;
 import weave.tools.daemon.findings.FindingReport;
 
 /**
- * What the daemon knows at one moment. It is gathered on the control loop, so most of it are
- * references to what never changes; whoever shows it does the work.
+ * The daemon's state at one instant. It is collected on the control loop, so it consists mostly of
+ * references to immutable data; the page's thread does the processing.
  *
- * @param atMillis since 1970
- * @param hosts those of the topology, this one too, ascending by name
- * @param own connections and targets of this host; without peers and routes
- * @param links what hosts tell of theirs: this one, and others if somebody looks
- * @param findings the daemon's list
- * @param addresses how they are shared; empty if nobody hands them out
- * @param stock empty if only the mesh was asked for
+ * @param atMillis milliseconds since the epoch
+ * @param hosts the peers in the topology, including this one, sorted by name
+ * @param own this host's connections and targets, without peers and routes
+ * @param links link reports: this host's, and those of other hosts while a client is connected
+ * @param findings the daemon's findings
+ * @param addresses the division of the allocation range; empty if IPAM is off
+ * @param inventory empty if only the mesh state was requested
  */
-public record Known(
+public record DaemonSnapshot(
         long atMillis,
         boolean isReady,
         List<Host> hosts,
@@ -34,17 +34,17 @@ public record Known(
         Map<PeerName, LinkExchange.Heard> links,
         List<FindingReport> findings,
         Optional<IpamStatus> addresses,
-        Optional<Stock> stock) {
-    public Known {
+        Optional<Inventory> inventory) {
+    public DaemonSnapshot {
         hosts = List.copyOf(hosts);
         links = Map.copyOf(links);
         findings = List.copyOf(findings);
     }
 
     /**
-     * A host as it tells of itself.
+     * A peer as it advertises itself in the topology.
      *
-     * @param connections as it sees them
+     * @param connections the connections that it reports
      */
     public record Host(PeerName name, String nickName, Connections connections) {}
 
@@ -56,7 +56,7 @@ public record Known(
      * @param names everybody's, in no order, deleted ones too
      * @param cluster whom network policies speak of, pods of all hosts among them
      */
-    public record Stock(
+    public record Inventory(
             Map<PeerName, List<Entry>> containers,
             List<Resident> here,
             List<NameEntry> names,
