@@ -23,7 +23,7 @@ public final class ProcessMetrics implements MetricGroup {
     private static final Path SELF = Path.of("/proc/self");
 
     private static final Series INFO =
-            Series.gauge("weave_build_info", "Always 1; tells the version.", "version");
+            Series.gauge("weave_build_info", "Always 1; the label gives the version.", "version");
     private static final Series CPU =
             Series.counter(
                     "process_cpu_seconds_total", "User and system CPU time spent, in seconds.");

@@ -20,7 +20,7 @@ public final class DataplaneMetrics implements MetricGroup {
             Series.counter(
                     PREFIX + "drops_total", "Frames and datagrams dropped, by reason.", "reason");
     private static final Series MACS =
-            Series.gauge(PREFIX + "mac_addresses", "MAC addresses known at this moment.");
+            Series.gauge(PREFIX + "mac_addresses", "MAC addresses currently learned.");
 
     private final Map<DataplaneCounter, Series> counters = new EnumMap<>(DataplaneCounter.class);
     private final Supplier<DataplaneStatus> dataplane;

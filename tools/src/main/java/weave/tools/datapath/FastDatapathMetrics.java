@@ -10,13 +10,11 @@ import weave.tools.support.metrics.Series;
 /** What the kernel carries without user space. */
 public final class FastDatapathMetrics implements MetricGroup {
     private static final Series FLOWS =
-            Series.gauge(
-                    "weave_flows",
-                    "Flows, or MAC addresses, by which the kernel forwards without user space.");
+            Series.gauge("weave_flows", "Flows or MAC entries in the kernel datapath.");
     private static final Series TROUBLES =
             Series.gauge(
                     "weave_fastdp_refusals",
-                    "What the kernel has refused of the fast datapath, or was lost there.");
+                    "Problems that the kernel datapath reports: refused operations and losses.");
 
     private final Supplier<KernelDatapathStatus> kernel;
 

@@ -11,15 +11,15 @@ import weave.tools.support.metrics.Series;
 /** Names, and the questions about them. */
 public final class DnsMetrics implements MetricGroup {
     private static final Series OWN =
-            Series.gauge("weave_dns_entries", "Live names that were registered on this host.");
+            Series.gauge("weave_dns_entries", "Live DNS entries registered on this host.");
     private static final Series ALL =
-            Series.gauge("weave_dns_names", "Live names of all hosts, those of this one included.");
+            Series.gauge("weave_dns_names", "Live DNS entries of all hosts, including this one.");
     private static final Series QUERIES =
             Series.counter(
                     "weave_dns_queries_total",
-                    "Queries: answered here (`local`), by a server upstream (`upstream`) or by"
-                            + " none of them (`failed`), those of strangers (`refused`), and what"
-                            + " was no query (`ignored`).",
+                    "DNS queries by outcome: answered by this host (`local`) or upstream"
+                        + " (`upstream`), unanswered (`failed`), from clients that are not allowed"
+                        + " (`refused`), or not a query (`ignored`).",
                     "outcome");
 
     private final IntSupplier own;
@@ -37,7 +37,7 @@ public final class DnsMetrics implements MetricGroup {
 
     @Override
     public String title() {
-        return "Names";
+        return "DNS";
     }
 
     @Override

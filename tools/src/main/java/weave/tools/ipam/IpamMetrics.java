@@ -17,26 +17,23 @@ public final class IpamMetrics implements MetricGroup {
     private static final Series IPS =
             Series.gauge("weave_ips", "Addresses in use on this host.", "state");
     private static final Series MAX_IPS =
-            Series.gauge("weave_max_ips", "Addresses of the whole range.");
+            Series.gauge("weave_max_ips", "Size of the allocation range.");
     private static final Series UNREACHABLE =
-            Series.gauge(
-                    "weave_ipam_unreachable_count",
-                    "Peers that own addresses and are not in the mesh.");
+            Series.gauge("weave_ipam_unreachable_count", "Unreachable peers that own addresses.");
     private static final Series UNREACHABLE_PERCENTAGE =
             Series.gauge(
                     "weave_ipam_unreachable_percentage",
-                    "Share of the range that peers own that are not in the mesh.");
+                    "Percentage of the range owned by unreachable peers.");
     private static final Series PENDING_ALLOCATES =
-            Series.gauge("weave_ipam_pending_allocates", "Who waits for an address, whichever.");
+            Series.gauge("weave_ipam_pending_allocates", "Pending requests for any address.");
     private static final Series PENDING_CLAIMS =
-            Series.gauge("weave_ipam_pending_claims", "Who waits for a certain address.");
+            Series.gauge("weave_ipam_pending_claims", "Pending requests for a specific address.");
     private static final Series OWNED =
-            Series.gauge("weave_ipam_owned_ips", "Addresses that are this host's to hand out.");
+            Series.gauge("weave_ipam_owned_ips", "Addresses in the ranges that this host owns.");
     private static final Series ENTRIES =
-            Series.gauge("weave_ipam_ring_entries", "Parts that the range is cut into.");
+            Series.gauge("weave_ipam_ring_entries", "Entries in the IPAM ring.");
     private static final Series CONFLICTS =
-            Series.gauge(
-                    "weave_ipam_conflicts", "Peers that contradict this one about who owns what.");
+            Series.gauge("weave_ipam_conflicts", "Peers whose ring conflicts with this host's.");
 
     private final PeerName self;
     private final Supplier<IpamStatus> ipam;

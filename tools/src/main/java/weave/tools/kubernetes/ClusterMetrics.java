@@ -13,7 +13,7 @@ public final class ClusterMetrics implements MetricGroup {
     private static final Series UP =
             Series.gauge(
                     "weave_kubernetes_api_up",
-                    "Whether the API server answers: 1, or 0 while the last list of nodes counts.");
+                    "1 if the API server responds; 0 while the last known node list is used.");
 
     private final Supplier<Numbers> numbers;
 

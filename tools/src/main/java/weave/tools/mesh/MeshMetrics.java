@@ -23,18 +23,18 @@ public final class MeshMetrics implements MetricGroup {
                     "type",
                     "encryption");
     private static final Series TERMINATIONS =
-            Series.counter("weave_connection_terminations_total", "Connections that have ended.");
+            Series.counter("weave_connection_terminations_total", "Peer connections terminated.");
     private static final Series PEERS =
             Series.gauge("weave_peers", "Peers in the topology, this one included.");
     private static final Series RTT =
             Series.gauge(
                     "weave_connection_rtt_seconds",
-                    "Smoothed round-trip time of the connection's TCP part.",
+                    "Smoothed round-trip time of the TCP control connection.",
                     OF_CONNECTION);
     private static final Series MTU =
             Series.gauge(
                     "weave_connection_mtu_bytes",
-                    "Largest inner IP packet that the connection carries whole.",
+                    "Largest inner IP packet that the connection carries unfragmented.",
                     OF_CONNECTION);
     private static final Series SENT =
             Series.counter(

@@ -13,20 +13,19 @@ public final class PolicyMetrics implements MetricGroup {
     private static final Series BLOCKED =
             Series.counter(
                     "weavenpc_blocked_connections_total",
-                    "Packets that policy has kept from passing, by the port that they were for; 0"
-                            + " stands for the rest.",
+                    "Packets blocked by network policy, by destination port; 0 stands for all other"
+                            + " ports.",
                     "protocol",
                     "dport");
     private static final Series ERRORS =
             Series.gauge(
                     "weavenpc_policy_enforcement_errors",
-                    "Whether policies are not in force as wished: 1, else 0.");
+                    "1 if the configured policies are not fully enforced, else 0.");
     private static final Series POLICIES =
-            Series.gauge("weave_policies", "Network policies that are in force.");
+            Series.gauge("weave_policies", "Network policies enforced.");
     private static final Series APPLIED =
             Series.gauge(
-                    "weave_policy_apply_seconds",
-                    "How long it took to bring the last change into force.");
+                    "weave_policy_apply_seconds", "Time taken to apply the last policy change.");
 
     private final Supplier<Numbers> numbers;
 

@@ -18,29 +18,30 @@ public final class ContainerMetrics implements MetricGroup {
     private static final Series INFO =
             Series.gauge(
                     "weave_container_info",
-                    "Always 1; tells the addresses that a container has.",
+                    "Always 1; the labels give the container's addresses.",
                     "container",
                     "interface",
                     "address");
     private static final Series RECEIVED_BYTES =
             Series.counter(
                     "weave_container_received_bytes_total",
-                    "Bytes that a container has received by its interface on the switch.",
+                    "Bytes received on the container's overlay interface.",
                     WHOSE);
     private static final Series RECEIVED_PACKETS =
             Series.counter(
                     "weave_container_received_packets_total",
-                    "Packets among them; a super-frame counts as one.",
+                    "Packets received on the container's overlay interface; a GSO frame counts as"
+                            + " one.",
                     WHOSE);
     private static final Series SENT_BYTES =
             Series.counter(
                     "weave_container_sent_bytes_total",
-                    "Bytes that a container has sent by its interface on the switch.",
+                    "Bytes sent on the container's overlay interface.",
                     WHOSE);
     private static final Series SENT_PACKETS =
             Series.counter(
                     "weave_container_sent_packets_total",
-                    "Packets among them; a super-frame counts as one.",
+                    "Packets sent on the container's overlay interface; a GSO frame counts as one.",
                     WHOSE);
 
     private final Supplier<List<Roster.Talker>> containers;

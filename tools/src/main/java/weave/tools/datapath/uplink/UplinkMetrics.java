@@ -14,37 +14,32 @@ public final class UplinkMetrics implements MetricGroup {
     private static final Series DEPARTURES =
             Series.counter(
                     PREFIX + "departures_total",
-                    "Datagrams sent, by way: `frame` past the kernel, all others by its sockets.",
+                    "Datagrams sent: `frame` by AF_XDP, all other values by the UDP sockets.",
                     "way");
     private static final Series ARRIVALS =
             Series.counter(
                     PREFIX + "arrivals_total",
-                    "Frames received past the kernel, by outcome: all but `datagram` and"
+                    "Frames received by AF_XDP, by outcome: all but `datagram` and"
                             + " `datagram_without_checksum` are dropped.",
                     "outcome");
     private static final Series PACKETS =
             Series.counter(
                     PREFIX + "packets_total",
-                    "Packets that the XDP program saw, by outcome: all but `redirected` are the"
-                            + " kernel's.",
+                    "Packets seen by the XDP program, by outcome: all but `redirected` are passed"
+                            + " to the kernel.",
                     "outcome");
     private static final Series RECEIVED =
             Series.counter(
                     PREFIX + "received_total",
-                    "Datagrams received past the kernel, by queue of the network card.",
+                    "Datagrams received by AF_XDP, by NIC queue.",
                     "queue");
     private static final Series SENT =
             Series.counter(
-                    PREFIX + "sent_total",
-                    "Datagrams sent past the kernel, by queue of the network card.",
-                    "queue");
+                    PREFIX + "sent_total", "Datagrams sent by AF_XDP, by NIC queue.", "queue");
     private static final Series FRAMES_LENT =
-            Series.gauge(
-                    PREFIX + "frames_lent",
-                    "Frames of our memory that the kernel has at the moment.");
+            Series.gauge(PREFIX + "frames_lent", "AF_XDP buffers currently held by the kernel.");
     private static final Series ZERO_COPY =
-            Series.gauge(
-                    PREFIX + "zero_copy", "1 if the network card itself uses our memory, else 0.");
+            Series.gauge(PREFIX + "zero_copy", "1 in zero-copy mode, else 0.");
     private static final Series KERNEL_DROPS =
             Series.counter(
                     PREFIX + "kernel_drops_total",

@@ -23,7 +23,7 @@ class MetricsDocumentTest {
         if (Boolean.getBoolean("metrics.write")) {
             Files.writeString(PAGE, page);
         }
-        assertEquals(page, Files.readString(PAGE), "write it anew with -Dmetrics.write=true");
+        assertEquals(page, Files.readString(PAGE), "regenerate it with -Dmetrics.write=true");
     }
 
     private static String page() {
@@ -32,20 +32,22 @@ class MetricsDocumentTest {
                         """
                         # Metrics
 
-                        The daemon serves them at `/metrics`, in Prometheus' text format, at both
-                        of its HTTP addresses: `curl http://127.0.0.1:6782/metrics`. Series that
-                        Weave Net had keep their names and labels. This page is made from the code.
+                        The daemon serves metrics in Prometheus' text format at `/metrics` on both
+                        HTTP addresses: `curl http://127.0.0.1:6782/metrics`. Series from Weave Net
+                        keep their names and labels. This page is generated from the code.
                         """);
         for (MetricGroup group : AllMetrics.GROUPS) {
             page.append("\n## ").append(group.title()).append("\n\n");
             if (group instanceof ContainerMetrics) {
-                page.append("On a page of their own, `" + ContainerMetrics.PATH);
-                page.append("`: they are many, and each container is looked into for them.\n\n");
+                page.append("Served separately at `" + ContainerMetrics.PATH);
+                page.append(
+                        "`, because there are many and the daemon inspects each container to"
+                                + " collect them.\n\n");
             }
             page.append("| series | type | labels | |\n|---|---|---|---|\n");
             group.series().forEach(series -> page.append(row(series)));
         }
-        page.append("\n## Why frames are dropped\n\n");
+        page.append("\n## Drop reasons\n\n");
         page.append("Values of the label `reason` of `weave_dataplane_drops_total`:\n\n");
         page.append("| reason | |\n|---|---|\n");
         DataplaneMetrics.dropReasons()
