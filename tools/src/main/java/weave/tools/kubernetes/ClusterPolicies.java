@@ -22,12 +22,12 @@ import weave.tools.policy.PolicySource;
 import weave.tools.policy.Tenant;
 
 /**
- * The network policies of a cluster, and whom they speak of. A policy that is not understood
- * isolates those that it selects and allows nothing.
+ * The cluster's network policies and the pods, namespaces and services they refer to. A policy that
+ * cannot be parsed isolates the pods it selects and allows nothing.
  *
  * <pre>
  *   pods ─────────────▶ ObjectWatch ─▶ KnownObjects ─┐
- *   namespaces ───────▶ ObjectWatch ─▶ KnownObjects ─┼─▶ now(), identify()
+ *   namespaces ───────▶ ObjectWatch ─▶ KnownObjects ─┼─▶ snapshot(), identify()
  *   networkpolicies ──▶ ObjectWatch ─▶ KnownObjects ─┤
  *   services, endpoints ──────▶ ClusterServices ─────┘
  * </pre>
@@ -35,35 +35,35 @@ import weave.tools.policy.Tenant;
 public final class ClusterPolicies implements PolicySource {
     private static final Logger LOG = System.getLogger("weaved.kubernetes");
 
-    /** Changes that come together are told together. */
-    private static final Duration PAUSE = Duration.ofMillis(20);
+    /** Changes within this interval are reported together. */
+    private static final Duration COALESCE_INTERVAL = Duration.ofMillis(20);
 
-    /** How long a pod that starts may wait to be known. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    /** How long a starting pod waits for its lookup at the API server. */
+    private static final Duration POD_LOOKUP_TIMEOUT = Duration.ofSeconds(2);
 
-    /** How long nobody waits any more for a server that has not answered. */
-    private static final Duration REST = Duration.ofSeconds(5);
+    /** How long lookups are skipped after one has failed. */
+    private static final Duration LOOKUP_BACKOFF = Duration.ofSeconds(5);
 
     private static final Pattern POD = Pattern.compile("([a-z0-9-]+)/([a-z0-9.-]+)");
 
     private final ApiClient api;
-    private final Semaphore news = new Semaphore(0);
-    private final Twins twins = new Twins();
+    private final Semaphore changes = new Semaphore(0);
+    private final Interner interner = new Interner();
     private final KnownObjects<Workload, List<Workload>> pods =
-            new KnownObjects<>(pod -> !pod.addresses().isEmpty(), Stream::toList, news::release);
+            new KnownObjects<>(pod -> !pod.addresses().isEmpty(), Stream::toList, changes::release);
     private final KnownObjects<Map<String, String>, Map<String, Map<String, String>>> namespaces =
-            new KnownObjects<>(_ -> true, ClusterPolicies::byName, news::release);
-    private final KnownObjects<ClusterPolicy, Wishes> policies =
-            new KnownObjects<>(_ -> true, Wishes::of, news::release);
+            new KnownObjects<>(_ -> true, ClusterPolicies::byName, changes::release);
+    private final KnownObjects<ClusterPolicy, PolicyView> policies =
+            new KnownObjects<>(_ -> true, PolicyView::of, changes::release);
     private final List<ObjectWatch<?>> watches;
     private final ClusterServices services;
-    private Thread teller;
+    private Thread notifier;
 
-    /** By the clock of {@link System#nanoTime}. */
-    private volatile long restUntil = System.nanoTime();
+    /** A {@link System#nanoTime} value. */
+    private volatile long backoffUntilNanos = System.nanoTime();
 
-    /** Why it did not answer; told once. */
-    private volatile String silence = "";
+    /** Kept so that a repeated error is logged only once. */
+    private volatile String lastLookupError = "";
 
     public ClusterPolicies(ApiClient api) {
         this(api, ObjectWatch.Times.USUAL);
@@ -71,12 +71,12 @@ public final class ClusterPolicies implements PolicySource {
 
     ClusterPolicies(ApiClient api, ObjectWatch.Times times) {
         this.api = api;
-        this.services = new ClusterServices(api, times, twins, news::release);
+        this.services = new ClusterServices(api, times, interner, changes::release);
         this.watches =
                 List.of(
-                        new ObjectWatch<>(api, PodParser.kind(twins), times, pods),
-                        new ObjectWatch<>(api, NamespaceLabels.kind(twins), times, namespaces),
-                        new ObjectWatch<>(api, ClusterPolicy.kind(twins), times, policies));
+                        new ObjectWatch<>(api, PodParser.kind(interner), times, pods),
+                        new ObjectWatch<>(api, NamespaceLabels.kind(interner), times, namespaces),
+                        new ObjectWatch<>(api, ClusterPolicy.kind(interner), times, policies));
     }
 
     private static Map<String, Map<String, String>> byName(Stream<Map<String, String>> all) {
@@ -88,49 +88,49 @@ public final class ClusterPolicies implements PolicySource {
     /**
      * All policies.
      *
-     * @param trouble with those that were not understood
+     * @param trouble describes the policies that could not be parsed
      */
-    private record Wishes(List<NamespacePolicy> all, Optional<String> trouble) {
-        static Wishes of(Stream<ClusterPolicy> read) {
+    private record PolicyView(List<NamespacePolicy> all, Optional<String> trouble) {
+        static PolicyView of(Stream<ClusterPolicy> read) {
             List<ClusterPolicy> policies = read.toList();
-            List<String> refusals =
+            List<String> errors =
                     policies.stream()
-                            .map(ClusterPolicy::refusal)
-                            .filter(refusal -> !refusal.isEmpty())
+                            .map(ClusterPolicy::parseError)
+                            .filter(error -> !error.isEmpty())
                             .sorted()
                             .toList();
-            String others = refusals.size() > 1 ? " (and " + (refusals.size() - 1) + " more)" : "";
-            return new Wishes(
+            String others = errors.size() > 1 ? " (and " + (errors.size() - 1) + " more)" : "";
+            return new PolicyView(
                     policies.stream().map(ClusterPolicy::policy).toList(),
-                    refusals.stream()
+                    errors.stream()
                             .findFirst()
-                            .map(refusal -> refusal + "; until then it allows nothing" + others));
+                            .map(error -> error + "; it allows nothing until corrected" + others));
         }
     }
 
     @Override
     public void begin(Runnable changed) {
-        teller = Thread.ofVirtual().name("weaved-policies").start(() -> tell(changed));
+        notifier = Thread.ofVirtual().name("weaved-policies").start(() -> notifyChanges(changed));
         watches.forEach(ObjectWatch::start);
         services.start();
     }
 
-    private void tell(Runnable changed) {
+    private void notifyChanges(Runnable changed) {
         try {
             while (true) {
-                news.acquire();
-                news.drainPermits();
+                changes.acquire();
+                changes.drainPermits();
                 if (isReady()) {
                     changed.run();
                 }
-                Thread.sleep(PAUSE);
+                Thread.sleep(COALESCE_INTERVAL);
             }
         } catch (InterruptedException _) {
             // Closed.
         }
     }
 
-    /** Policies without the pods and services that they allow would cut these off. */
+    /** Enforcing policies before the pods and services they allow are known would block those. */
     @Override
     public boolean isReady() {
         return pods.isListed()
@@ -140,16 +140,14 @@ public final class ClusterPolicies implements PolicySource {
     }
 
     @Override
-    public Snapshot now() {
+    public Snapshot snapshot() {
         return isReady()
                 ? new Snapshot(
                         policies.view().all(), namespaces.view(), pods.view(), services.all())
-                : Snapshot.NOTHING;
+                : Snapshot.EMPTY;
     }
 
-    /**
-     * Finds out which pod that is. The API server hears of its addresses only after it has started.
-     */
+    /** Looks the pod up by name: the API server learns its addresses only after it has started. */
     @Override
     public Optional<Workload> identify(Tenant tenant) {
         Matcher pod = POD.matcher(tenant.who());
@@ -157,45 +155,48 @@ public final class ClusterPolicies implements PolicySource {
             return Optional.empty();
         }
         return pods.find(pod.group(1), pod.group(2))
-                .or(() -> ask(pod.group(1), pod.group(2)))
+                .or(() -> lookUp(pod.group(1), pod.group(2)))
                 .map(found -> found.at(tenant.addresses()));
     }
 
-    /** Asks the API server, as the watch may be late or broken. */
-    private Optional<Workload> ask(String namespace, String name) {
-        if (System.nanoTime() - restUntil < 0) {
+    /** Queries the API server directly, because the watch may be lagging or broken. */
+    private Optional<Workload> lookUp(String namespace, String name) {
+        if (System.nanoTime() - backoffUntilNanos < 0) {
             return Optional.empty();
         }
         String path = "/api/v1/namespaces/" + namespace + "/pods/" + name;
-        FutureTask<Optional<Workload>> answer =
+        FutureTask<Optional<Workload>> lookup =
                 new FutureTask<>(() ->
                         api.find(
                                         path,
                                         in -> {
                                             in.nextToken();
-                                            return PodParser.read(in, twins);
+                                            return PodParser.read(in, interner);
                                         })
                                 .flatMap(ObjectWatch.Item::object));
-        Thread.ofVirtual().name("weaved-pod").start(answer);
-        String why;
+        Thread.ofVirtual().name("weaved-pod").start(lookup);
+        String reason;
         try {
-            Optional<Workload> found = answer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-            silence = "";
+            Optional<Workload> found =
+                    lookup.get(POD_LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            lastLookupError = "";
             return found;
         } catch (ExecutionException e) {
-            why = ApiClient.oneLine(String.valueOf(e.getCause().getMessage()));
+            reason = ApiClient.oneLine(String.valueOf(e.getCause().getMessage()));
         } catch (TimeoutException _) {
-            why = "the API server takes its time";
+            reason = "the request to the API server timed out";
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            why = "interrupted";
+            reason = "interrupted";
         }
-        answer.cancel(true);
-        restUntil = System.nanoTime() + REST.toNanos();
-        if (!why.equals(silence)) {
-            LOG.log(Level.WARNING, "no labels of pod " + namespace + "/" + name + ": " + why);
+        lookup.cancel(true);
+        backoffUntilNanos = System.nanoTime() + LOOKUP_BACKOFF.toNanos();
+        if (!reason.equals(lastLookupError)) {
+            LOG.log(
+                    Level.WARNING,
+                    "cannot get labels of pod " + namespace + "/" + name + ": " + reason);
         }
-        silence = why;
+        lastLookupError = reason;
         return Optional.empty();
     }
 
@@ -212,8 +213,8 @@ public final class ClusterPolicies implements PolicySource {
     public void close() {
         watches.forEach(ObjectWatch::close);
         services.close();
-        if (teller != null) {
-            teller.interrupt();
+        if (notifier != null) {
+            notifier.interrupt();
         }
     }
 }

@@ -20,7 +20,7 @@ import weave.tools.policy.PolicyParser;
  *
  * @param refusal why it was not understood, in one line; empty if it was
  */
-record ClusterPolicy(NamespacePolicy policy, String refusal) {
+record ClusterPolicy(NamespacePolicy policy, String parseError) {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String SELECTOR = "podSelector";
 
@@ -28,25 +28,26 @@ record ClusterPolicy(NamespacePolicy policy, String refusal) {
     private static final int POLICIES_MAX = 100_000;
 
     /** All policies of the cluster. */
-    static ObjectWatch.Kind<ClusterPolicy> kind(Twins twins) {
+    static ObjectWatch.Kind<ClusterPolicy> kind(Interner interner) {
         return new ObjectWatch.Kind<>(
                 "networkpolicies",
                 "/apis/networking.k8s.io/v1/networkpolicies",
                 "",
                 ObjectWatch.Kind.PAGE_USUAL,
                 POLICIES_MAX,
-                in -> read(in, twins));
+                in -> read(in, interner));
     }
 
     /** Reads the object that begins here. */
-    static ObjectWatch.Item<ClusterPolicy> read(JsonParser in, Twins twins) throws IOException {
+    static ObjectWatch.Item<ClusterPolicy> read(JsonParser in, Interner interner)
+            throws IOException {
         Metadata[] metadata = {Metadata.NONE};
         JsonNode[] spec = {JsonNodeFactory.instance.objectNode()};
         Fields.of(
                 in,
                 field -> {
                     switch (field) {
-                        case "metadata" -> metadata[0] = Metadata.read(in, twins);
+                        case "metadata" -> metadata[0] = Metadata.read(in, interner);
                         case "spec" -> spec[0] = JSON.readTree(in);
                         default -> {
                             // What it is.
@@ -60,7 +61,7 @@ record ClusterPolicy(NamespacePolicy policy, String refusal) {
                 metadata[0].version(),
                 name.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(of(metadata[0], spec[0]).with(twins)));
+                        : Optional.of(of(metadata[0], spec[0]).interned(interner)));
     }
 
     private static ClusterPolicy of(Metadata metadata, JsonNode spec) {
@@ -120,14 +121,14 @@ record ClusterPolicy(NamespacePolicy policy, String refusal) {
     }
 
     /** Many namespaces have the same policies. */
-    private ClusterPolicy with(Twins twins) {
+    private ClusterPolicy interned(Interner interner) {
         return new ClusterPolicy(
                 new NamespacePolicy(
                         policy.namespace(),
                         policy.name(),
-                        twins.first(policy.selector()),
-                        twins.first(policy.directions()),
-                        twins.first(policy.rules())),
-                refusal);
+                        interner.intern(policy.selector()),
+                        interner.intern(policy.directions()),
+                        interner.intern(policy.rules())),
+                parseError);
     }
 }

@@ -26,7 +26,7 @@ final class ClusterServices implements AutoCloseable {
     /**
      * @param changed is called after each change, and returns at once
      */
-    ClusterServices(ApiClient api, ObjectWatch.Times times, Twins twins, Runnable changed) {
+    ClusterServices(ApiClient api, ObjectWatch.Times times, Interner interner, Runnable changed) {
         fronts = new KnownObjects<>(_ -> true, Stream::toList, changed);
         slices =
                 new KnownObjects<>(
@@ -35,8 +35,8 @@ final class ClusterServices implements AutoCloseable {
                         changed);
         watches =
                 List.of(
-                        new ObjectWatch<>(api, ServiceFront.kind(twins), times, fronts),
-                        new ObjectWatch<>(api, EndpointSlice.kind(twins), times, slices));
+                        new ObjectWatch<>(api, ServiceFront.kind(interner), times, fronts),
+                        new ObjectWatch<>(api, EndpointSlice.kind(interner), times, slices));
     }
 
     void start() {

@@ -20,17 +20,17 @@ record EndpointSlice(String service, List<AddressPrefix> addresses, List<NamedPo
     private static final String SERVICE = "kubernetes.io/service-name";
 
     /** All slices of the cluster. */
-    static ObjectWatch.Kind<EndpointSlice> kind(Twins twins) {
+    static ObjectWatch.Kind<EndpointSlice> kind(Interner interner) {
         return new ObjectWatch.Kind<>(
                 "endpointslices",
                 "/apis/discovery.k8s.io/v1/endpointslices",
                 "",
                 ObjectWatch.Kind.PAGE_USUAL,
                 SLICES_MAX,
-                in -> read(in, twins));
+                in -> read(in, interner));
     }
 
-    private static ObjectWatch.Item<EndpointSlice> read(JsonParser in, Twins twins)
+    private static ObjectWatch.Item<EndpointSlice> read(JsonParser in, Interner interner)
             throws IOException {
         Metadata[] metadata = {Metadata.NONE};
         List<AddressPrefix> addresses = new ArrayList<>();
@@ -39,9 +39,9 @@ record EndpointSlice(String service, List<AddressPrefix> addresses, List<NamedPo
                 in,
                 field -> {
                     switch (field) {
-                        case "metadata" -> metadata[0] = Metadata.read(in, twins);
+                        case "metadata" -> metadata[0] = Metadata.read(in, interner);
                         case "endpoints" -> Fields.each(in, () -> endpoint(in, addresses));
-                        case "ports" -> ports.addAll(NamedPorts.all(in, "port", twins));
+                        case "ports" -> ports.addAll(NamedPorts.all(in, "port", interner));
                         default -> {
                             // The addresses' family, which they show.
                         }
@@ -59,7 +59,7 @@ record EndpointSlice(String service, List<AddressPrefix> addresses, List<NamedPo
                                 new EndpointSlice(
                                         namespace + "/" + service,
                                         List.copyOf(addresses),
-                                        twins.first(List.copyOf(ports)))));
+                                        interner.intern(List.copyOf(ports)))));
     }
 
     /**

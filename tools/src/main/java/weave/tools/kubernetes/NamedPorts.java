@@ -13,9 +13,9 @@ final class NamedPorts {
     private NamedPorts() {}
 
     /** Reads the ports that begin here, as far as their protocols have any. */
-    static List<NamedPort> all(JsonParser in, String number, Twins twins) throws IOException {
+    static List<NamedPort> all(JsonParser in, String number, Interner interner) throws IOException {
         List<NamedPort> ports = new ArrayList<>();
-        Fields.each(in, () -> read(in, number, twins).ifPresent(ports::add));
+        Fields.each(in, () -> read(in, number, interner).ifPresent(ports::add));
         return ports;
     }
 
@@ -25,7 +25,7 @@ final class NamedPorts {
      * @param number the field that has it
      * @return empty if its protocol is none that has ports; a name that is absent is empty
      */
-    private static Optional<NamedPort> read(JsonParser in, String number, Twins twins)
+    private static Optional<NamedPort> read(JsonParser in, String number, Interner interner)
             throws IOException {
         String[] texts = {"", "TCP"};
         int[] port = {0};
@@ -33,7 +33,7 @@ final class NamedPorts {
                 in,
                 field -> {
                     if (field.equals("name")) {
-                        texts[0] = twins.first(in.getValueAsString(""));
+                        texts[0] = interner.intern(in.getValueAsString(""));
                     } else if (field.equals("protocol")) {
                         texts[1] = in.getValueAsString("TCP");
                     } else if (field.equals(number)) {

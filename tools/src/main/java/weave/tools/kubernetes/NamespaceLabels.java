@@ -15,24 +15,24 @@ final class NamespaceLabels {
     private NamespaceLabels() {}
 
     /** All namespaces of the cluster. */
-    static ObjectWatch.Kind<Map<String, String>> kind(Twins twins) {
+    static ObjectWatch.Kind<Map<String, String>> kind(Interner interner) {
         return new ObjectWatch.Kind<>(
                 "namespaces",
                 "/api/v1/namespaces",
                 "",
                 ObjectWatch.Kind.PAGE_USUAL,
                 NAMESPACES_MAX,
-                in -> read(in, twins));
+                in -> read(in, interner));
     }
 
-    private static ObjectWatch.Item<Map<String, String>> read(JsonParser in, Twins twins)
+    private static ObjectWatch.Item<Map<String, String>> read(JsonParser in, Interner interner)
             throws IOException {
         Metadata[] metadata = {Metadata.NONE};
         Fields.of(
                 in,
                 field -> {
                     if (field.equals("metadata")) {
-                        metadata[0] = Metadata.read(in, twins);
+                        metadata[0] = Metadata.read(in, interner);
                     }
                 });
         String name = metadata[0].name();

@@ -23,36 +23,36 @@ final class PodParser {
     /** More than Kubernetes is made for. */
     private static final int PODS_MAX = 300_000;
 
-    private final Twins twins;
+    private final Interner interner;
     private final List<Workload.NamedPort> ports = new ArrayList<>();
     private final List<AddressPrefix> addresses = new ArrayList<>();
     private Metadata metadata = Metadata.NONE;
     private boolean isOnHost;
     private boolean hasEnded;
 
-    private PodParser(Twins twins) {
-        this.twins = twins;
+    private PodParser(Interner interner) {
+        this.interner = interner;
     }
 
     /** All pods of the cluster. */
-    static ObjectWatch.Kind<Workload> kind(Twins twins) {
+    static ObjectWatch.Kind<Workload> kind(Interner interner) {
         return new ObjectWatch.Kind<>(
                 "pods",
                 "/api/v1/pods",
                 ALIVE,
                 ObjectWatch.Kind.PAGE_USUAL,
                 PODS_MAX,
-                in -> read(in, twins));
+                in -> read(in, interner));
     }
 
     /** Reads the pod that begins here. */
-    static ObjectWatch.Item<Workload> read(JsonParser in, Twins twins) throws IOException {
-        PodParser pod = new PodParser(twins);
+    static ObjectWatch.Item<Workload> read(JsonParser in, Interner interner) throws IOException {
+        PodParser pod = new PodParser(interner);
         Fields.of(
                 in,
                 field -> {
                     switch (field) {
-                        case "metadata" -> pod.metadata = Metadata.read(in, twins);
+                        case "metadata" -> pod.metadata = Metadata.read(in, interner);
                         case "spec" -> pod.spec(in);
                         case "status" -> pod.status(in);
                         default -> {
@@ -76,7 +76,7 @@ final class PodParser {
                                         metadata.name(),
                                         metadata.labels(),
                                         List.copyOf(addresses),
-                                        twins.first(List.copyOf(ports)))));
+                                        interner.intern(List.copyOf(ports)))));
     }
 
     private void spec(JsonParser in) throws IOException {
@@ -107,7 +107,7 @@ final class PodParser {
                 field -> {
                     if (field.equals("ports")) {
                         // A number needs no container that declares it.
-                        NamedPorts.all(in, "containerPort", twins).stream()
+                        NamedPorts.all(in, "containerPort", interner).stream()
                                 .filter(port -> !port.name().isEmpty())
                                 .forEach(own::add);
                     } else if (field.equals("restartPolicy") && isFirst) {

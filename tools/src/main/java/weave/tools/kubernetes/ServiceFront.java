@@ -16,17 +16,17 @@ record ServiceFront(String fullName, List<AddressPrefix> addresses, List<NamedPo
     private static final int SERVICES_MAX = 50_000;
 
     /** All services of the cluster. */
-    static ObjectWatch.Kind<ServiceFront> kind(Twins twins) {
+    static ObjectWatch.Kind<ServiceFront> kind(Interner interner) {
         return new ObjectWatch.Kind<>(
                 "services",
                 "/api/v1/services",
                 "",
                 ObjectWatch.Kind.PAGE_USUAL,
                 SERVICES_MAX,
-                in -> read(in, twins));
+                in -> read(in, interner));
     }
 
-    private static ObjectWatch.Item<ServiceFront> read(JsonParser in, Twins twins)
+    private static ObjectWatch.Item<ServiceFront> read(JsonParser in, Interner interner)
             throws IOException {
         Metadata[] metadata = {Metadata.NONE};
         Set<AddressPrefix> addresses = new LinkedHashSet<>();
@@ -35,8 +35,8 @@ record ServiceFront(String fullName, List<AddressPrefix> addresses, List<NamedPo
                 in,
                 field -> {
                     switch (field) {
-                        case "metadata" -> metadata[0] = Metadata.read(in, twins);
-                        case "spec" -> spec(in, twins, addresses, ports);
+                        case "metadata" -> metadata[0] = Metadata.read(in, interner);
+                        case "spec" -> spec(in, interner, addresses, ports);
                         case "status" -> status(in, addresses);
                         default -> {
                             // What it is.
@@ -49,7 +49,7 @@ record ServiceFront(String fullName, List<AddressPrefix> addresses, List<NamedPo
                 new ServiceFront(
                         namespace + "/" + name,
                         List.copyOf(addresses),
-                        twins.first(List.copyOf(ports)));
+                        interner.intern(List.copyOf(ports)));
         return new ObjectWatch.Item<>(
                 namespace,
                 name,
@@ -58,7 +58,7 @@ record ServiceFront(String fullName, List<AddressPrefix> addresses, List<NamedPo
     }
 
     private static void spec(
-            JsonParser in, Twins twins, Set<AddressPrefix> addresses, List<NamedPort> ports)
+            JsonParser in, Interner interner, Set<AddressPrefix> addresses, List<NamedPort> ports)
             throws IOException {
         Fields.of(
                 in,
@@ -68,7 +68,7 @@ record ServiceFront(String fullName, List<AddressPrefix> addresses, List<NamedPo
                         // "None".
                         case "clusterIPs", "externalIPs" ->
                                 Fields.each(in, () -> add(in.getValueAsString(""), addresses));
-                        case "ports" -> ports.addAll(NamedPorts.all(in, "port", twins));
+                        case "ports" -> ports.addAll(NamedPorts.all(in, "port", interner));
                         default -> {
                             // Whom it selects: endpoints tell.
                         }

@@ -142,7 +142,7 @@ public final class DropWatch implements AutoCloseable {
         Blocked blocked = new Blocked(protocol, drop.destination());
         boolean isRoom = byPort.size() < SERIES_MAX || byPort.containsKey(blocked);
         byPort.merge(isRoom ? blocked : new Blocked(protocol, 0), packets, Long::sum);
-        Workload here = now.here().get(drop.port());
+        Workload here = now.localByPort().get(drop.port());
         String reason = reason(drop, now, here, other);
         byPolicy.merge(reason, packets, Long::sum);
         if (stream.isRead()) {

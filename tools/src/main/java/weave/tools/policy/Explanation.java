@@ -129,7 +129,7 @@ public final class Explanation {
                             Optional.ofNullable(state.byAddress().get(address.get()))));
         }
         List<Workload> called =
-                state.everybody().stream()
+                state.workloads().stream()
                         .filter(one -> one.fullName().equals(text) || one.name().equals(text))
                         .distinct()
                         .toList();

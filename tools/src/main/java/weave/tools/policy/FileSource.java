@@ -174,7 +174,7 @@ public final class FileSource implements PolicySource {
     }
 
     @Override
-    public Snapshot now() {
+    public Snapshot snapshot() {
         return new Snapshot(policies, Map.of(), List.of());
     }
 

@@ -28,55 +28,55 @@ import weave.linux.LinuxException;
 import weave.tools.daemon.findings.Finding;
 
 /**
- * Keeps in force what the sources wish, for everybody who has a port here. Policies are compiled
- * and written on a thread of its own; whoever plugs somebody in waits for that.
+ * Enforces the sources' policies on all local ports. Policies are compiled and written to the
+ * kernel on a dedicated thread; an attach request waits for that.
  *
  * <pre>
  *   sources ── changed ──▶ ┐
- *   arrived, left ───────▶ ├─ compile ─▶ tables ─▶ kernel ─▶ who waits goes on
+ *   attached, removed ───▶ ┴─ compile ─▶ tables ─▶ kernel ─▶ waiting requests return
  * </pre>
  */
 public final class PolicyControl implements AutoCloseable {
-    /** The namespace of containers that are in none, and its policies' if they name none. */
+    /** The namespace of containers and policies that do not specify one. */
     public static final String DEFAULT_NAMESPACE = "default";
 
-    /** The label that has the name of a namespace; API servers before 1.21 did not set it. */
+    /** The label that holds a namespace's name; API servers before 1.21 did not set it. */
     public static final String NAMESPACE_LABEL = "kubernetes.io/metadata.name";
 
     private static final Logger LOG = System.getLogger("weaved.policy");
-    private static final Duration AGAIN = Duration.ofSeconds(2);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
-    /** Who plugs somebody in is answered by then; nothing passes there as long as it takes. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /** The longest an attach request waits; its port stays blocked until policies are applied. */
+    private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
 
     private final PolicyEnforcer enforcer;
     private final List<PolicySource> sources;
-    private final Map<Integer, Resident> residents = new ConcurrentHashMap<>();
+    private final Map<Integer, PortOccupant> occupants = new ConcurrentHashMap<>();
     private final Thread thread =
             Thread.ofPlatform().daemon().name("weaved-policy").unstarted(this::run);
 
-    /** How many changes there have been, and how many of them are in force. */
+    /** Counts the changes so far; {@code appliedChanges} counts those already processed. */
     private long changes;
 
-    private long done;
+    private long appliedChanges;
     private boolean isClosed;
 
-    /** Whether somebody finds out who the unknown are. */
-    private final AtomicBoolean isAsking = new AtomicBoolean();
+    /** Whether a thread is identifying unknown containers. */
+    private final AtomicBoolean isIdentifying = new AtomicBoolean();
 
-    /** Whether a source knows more than when those who are not known were asked for. */
-    private volatile boolean hasNews;
+    /** Whether a source has changed since the last attempt to identify unknown containers. */
+    private volatile boolean hasSourceChanged;
 
-    /** When they were, by the clock of {@link System#nanoTime}. */
-    private long asked = System.nanoTime();
+    /** The {@link System#nanoTime} of that attempt. */
+    private long lastIdentifyNanos = System.nanoTime();
 
-    /** Whether anything of this run is in force; before, that of the last one is. */
-    private boolean hasBegun;
+    /** Whether this run has applied policies; until then the previous run's are enforced. */
+    private boolean hasApplied;
 
     private volatile PolicyState state = PolicyState.NONE;
 
     /**
-     * @param sources asked in this order who somebody is
+     * @param sources queried in this order to identify a container
      */
     public PolicyControl(PolicyEnforcer enforcer, List<PolicySource> sources) {
         this.enforcer = enforcer;
@@ -84,85 +84,84 @@ public final class PolicyControl implements AutoCloseable {
     }
 
     /**
-     * Begins.
+     * Applies the initial policies and starts following the sources.
      *
-     * @param present who has a port already
-     * @throws LinuxException if the kernel refuses
+     * @param present the containers that already have a port
+     * @throws LinuxException if a kernel operation fails
      */
     public void begin(Collection<Tenant> present) {
-        present.forEach(one -> residents.put(one.port(), Resident.found(one, identity(one))));
+        present.forEach(
+                one -> occupants.put(one.port(), PortOccupant.discovered(one, identify(one))));
         apply();
-        sources.forEach(source -> source.begin(this::heard));
+        sources.forEach(source -> source.begin(this::sourceChanged));
         thread.start();
     }
 
-    private Optional<Workload> identity(Tenant tenant) {
+    private Optional<Workload> identify(Tenant tenant) {
         return sources.stream().flatMap(one -> one.identify(tenant).stream()).findFirst();
     }
 
-    /** Somebody has a port, and addresses. Returns when policies are in force there. */
-    public void arrived(Tenant arrival) throws InterruptedException {
-        Resident present = residents.get(arrival.port());
-        // A pod stays one when somebody gives it another address by hand.
+    /** Adds a container's port and addresses. Returns when policies are enforced on the port. */
+    public void attached(Tenant arrival) throws InterruptedException {
+        PortOccupant present = occupants.get(arrival.port());
+        // A pod remains a pod when an operator attaches another address to it.
         Tenant tenant = present == null ? arrival : arrival.orCalled(present.tenant().who());
-        Optional<Workload> known = identity(tenant);
-        residents.compute(
+        Optional<Workload> known = identify(tenant);
+        occupants.compute(
                 tenant.port(),
                 (_, before) -> {
                     if (before == null) {
-                        return new Resident(tenant, known, true, List.of());
+                        return new PortOccupant(tenant, known, true, List.of());
                     }
                     boolean isOther =
-                            before.isAnnounced() && !before.tenant().ident().equals(tenant.ident());
+                            before.isReported() && !before.tenant().ident().equals(tenant.ident());
                     return isOther
-                            ? before.and(tenant)
-                            : new Resident(
+                            ? before.sharedWith(tenant)
+                            : new PortOccupant(
                                     tenant.with(before.tenant().addresses()),
                                     known,
                                     true,
-                                    before.others());
+                                    before.sharerIdents());
                 });
-        awaitDone(changed());
+        awaitApplied(changed());
     }
 
-    /** Somebody has these addresses no more, and may keep others. */
-    public void lost(String ident, Collection<AddressPrefix> addresses) {
-        residents.replaceAll(
+    /** Removes addresses from a container, which may keep others. */
+    public void addressesRemoved(String ident, Collection<AddressPrefix> addresses) {
+        occupants.replaceAll(
                 (_, one) -> one.has(ident) ? one.with(one.tenant().without(addresses)) : one);
         changed();
     }
 
-    /**
-     * Somebody was found who was not announced: others have plugged them in. They are guarded from
-     * now on.
-     */
-    public void found(Tenant tenant) {
-        // Whoever is announced while that is found out knows more.
-        if (!residents.containsKey(tenant.port())
-                && residents.putIfAbsent(tenant.port(), Resident.found(tenant, identity(tenant)))
+    /** Adds a container that another program attached, and installs policy programs on its port. */
+    public void discovered(Tenant tenant) {
+        // An attach reported during the identification has better data and takes precedence.
+        if (!occupants.containsKey(tenant.port())
+                && occupants.putIfAbsent(
+                                tenant.port(), PortOccupant.discovered(tenant, identify(tenant)))
                         == null) {
             changed();
             guard(List.of(tenant.port()));
         }
     }
 
-    /** Only these ports are left. */
-    public void retain(Collection<Integer> ports) {
-        if (residents.keySet().retainAll(ports)) {
+    /** Forgets all ports but these. */
+    public void retainPorts(Collection<Integer> ports) {
+        if (occupants.keySet().retainAll(ports)) {
             changed();
         }
     }
 
-    /** Somebody has left. */
-    public void left(String ident) {
-        for (int port : residents.keySet()) {
-            residents.computeIfPresent(port, (_, one) -> one.has(ident) ? one.without(ident) : one);
+    /** Forgets a container. */
+    public void removed(String ident) {
+        for (int port : occupants.keySet()) {
+            occupants.computeIfPresent(port, (_, one) -> one.has(ident) ? one.without(ident) : one);
         }
         changed();
     }
 
-    private void heard() {
-        hasNews = true;
+    private void sourceChanged() {
+        hasSourceChanged = true;
         changed();
     }
 
@@ -172,9 +171,9 @@ public final class PolicyControl implements AutoCloseable {
         return changes;
     }
 
-    private synchronized void awaitDone(long change) throws InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (done < change && !isClosed && System.nanoTime() < end) {
+    private synchronized void awaitApplied(long change) throws InterruptedException {
+        long end = System.nanoTime() + APPLY_TIMEOUT.toNanos();
+        while (appliedChanges < change && !isClosed && System.nanoTime() < end) {
             wait(Math.max(1, Duration.ofNanos(end - System.nanoTime()).toMillis()));
         }
     }
@@ -185,7 +184,7 @@ public final class PolicyControl implements AutoCloseable {
                 long upTo = awaitChange();
                 step();
                 synchronized (this) {
-                    done = upTo;
+                    appliedChanges = upTo;
                     notifyAll();
                 }
             }
@@ -194,13 +193,13 @@ public final class PolicyControl implements AutoCloseable {
         }
     }
 
-    /** Whoever is not known yet is asked for again and again. */
+    /** Also returns periodically while there is an error or an unidentified container. */
     private synchronized long awaitChange() throws InterruptedException {
-        while (changes == done) {
+        while (changes == appliedChanges) {
             boolean hasTrouble = state.trouble().isPresent() || !state.unknown().isEmpty();
-            wait(hasTrouble ? AGAIN.toMillis() : 0);
-            if (changes == done && hasTrouble) {
-                return done;
+            wait(hasTrouble ? RETRY_INTERVAL.toMillis() : 0);
+            if (changes == appliedChanges && hasTrouble) {
+                return appliedChanges;
             }
         }
         return changes;
@@ -208,106 +207,112 @@ public final class PolicyControl implements AutoCloseable {
 
     private void step() {
         try {
-            // Each question may take a server's time, for which all who arrive would wait.
-            if (hasNews || System.nanoTime() - asked >= AGAIN.toNanos()) {
-                hasNews = false;
-                if (isAsking.compareAndSet(false, true)) {
-                    Thread.ofVirtual().name("weaved-policy-unknown").start(this::askForUnknown);
+            // Runs on another thread: a slow server would otherwise delay every attach request.
+            if (hasSourceChanged
+                    || System.nanoTime() - lastIdentifyNanos >= RETRY_INTERVAL.toNanos()) {
+                hasSourceChanged = false;
+                if (isIdentifying.compareAndSet(false, true)) {
+                    Thread.ofVirtual().name("weaved-policy-unknown").start(this::identifyUnknown);
                 }
-                asked = System.nanoTime();
+                lastIdentifyNanos = System.nanoTime();
             }
             apply();
         } catch (RuntimeException failure) {
-            LOG.log(Level.ERROR, "policies stay as they were", failure);
-            state = state.with("policies stay as they were: " + failure.getMessage());
+            LOG.log(Level.ERROR, "cannot apply policies; keeping the previous ones", failure);
+            String prefix = "cannot apply policies; keeping the previous ones: ";
+            state = state.withTrouble(prefix + failure.getMessage());
         }
     }
 
-    private void askForUnknown() {
-        boolean isAnybodyKnown = false;
+    private void identifyUnknown() {
+        boolean isAnyIdentified = false;
         try {
-            for (Resident one : List.copyOf(residents.values())) {
-                if (one.known().isEmpty()) {
-                    Optional<Workload> known = identity(one.tenant());
-                    // That may take seconds, in which they come, go and get addresses.
-                    isAnybodyKnown |=
+            for (PortOccupant one : List.copyOf(occupants.values())) {
+                if (one.workload().isEmpty()) {
+                    Optional<Workload> known = identify(one.tenant());
+                    // Identifying can take seconds, during which the entry may change or go.
+                    isAnyIdentified |=
                             known.isPresent()
-                                    && residents.replace(
+                                    && occupants.replace(
                                             one.tenant().port(), one, one.with(known.get()));
                 }
             }
         } finally {
-            isAsking.set(false);
+            isIdentifying.set(false);
         }
-        if (isAnybodyKnown) {
+        if (isAnyIdentified) {
             changed();
         }
     }
 
-    /** Compiles everything and has it in force. */
+    /** Compiles all policies and writes them to the kernel. */
     private void apply() {
         if (!sources.stream().allMatch(PolicySource::isReady)) {
-            state = state.with("not all policies are known yet");
+            state = state.withTrouble("waiting for all policies to load");
             return;
         }
         long began = System.nanoTime();
-        PolicySource.Snapshot wished =
-                PolicySource.Snapshot.of(sources.stream().map(PolicySource::now).toList());
-        Map<String, Map<String, String>> namespaces = new HashMap<>(wished.namespaces());
+        PolicySource.Snapshot desired =
+                PolicySource.Snapshot.merge(sources.stream().map(PolicySource::snapshot).toList());
+        Map<String, Map<String, String>> namespaces = new HashMap<>(desired.namespaces());
         namespaces.computeIfAbsent(DEFAULT_NAMESPACE, name -> Map.of(NAMESPACE_LABEL, name));
         Map<String, Workload> byName = new HashMap<>();
-        wished.workloads().forEach(one -> byName.put(one.fullName(), one));
-        Map<Integer, Workload> here = new LinkedHashMap<>();
+        desired.workloads().forEach(one -> byName.put(one.fullName(), one));
+        Map<Integer, Workload> localByPort = new LinkedHashMap<>();
         List<Tenant> unknown = new ArrayList<>();
-        residents.forEach((port, resident) ->
-                whoIs(resident, byName)
+        occupants.forEach((port, occupant) ->
+                currentWorkload(occupant, byName)
                         .ifPresentOrElse(
-                                one -> here.put(port, one), () -> unknown.add(resident.tenant())));
-        Set<String> local = new HashSet<>(Set.of(DEFAULT_NAMESPACE));
-        here.values().forEach(one -> local.add(one.namespace()));
-        unknown.forEach(one -> local.add(namespaceOf(one)));
-        List<NamespacePolicy> expanded = Quarantine.expand(wished.policies(), local);
-        boolean isTooLarge = PeerLimit.isExceeded(expanded, here.values());
+                                one -> localByPort.put(port, one),
+                                () -> unknown.add(occupant.tenant())));
+        Set<String> localNamespaces = new HashSet<>(Set.of(DEFAULT_NAMESPACE));
+        localByPort.values().forEach(one -> localNamespaces.add(one.namespace()));
+        unknown.forEach(one -> localNamespaces.add(namespaceOf(one)));
+        List<NamespacePolicy> expanded = Quarantine.expand(desired.policies(), localNamespaces);
+        boolean isTooLarge = PeerLimit.isExceeded(expanded, localByPort.values());
         List<NamespacePolicy> all =
                 isTooLarge ? expanded.stream().map(PeerLimit::withoutRules).toList() : expanded;
         Policies policies = new Policies(List.of(), all, List.of(), namespaces);
         Map<AddressPrefix, Integer> owners = new HashMap<>();
-        here.forEach((port, one) -> one.addresses().forEach(address -> owners.put(address, port)));
-        List<Workload> everybody = new ArrayList<>(here.values());
-        wished.workloads().stream()
+        localByPort.forEach(
+                (port, one) -> one.addresses().forEach(address -> owners.put(address, port)));
+        List<Workload> workloads = new ArrayList<>(localByPort.values());
+        desired.workloads().stream()
                 .filter(one -> one.addresses().stream().noneMatch(owners::containsKey))
-                .forEach(everybody::add);
+                .forEach(workloads::add);
         PolicyTables tables =
-                PolicyCompiler.compile(policies, here.values(), everybody, wished.services());
+                PolicyCompiler.compile(
+                        policies, localByPort.values(), workloads, desired.services());
         Map<Integer, Sides> subjects = new HashMap<>();
-        here.forEach((port, one) -> subjects.put(port, tables.containers().get(one)));
+        localByPort.forEach((port, one) -> subjects.put(port, tables.containers().get(one)));
         unknown.forEach(one -> subjects.put(one.port(), sidesOfUnknown(one, all)));
         String trouble = enforce(tables, subjects, owners);
-        if (!hasBegun) {
-            guard(residents.keySet());
-            hasBegun = true;
+        if (!hasApplied) {
+            guard(occupants.keySet());
+            hasApplied = true;
         }
         state =
                 new PolicyState(
                         policies,
-                        here,
-                        everybody,
-                        PolicyStatus.containers(policies, here.values()),
+                        localByPort,
+                        workloads,
+                        PolicyStatus.containers(policies, localByPort.values()),
                         unknown,
                         Optional.ofNullable(isTooLarge ? PeerLimit.EXCEEDED : trouble),
                         System.nanoTime() - began);
     }
 
-    /**
-     * As the source knows it now; where it is from a moment ago, with the addresses it has here.
-     */
-    private static Optional<Workload> whoIs(Resident resident, Map<String, Workload> byName) {
-        return Optional.ofNullable(byName.get(resident.tenant().who()))
-                .or(resident::known)
-                .map(one -> one.at(resident.tenant().addresses()));
+    /** The source's current data, else the result of identification, with the local addresses. */
+    private static Optional<Workload> currentWorkload(
+            PortOccupant occupant, Map<String, Workload> byName) {
+        return Optional.ofNullable(byName.get(occupant.tenant().who()))
+                .or(occupant::workload)
+                .map(one -> one.at(occupant.tenant().addresses()));
     }
 
-    /** Whoever any policy of its namespace could mean is cut off until we know. */
+    /**
+     * An unidentified container is blocked in each direction that its namespace has a policy for.
+     */
     private static Sides sidesOfUnknown(Tenant tenant, List<NamespacePolicy> policies) {
         String namespace = namespaceOf(tenant);
         return new Sides(
@@ -330,14 +335,14 @@ public final class PolicyControl implements AutoCloseable {
                 : PolicyTables.OPEN;
     }
 
-    /** Those who were here before have a predecessor's guard, or none. */
+    /** Existing ports have the previous daemon's policy programs, or none. */
     private void guard(Collection<Integer> ports) {
         try (Links links = new Links()) {
             ports.forEach(port -> links.byIndex(port).ifPresent(enforcer::guard));
         }
     }
 
-    /** Returns what is wrong; {@code null} if nothing is. */
+    /** Returns an error message, or {@code null} on success. */
     private String enforce(
             PolicyTables tables, Map<Integer, Sides> subjects, Map<AddressPrefix, Integer> owners) {
         try {
@@ -345,22 +350,22 @@ public final class PolicyControl implements AutoCloseable {
             return null;
         } catch (LinuxException refused) {
             enforcer.enforce(tables.closed(), subjects, owners);
-            String why =
-                    "the kernel does not take these policies, so whoever they isolate is cut off: "
+            String message =
+                    "the kernel rejected the policies, so all isolated containers are blocked: "
                             + refused.getMessage();
             if (state.trouble().isEmpty()) {
-                LOG.log(Level.ERROR, why);
+                LOG.log(Level.ERROR, message);
             }
-            return why;
+            return message;
         }
     }
 
-    /** What is in force. */
+    /** The currently enforced state. */
     public PolicyState state() {
         return state;
     }
 
-    /** What is wrong, in one line; empty if nothing is. */
+    /** The current error in one line; empty if there is none. */
     public Optional<String> trouble() {
         return state.trouble()
                 .or(() -> sources.stream().flatMap(one -> one.trouble().stream()).findFirst());
@@ -371,7 +376,7 @@ public final class PolicyControl implements AutoCloseable {
         return sources.stream().flatMap(source -> source.findings().stream()).toList();
     }
 
-    /** Leaves everything in force. */
+    /** Stops following changes; the kernel keeps enforcing the current policies. */
     @Override
     public void close() {
         sources.forEach(PolicySource::close);

@@ -27,16 +27,16 @@ public final class PolicyMetrics implements MetricGroup {
             Series.gauge(
                     "weave_policy_apply_seconds", "Time taken to apply the last policy change.");
 
-    private final Supplier<Numbers> numbers;
+    private final Supplier<Snapshot> numbers;
 
     /** The numbers at one moment. */
-    public record Numbers(
+    public record Snapshot(
             int policies,
             boolean hasTrouble,
             double appliedSeconds,
             Map<DropWatch.Blocked, Long> blocked) {}
 
-    public PolicyMetrics(Supplier<Numbers> numbers) {
+    public PolicyMetrics(Supplier<Snapshot> numbers) {
         this.numbers = numbers;
     }
 
@@ -52,7 +52,7 @@ public final class PolicyMetrics implements MetricGroup {
 
     @Override
     public void collect(Samples samples) {
-        Numbers now = numbers.get();
+        Snapshot now = numbers.get();
         now.blocked()
                 .forEach((target, packets) ->
                         samples.add(

@@ -11,17 +11,17 @@ import weave.core.policy.Workload;
 import weave.tools.daemon.findings.Finding;
 
 /**
- * Where policies come from, or who they speak of. One that cannot be read at present goes on with
- * what it knew. Any thread may ask.
+ * A source of policies, or of the workloads they select. A source that is temporarily unreadable
+ * keeps serving its last data. Thread-safe.
  */
 public interface PolicySource extends AutoCloseable {
     /**
-     * What is wished and who is known.
+     * The desired policies and the known workloads.
      *
-     * @param policies in no order
-     * @param namespaces the labels of each
-     * @param workloads all that have addresses, wherever they run
-     * @param services whose addresses hosts rewrite
+     * @param policies in no particular order
+     * @param namespaces the labels of each namespace
+     * @param workloads all workloads that have addresses, on any host
+     * @param services the services whose addresses hosts translate
      */
     record Snapshot(
             List<NamespacePolicy> policies,
@@ -36,10 +36,10 @@ public interface PolicySource extends AutoCloseable {
             this(policies, namespaces, workloads, List.of());
         }
 
-        public static final Snapshot NOTHING = new Snapshot(List.of(), Map.of(), List.of());
+        public static final Snapshot EMPTY = new Snapshot(List.of(), Map.of(), List.of());
 
-        /** What several sources know together. */
-        static Snapshot of(List<Snapshot> all) {
+        /** Combines the snapshots of several sources. */
+        static Snapshot merge(List<Snapshot> all) {
             Map<String, Map<String, String>> namespaces = new HashMap<>();
             all.forEach(one -> namespaces.putAll(one.namespaces));
             return new Snapshot(
@@ -51,37 +51,37 @@ public interface PolicySource extends AutoCloseable {
     }
 
     /**
-     * Begins to look.
+     * Starts watching for changes.
      *
-     * @param changed is called after each change, on any thread, and returns at once
+     * @param changed called after each change, on any thread; must not block
      */
     void begin(Runnable changed);
 
     /**
-     * Whether it knows all there is. What is in force stays so until every source does: half of the
-     * policies could open what the others close.
+     * Whether the source has loaded all its data. The enforced policies do not change until every
+     * source has: a partial set could allow traffic that the full set blocks.
      */
     default boolean isReady() {
         return true;
     }
 
-    /** What it knows; never changed afterwards. */
-    Snapshot now();
+    /** The current data, immutable. */
+    Snapshot snapshot();
 
     /**
-     * Finds out who has just been plugged in, or is about to be. May wait for seconds.
+     * Identifies a container that has just been attached, or is about to be. May block for seconds.
      *
-     * @param tenant as whoever plugs it in describes it
-     * @return empty if that is nobody of whom this source knows
+     * @param tenant the container as reported by the component that attaches it
+     * @return empty if this source does not know the container
      */
     default Optional<Workload> identify(Tenant tenant) {
         return Optional.empty();
     }
 
-    /** What is wrong with it, in one line; empty if nothing is. */
+    /** The source's current error in one line; empty if there is none. */
     Optional<String> trouble();
 
-    /** Problems with single policies; returns at once. */
+    /** Problems with individual policies; does not block. */
     default List<Finding> findings() {
         return List.of();
     }

@@ -10,36 +10,42 @@ import weave.core.policy.Policies;
 import weave.core.policy.Workload;
 
 /**
- * What is in force on this host.
+ * The policies enforced on this host.
  *
- * @param here the containers of this host, by their ports
- * @param everybody all that are known, those of this host first
- * @param concerned the containers of this host, with the policies about each
- * @param unknown who has a port here and is not known yet
- * @param trouble why it is not as wished; empty if it is
- * @param tookNanos how long it took to bring it into force
+ * @param localByPort this host's containers, by port index
+ * @param workloads all known workloads, local ones first
+ * @param containers this host's containers, each with the policies that select it
+ * @param unknown containers that have a local port but are not identified yet
+ * @param trouble why the enforced state differs from the desired one; empty if it does not
+ * @param applyNanos how long compiling and writing the policies took
  */
 public record PolicyState(
         Policies policies,
-        Map<Integer, Workload> here,
-        Collection<Workload> everybody,
-        List<PolicyReport.Container> concerned,
+        Map<Integer, Workload> localByPort,
+        Collection<Workload> workloads,
+        List<PolicyReport.Container> containers,
         List<Tenant> unknown,
         Optional<String> trouble,
-        long tookNanos) {
+        long applyNanos) {
     static final PolicyState NONE =
             new PolicyState(
                     Policies.NONE, Map.of(), List.of(), List.of(), List.of(), Optional.empty(), 0);
 
-    /** Who has each address; the first one where several do. */
+    /** The owner of each address; the first workload wins if several have it. */
     Map<AddressPrefix, Workload> byAddress() {
         Map<AddressPrefix, Workload> all = new HashMap<>();
-        everybody.forEach(one -> one.addresses().forEach(its -> all.putIfAbsent(its, one)));
+        workloads.forEach(one -> one.addresses().forEach(its -> all.putIfAbsent(its, one)));
         return all;
     }
 
-    PolicyState with(String why) {
+    PolicyState withTrouble(String message) {
         return new PolicyState(
-                policies, here, everybody, concerned, unknown, Optional.of(why), tookNanos);
+                policies,
+                localByPort,
+                workloads,
+                containers,
+                unknown,
+                Optional.of(message),
+                applyNanos);
     }
 }

@@ -24,11 +24,11 @@ public final class PolicyStatus {
                 "policies: %d, in force within %.0f ms; containers: %d here, %d known in all%n"
                         .formatted(
                                 state.policies().count(),
-                                state.tookNanos() / NANOS_PER_MILLI,
-                                state.here().size(),
-                                state.everybody().size()));
+                                state.applyNanos() / NANOS_PER_MILLI,
+                                state.localByPort().size(),
+                                state.workloads().size()));
         trouble.ifPresent(why -> page.append("trouble: ").append(why).append('\n'));
-        for (PolicyReport.Container one : state.concerned()) {
+        for (PolicyReport.Container one : state.containers()) {
             page.append(
                     "  %s (%s)  incoming: %s  outgoing: %s%n"
                             .formatted(

@@ -1,6 +1,6 @@
 /**
- * Network policy in the daemon: where policies come from, who is who, and what an operator is told.
- * The decision is {@link weave.core.policy}'s, the programs that take it for each packet {@link
- * weave.kernel.policy}'s. COLD.
+ * Network policy in the daemon: policy sources, container identification, and output for operators.
+ * {@link weave.core.policy} evaluates policies; {@link weave.kernel.policy} has the programs that
+ * enforce them per packet. COLD.
  */
 package weave.tools.policy;

@@ -63,12 +63,12 @@ class ClusterPoliciesTest {
     }
 
     private static Map<String, Workload> pods(PolicySource source) {
-        return source.now().workloads().stream()
+        return source.snapshot().workloads().stream()
                 .collect(Collectors.toMap(Workload::name, pod -> pod));
     }
 
     private static Map<String, NamespacePolicy> policies(PolicySource source) {
-        return source.now().policies().stream()
+        return source.snapshot().policies().stream()
                 .collect(Collectors.toMap(NamespacePolicy::name, policy -> policy));
     }
 
@@ -105,7 +105,7 @@ class ClusterPoliciesTest {
             assertSame(web.labels(), pods(source).get("web-2").labels());
             assertEquals(
                     Map.of("shop", Map.of("kubernetes.io/metadata.name", "shop")),
-                    source.now().namespaces());
+                    source.snapshot().namespaces());
             assertEquals(Set.of(Direction.INGRESS), policies(source).get("closed").directions());
         }
     }
@@ -132,7 +132,7 @@ class ClusterPoliciesTest {
         try (PlayedApi api = PlayedApi.start(stage);
                 ClusterPolicies source = follow(api)) {
             untilTold();
-            PolicySource.Snapshot before = source.now();
+            PolicySource.Snapshot before = source.snapshot();
             stage.tell(PODS, "MODIFIED", pod("web-1", "10.32.0.5"));
             until(() -> pods(source).get("web-1").addresses().contains(address("10.32.0.5")));
             // An ended pod may change once more before the server has it leave the selection.
@@ -145,10 +145,10 @@ class ClusterPoliciesTest {
                     NAMESPACES,
                     "MODIFIED",
                     namespace("shop").with("/metadata/labels", "{\"team\":\"a\"}"));
-            until(() -> "a".equals(source.now().namespaces().get("shop").get("team")));
+            until(() -> "a".equals(source.snapshot().namespaces().get("shop").get("team")));
             assertEquals(
                     "shop",
-                    source.now().namespaces().get("shop").get("kubernetes.io/metadata.name"));
+                    source.snapshot().namespaces().get("shop").get("kubernetes.io/metadata.name"));
             stage.tell(POLICIES, "DELETED", policy("closed", CLOSED));
             until(() -> policies(source).isEmpty());
             assertEquals(1, before.workloads().size());
@@ -164,7 +164,7 @@ class ClusterPoliciesTest {
             for (int i = 0; i < 300; i++) {
                 stage.tell(PODS, "ADDED", pod("web-" + i, "10.32.1." + i % 250));
             }
-            until(() -> source.now().workloads().size() == 300);
+            until(() -> source.snapshot().workloads().size() == 300);
             until(() -> !changes.isEmpty());
             List<Long> told = List.copyOf(changes);
             for (int i = 1; i < told.size(); i++) {
@@ -258,7 +258,7 @@ class ClusterPoliciesTest {
             try (PlayedApi api = PlayedApi.start(player);
                     ClusterPolicies source = follow(api)) {
                 untilTold();
-                assertEquals(1200, source.now().workloads().size());
+                assertEquals(1200, source.snapshot().workloads().size());
                 long pages =
                         api.asked().stream()
                                 .filter(request -> request.place().equals(PODS))
@@ -282,7 +282,7 @@ class ClusterPoliciesTest {
         try (PlayedApi api = PlayedApi.start(player);
                 ClusterPolicies source = follow(api)) {
             until(() -> source.trouble().orElse("").contains("networkpolicies is forbidden"));
-            assertSame(PolicySource.Snapshot.NOTHING, source.now());
+            assertSame(PolicySource.Snapshot.EMPTY, source.snapshot());
             assertTrue(changes.isEmpty());
         }
     }

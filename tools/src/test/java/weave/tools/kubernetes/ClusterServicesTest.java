@@ -23,7 +23,7 @@ class ClusterServicesTest {
     /** Like {@code 10.96.0.10 UDP/53} and {@code 10.32.0.1:5353}. */
     private static Map<String, Set<String>> read(ClusterPolicies source) {
         Map<String, Set<String>> services = new TreeMap<>();
-        for (Service one : source.now().services()) {
+        for (Service one : source.snapshot().services()) {
             services.put(
                     one.address() + " " + one.protocol() + "/" + one.port(),
                     one.backends().stream()

@@ -45,7 +45,7 @@ class FileSourceTest {
     private void assertForce(String policy) {
         assertEquals(
                 List.of("default/" + policy),
-                source.now().policies().stream().map(NamespacePolicy::fullName).toList());
+                source.snapshot().policies().stream().map(NamespacePolicy::fullName).toList());
         assertEquals(Optional.empty(), source.trouble());
     }
 
@@ -53,7 +53,7 @@ class FileSourceTest {
         String trouble = source.trouble().orElseThrow();
         assertTrue(trouble.startsWith(file + begin), trouble);
         assertTrue(trouble.endsWith("; the old policies stay in force"), trouble);
-        assertEquals(1, source.now().policies().size());
+        assertEquals(1, source.snapshot().policies().size());
     }
 
     @Test

@@ -76,7 +76,7 @@ final class PolicyControlTest {
         }
 
         @Override
-        public Snapshot now() {
+        public Snapshot snapshot() {
             return new Snapshot(policies, Map.of(), workloads);
         }
 
@@ -160,15 +160,16 @@ final class PolicyControlTest {
                 (enforcer, control) -> {
                     control.begin(List.of());
                     assertFalse(passes(enforcer, true), "nobody is known to be there");
-                    control.arrived(tenant("web", OWN));
+                    control.attached(tenant("web", OWN));
                     assertTrue(passes(enforcer, false));
-                    control.left("c1");
-                    control.arrived(tenant("db", OWN));
+                    control.removed("c1");
+                    control.attached(tenant("db", OWN));
                     assertFalse(passes(enforcer, false));
                     assertTrue(passes(enforcer, true));
                     assertEquals(Optional.empty(), control.trouble());
-                    control.retain(Set.of());
-                    Await.until("nobody is there", SOON, () -> control.state().here().isEmpty());
+                    control.retainPorts(Set.of());
+                    Await.until(
+                            "nobody is there", SOON, () -> control.state().localByPort().isEmpty());
                     Await.until("the port is closed", SOON, () -> !passes(enforcer, true));
                 });
     }
@@ -181,10 +182,10 @@ final class PolicyControlTest {
                 List.of(new FileSource(file), new HostSource(Optional.empty(), false)),
                 (enforcer, control) -> {
                     control.begin(List.of());
-                    control.arrived(tenant("shop/web", OWN));
+                    control.attached(tenant("shop/web", OWN));
                     assertTrue(passes(enforcer, false));
-                    control.left("c1");
-                    control.arrived(tenant("shop/db", OWN));
+                    control.removed("c1");
+                    control.attached(tenant("shop/db", OWN));
                     assertFalse(passes(enforcer, false));
                     assertEquals("PolicyInvalid", control.findings().getFirst().reason());
                 });
@@ -207,7 +208,7 @@ final class PolicyControlTest {
                     long began = System.nanoTime();
                     control.begin(List.of(tenant("", OWN)));
                     for (int port = PORT + 1; port < PORT + 20; port++) {
-                        control.arrived(new Tenant(port, "c" + port, "", Texts.addresses(OTHER)));
+                        control.attached(new Tenant(port, "c" + port, "", Texts.addresses(OTHER)));
                     }
                     long seconds = Duration.ofNanos(System.nanoTime() - began).toSeconds();
                     assertTrue(asked.get() <= 1 + seconds / 2, asked + " in " + seconds + " s");
@@ -229,15 +230,15 @@ final class PolicyControlTest {
                     assertFalse(passes(enforcer, false));
                     assertTrue(passes(enforcer, true));
                     assertEquals(1, control.state().unknown().size());
-                    control.left("c1");
-                    control.arrived(tenant("shop/web", OWN));
+                    control.removed("c1");
+                    control.attached(tenant("shop/web", OWN));
                     assertTrue(passes(enforcer, false));
                     assertFalse(passes(enforcer, true));
-                    control.left("c1");
-                    control.arrived(tenant("else/web", OWN));
+                    control.removed("c1");
+                    control.attached(tenant("else/web", OWN));
                     assertTrue(passes(enforcer, false) && passes(enforcer, true));
-                    control.left("c1");
-                    control.arrived(tenant("", OWN));
+                    control.removed("c1");
+                    control.attached(tenant("", OWN));
                     assertFalse(passes(enforcer, false));
                     source.register = called("web");
                     Await.until("they are asked for again", SOON, () -> passes(enforcer, false));
@@ -256,7 +257,8 @@ final class PolicyControlTest {
                     source.policies = Texts.policies(Texts.file("default", "a", "{}"));
                     source.changed.run();
                     Await.until("it says why", SOON, () -> control.trouble().isPresent());
-                    assertEquals(Optional.of("not all policies are known yet"), control.trouble());
+                    assertEquals(
+                            Optional.of("waiting for all policies to load"), control.trouble());
                     assertTrue(passes(enforcer, false));
                     source.isReady = true;
                     source.changed.run();
@@ -283,17 +285,17 @@ final class PolicyControlTest {
                     source.changed.run();
                     await(asked);
                     // Nobody waits for the answer about others.
-                    control.arrived(tenant("", OTHER));
+                    control.attached(tenant("", OTHER));
                     answered.countDown();
                     assertEquals(
                             Set.copyOf(Texts.addresses(OWN, OTHER)),
-                            Set.copyOf(control.state().here().get(PORT).addresses()));
+                            Set.copyOf(control.state().localByPort().get(PORT).addresses()));
                     source.register = _ -> Optional.empty();
-                    control.lost("c1", Texts.addresses(OWN));
+                    control.addressesRemoved("c1", Texts.addresses(OWN));
                     Await.until(
                             "one address is left",
                             SOON,
-                            () -> control.state().here().get(PORT).addresses().size() == 1);
+                            () -> control.state().localByPort().get(PORT).addresses().size() == 1);
                 });
     }
 
@@ -317,15 +319,15 @@ final class PolicyControlTest {
                     // Found by looking at the port: whoever is announced is known better.
                     control.begin(List.of(new Tenant(PORT, "found", "", Texts.addresses(OWN))));
                     assertTrue(passes(enforcer, false));
-                    control.arrived(new Tenant(PORT, "first", "", Texts.addresses(OWN)));
+                    control.attached(new Tenant(PORT, "first", "", Texts.addresses(OWN)));
                     assertFalse(passes(enforcer, false));
-                    control.arrived(new Tenant(PORT, "second", "", Texts.addresses(OTHER)));
+                    control.attached(new Tenant(PORT, "second", "", Texts.addresses(OTHER)));
                     assertFalse(passes(enforcer, false));
-                    assertEquals(2, control.state().here().get(PORT).addresses().size());
-                    control.left("first");
+                    assertEquals(2, control.state().localByPort().get(PORT).addresses().size());
+                    control.removed("first");
                     Await.until("the second is meant", SOON, () -> passes(enforcer, false));
                     assertTrue(passes(enforcer, true));
-                    control.left("second");
+                    control.removed("second");
                     Await.until("nobody is there", SOON, () -> !passes(enforcer, true));
                 });
     }
@@ -339,9 +341,9 @@ final class PolicyControlTest {
                 (enforcer, control) -> {
                     control.begin(List.of(tenant("shop/web", OWN)));
                     assertFalse(passes(enforcer, false));
-                    control.arrived(tenant("", OTHER));
+                    control.attached(tenant("", OTHER));
                     assertFalse(passes(enforcer, false));
-                    assertEquals("shop/web", control.state().here().get(PORT).fullName());
+                    assertEquals("shop/web", control.state().localByPort().get(PORT).fullName());
                 });
     }
 
@@ -395,8 +397,8 @@ final class PolicyControlTest {
                     String trouble = control.trouble().orElseThrow();
                     assertTrue(
                             trouble.startsWith(
-                                    "the kernel does not take these policies, so whoever they"
-                                            + " isolate is cut off: "),
+                                    "the kernel rejected the policies, so all isolated"
+                                            + " containers are blocked: "),
                             trouble);
                     source.policies = List.of();
                     source.changed.run();
@@ -413,9 +415,10 @@ final class PolicyControlTest {
                 (enforcer, control) -> {
                     control.begin(List.of());
                     assertEquals(0, PolicyEnforcer.removeAll("lo"));
-                    control.found(tenant("", OWN));
+                    control.discovered(tenant("", OWN));
                     assertEquals(1, PolicyEnforcer.removeAll("lo"));
-                    Await.until("they are here", SOON, () -> control.state().here().size() == 1);
+                    Await.until(
+                            "they are here", SOON, () -> control.state().localByPort().size() == 1);
                     assertFalse(passes(enforcer, false));
                 });
     }

@@ -27,9 +27,9 @@ class PolicyStatusTest {
         PolicyState troubled =
                 new PolicyState(
                         known.policies(),
-                        known.here(),
-                        known.everybody(),
-                        known.concerned(),
+                        known.localByPort(),
+                        known.workloads(),
+                        known.containers(),
                         List.of(
                                 new Tenant(8, "c8", "", List.of()),
                                 new Tenant(9, "c9", "shop/late", List.of())),
