@@ -3,15 +3,15 @@ package weave.tools.ipam;
 import java.io.IOException;
 import java.util.OptionalLong;
 
-/** The addresses of peers that are gone. Its methods wait. */
+/** Reclaims the addresses of departed peers. The methods block. */
 public interface AddressReclaim {
-    /** Whether a peer is in nobody's sight, and we can tell, because we see others. */
+    /** Whether no peer is connected to this one. False while the local peer is isolated. */
     boolean isGone(String peer) throws IOException;
 
     /**
-     * Makes a peer's addresses ours, and returns when that is saved.
+     * Takes over a peer's addresses, and returns once that is persisted.
      *
-     * @return how many were free; empty if the peer has come back meanwhile
+     * @return the number of free addresses gained; empty if the peer has returned meanwhile
      */
     OptionalLong takeOver(String peer) throws IOException;
 }

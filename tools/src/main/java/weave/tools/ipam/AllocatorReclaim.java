@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 import weave.gossip.ipam.Allocator;
 import weave.gossip.ipam.PeerStanding;
 
-/** The addresses of peers that are gone, asked for on the control loop and waited for aside. */
+/** Reclaims addresses through the allocator: runs on the control loop while the caller waits. */
 public final class AllocatorReclaim implements AddressReclaim {
-    private static final long ANSWER_SECONDS = 20;
+    private static final long TIMEOUT_SECONDS = 20;
 
-    /** Long enough to hear of everybody after a start, or after a cable was out. */
+    /** Long enough to learn of all peers after a start or a link outage. */
     private static final long ABSENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final Executor loop;
@@ -27,12 +27,12 @@ public final class AllocatorReclaim implements AddressReclaim {
     private final Allocator allocator;
     private final BooleanSupplier isAlone;
 
-    /** Since when peers are away. On the control loop. */
-    private final Map<String, Long> absences = new HashMap<>();
+    /** When each peer was first seen absent. Used on the control loop only. */
+    private final Map<String, Long> absentSinceNanos = new HashMap<>();
 
     /**
-     * @param loop the thread on which the others are used
-     * @param isAlone whether we see nobody, though there should be others
+     * @param loop the thread on which the other arguments are used
+     * @param isAlone whether the local peer has no connections although other peers should exist
      */
     public AllocatorReclaim(
             Executor loop, LongSupplier clockNanos, Allocator allocator, BooleanSupplier isAlone) {
@@ -42,41 +42,41 @@ public final class AllocatorReclaim implements AddressReclaim {
         this.isAlone = isAlone;
     }
 
-    /** A host that sees nobody may itself be the one that is cut off. */
+    /** A host without connections may itself be the partitioned one, so it never returns true. */
     @Override
     public boolean isGone(String peer) throws IOException {
-        return await(() -> CompletableFuture.completedFuture(hasBeenAway(peer)));
+        return await(() -> CompletableFuture.completedFuture(isLongAbsent(peer)));
     }
 
-    private boolean hasBeenAway(String peer) {
+    private boolean isLongAbsent(String peer) {
         PeerStanding standing = allocator.standing(peer);
-        boolean isAway = standing == PeerStanding.ABSENT || standing == PeerStanding.UNKNOWN;
-        if (!isAway || isAlone.getAsBoolean()) {
-            absences.remove(peer);
+        boolean isAbsent = standing == PeerStanding.ABSENT || standing == PeerStanding.UNKNOWN;
+        if (!isAbsent || isAlone.getAsBoolean()) {
+            absentSinceNanos.remove(peer);
             return false;
         }
         long now = clockNanos.getAsLong();
-        return now - absences.computeIfAbsent(peer, _ -> now) >= ABSENCE_NANOS;
+        return now - absentSinceNanos.computeIfAbsent(peer, _ -> now) >= ABSENCE_NANOS;
     }
 
     @Override
     public OptionalLong takeOver(String peer) throws IOException {
         return await(() ->
-                hasBeenAway(peer)
+                isLongAbsent(peer)
                         ? allocator.takeOver(peer).thenApply(OptionalLong::of)
                         : CompletableFuture.completedFuture(OptionalLong.empty()));
     }
 
-    private <T> T await(Supplier<CompletableFuture<T>> question) throws IOException {
+    private <T> T await(Supplier<CompletableFuture<T>> operation) throws IOException {
         try {
-            return CompletableFuture.supplyAsync(question, loop)
-                    .thenCompose(answer -> answer)
-                    .get(ANSWER_SECONDS, TimeUnit.SECONDS);
+            return CompletableFuture.supplyAsync(operation, loop)
+                    .thenCompose(result -> result)
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("given up", e);
+            throw new IOException("interrupted while reclaiming addresses", e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("the addresses of a node that is gone cannot be had: " + e, e);
+            throw new IOException("cannot reclaim the addresses of a departed node: " + e, e);
         }
     }
 }

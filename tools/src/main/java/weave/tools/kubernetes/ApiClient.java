@@ -24,24 +24,24 @@ import javax.net.ssl.SSLSocket;
 import weave.tools.support.http.LongReply;
 
 /**
- * Asks the API server, one connection a request: there are few, and those that last are watches.
- * Answers are read as they arrive and kept nowhere. May be used by several threads at once;
- * interrupting a virtual one ends its request.
+ * HTTP client for the API server. It opens one connection per request, since requests are few and
+ * the long-lived ones are watches. Responses are parsed as they arrive, not buffered. Thread-safe;
+ * interrupting a virtual thread cancels its request.
  */
 public final class ApiClient {
-    private static final Duration CONNECT = Duration.ofSeconds(10);
-    private static final Duration SILENCE = Duration.ofSeconds(30);
-    private static final Duration WHOLE = Duration.ofMinutes(5);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
 
-    /** More than the API server takes for an object as a whole. */
+    /** Larger than the API server's limit for a whole object. */
     private static final int STRING_LENGTH_MAX = 4 << 20;
 
-    /** Long lists of objects become a tenth, which is quicker than to decrypt them as they are. */
-    private static final String MAY_BE_ZIPPED = "Accept-Encoding: gzip\r\n";
+    /** Long lists compress to a tenth; decompressing is faster than decrypting the full size. */
+    private static final String ACCEPT_GZIP = "Accept-Encoding: gzip\r\n";
 
-    private static final int ZIPPED = 0x1f;
-    private static final int ZIP_BUFFER_LENGTH = 8192;
-    private static final int REFUSAL_LENGTH_MAX = 4096;
+    private static final int GZIP_FIRST_BYTE = 0x1f;
+    private static final int GZIP_BUFFER_LENGTH = 8192;
+    private static final int ERROR_LENGTH_MAX = 4096;
     private static final int DEPTH_MAX = 100;
 
     static final JsonFactory JSON =
@@ -54,44 +54,44 @@ public final class ApiClient {
                     .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                     .build();
 
-    private final ClusterAccess access;
-    private final Tls tls;
-    private final Duration silence;
+    private final ApiServerConfig access;
+    private final TlsSocketFactoryCache tls;
+    private final Duration defaultIdleTimeout;
 
-    public ApiClient(ClusterAccess access) {
-        this(access, SILENCE);
+    public ApiClient(ApiServerConfig access) {
+        this(access, IDLE_TIMEOUT);
     }
 
     /**
-     * @param silence how long the server may say nothing in the middle of an answer
+     * @param defaultIdleTimeout the longest pause within a response
      */
-    ApiClient(ClusterAccess access, Duration silence) {
+    ApiClient(ApiServerConfig access, Duration defaultIdleTimeout) {
         this.access = access;
-        this.tls = new Tls(access);
-        this.silence = silence;
+        this.tls = new TlsSocketFactoryCache(access);
+        this.defaultIdleTimeout = defaultIdleTimeout;
     }
 
-    /** Reads the body of an answer. */
+    /** Parses a response body. */
     @FunctionalInterface
-    interface Reader<T> {
+    interface BodyReader<T> {
         /**
-         * @param in before the first token
+         * @param in positioned before the first token
          */
         T read(JsonParser in) throws IOException;
     }
 
     /**
-     * Asks for something.
+     * Sends a GET request.
      *
-     * @throws ApiException if it is refused
-     * @throws IOException if nobody answers; the message is one line
+     * @throws ApiException if the response has an error status
+     * @throws IOException if there is no response; the message is one line
      */
-    <T> T get(String path, Reader<T> reader) throws IOException {
-        return exchange("GET", path, MAY_BE_ZIPPED, "", silence, WHOLE, reader);
+    <T> T get(String path, BodyReader<T> reader) throws IOException {
+        return exchange("GET", path, ACCEPT_GZIP, "", defaultIdleTimeout, REQUEST_TIMEOUT, reader);
     }
 
-    /** Asks for something that need not be there. */
-    <T> Optional<T> find(String path, Reader<T> reader) throws IOException {
+    /** Like {@link #get}, but returns empty on status 404. */
+    <T> Optional<T> find(String path, BodyReader<T> reader) throws IOException {
         try {
             return Optional.ofNullable(get(path, reader));
         } catch (ApiException refused) {
@@ -103,21 +103,27 @@ public final class ApiClient {
     }
 
     /**
-     * Asks for something whose answer goes on.
+     * Sends a GET request that has a streaming response.
      *
-     * @param patience how long nothing may come
-     * @param whole how long it lasts at most
+     * @param idleTimeout the longest time without data
+     * @param totalTimeout the longest duration of the whole response
      */
-    <T> T follow(String path, Duration patience, Duration whole, Reader<T> reader)
+    <T> T watch(String path, Duration idleTimeout, Duration totalTimeout, BodyReader<T> reader)
             throws IOException {
-        return exchange("GET", path, "", "", patience, whole, reader);
+        return exchange("GET", path, "", "", idleTimeout, totalTimeout, reader);
     }
 
-    /** Changes something; {@code type} says what the body is. */
-    <T> T send(String method, String path, String type, String body, Reader<T> reader)
+    /** Sends a request with a body; {@code type} is its content type. */
+    <T> T send(String method, String path, String type, String body, BodyReader<T> reader)
             throws IOException {
         return exchange(
-                method, path, "Content-Type: " + type + "\r\n", body, silence, WHOLE, reader);
+                method,
+                path,
+                "Content-Type: " + type + "\r\n",
+                body,
+                defaultIdleTimeout,
+                REQUEST_TIMEOUT,
+                reader);
     }
 
     private <T> T exchange(
@@ -125,27 +131,28 @@ public final class ApiClient {
             String path,
             String headers,
             String body,
-            Duration patience,
-            Duration whole,
-            Reader<T> reader)
+            Duration idleTimeout,
+            Duration totalTimeout,
+            BodyReader<T> reader)
             throws IOException {
         String head = head(method, path, headers, body);
         try (Socket socket = connect()) {
             socket.getOutputStream().write((head + body).getBytes(StandardCharsets.UTF_8));
-            LongReply answer = new LongReply(new PatientInput(socket, patience, whole));
-            InputStream content = headers.equals(MAY_BE_ZIPPED) ? unzipped(answer) : answer;
-            if (!answer.isSuccess()) {
-                throw refusal(answer.status(), content);
+            LongReply response =
+                    new LongReply(new DeadlineInputStream(socket, idleTimeout, totalTimeout));
+            InputStream content = headers.equals(ACCEPT_GZIP) ? decompressed(response) : response;
+            if (!response.isSuccess()) {
+                throw errorOf(response.status(), content);
             }
             try (JsonParser json = JSON.createParser(content)) {
                 return reader.read(json);
             }
         } catch (SocketTimeoutException e) {
-            throw new IOException("the API server at " + access + " does not go on answering", e);
+            throw new IOException("timed out reading from the API server at " + access, e);
         } catch (EOFException | ProtocolException e) {
-            throw new IOException("the API server: " + e.getMessage(), e);
+            throw new IOException("invalid response from the API server: " + e.getMessage(), e);
         } catch (JsonProcessingException e) {
-            throw new IOException("the API server's answer is no JSON of the kind expected", e);
+            throw new IOException("invalid response from the API server: unexpected JSON", e);
         }
     }
 
@@ -166,20 +173,20 @@ public final class ApiClient {
         return head.append(headers).append("\r\n").toString();
     }
 
-    /** An answer that is zipped begins like no JSON does. */
-    private static InputStream unzipped(LongReply answer) throws IOException {
-        PushbackInputStream body = new PushbackInputStream(answer);
+    /** Detects gzip by the first byte, which no JSON text starts with. */
+    private static InputStream decompressed(LongReply response) throws IOException {
+        PushbackInputStream body = new PushbackInputStream(response);
         int first = body.read();
         if (first >= 0) {
             body.unread(first);
         }
-        return first == ZIPPED ? new GZIPInputStream(body, ZIP_BUFFER_LENGTH) : body;
+        return first == GZIP_FIRST_BYTE ? new GZIPInputStream(body, GZIP_BUFFER_LENGTH) : body;
     }
 
-    private static String token(Material material) throws IOException {
-        String token = new String(material.read(), StandardCharsets.US_ASCII).strip();
+    private static String token(CredentialSource source) throws IOException {
+        String token = new String(source.read(), StandardCharsets.US_ASCII).strip();
         if (!token.matches("[!-~]+")) {
-            throw new IOException("the token for the API server is empty or damaged");
+            throw new IOException("the token for the API server is empty or malformed");
         }
         return token;
     }
@@ -188,11 +195,11 @@ public final class ApiClient {
         Socket plain = new Socket();
         try {
             plain.connect(
-                    new InetSocketAddress(access.host(), access.port()), (int) CONNECT.toMillis());
-            plain.setSoTimeout((int) silence.toMillis());
+                    new InetSocketAddress(access.host(), access.port()),
+                    (int) CONNECT_TIMEOUT.toMillis());
+            plain.setSoTimeout((int) defaultIdleTimeout.toMillis());
             SSLSocket socket =
-                    (SSLSocket)
-                            tls.sockets().createSocket(plain, access.host(), access.port(), true);
+                    (SSLSocket) tls.get().createSocket(plain, access.host(), access.port(), true);
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             socket.setSSLParameters(parameters);
@@ -201,26 +208,27 @@ public final class ApiClient {
         } catch (SSLException e) {
             plain.close();
             throw new IOException(
-                    "no secure connection to the API server at " + access + ": " + line(e), e);
+                    "TLS handshake failed with the API server at " + access + ": " + line(e), e);
         } catch (UnknownHostException | ConnectException | SocketTimeoutException e) {
             plain.close();
-            throw new IOException("no API server at " + access + ": " + line(e), e);
+            throw new IOException(
+                    "cannot connect to the API server at " + access + ": " + line(e), e);
         } catch (IOException | RuntimeException e) {
             plain.close();
             throw e;
         }
     }
 
-    /** A refusal explains itself by an object, or it comes from something before the server. */
-    private static ApiException refusal(int status, InputStream answer) throws IOException {
-        String text = new String(answer.readNBytes(REFUSAL_LENGTH_MAX), StandardCharsets.UTF_8);
+    /** The body is a Status object, or arbitrary text from a proxy in front of the server. */
+    private static ApiException errorOf(int status, InputStream response) throws IOException {
+        String text = new String(response.readNBytes(ERROR_LENGTH_MAX), StandardCharsets.UTF_8);
         String reason = text;
         try (JsonParser json = JSON.createParser(text)) {
             json.nextToken();
-            Optional<String> message = Fields.text(json, "message");
+            Optional<String> message = JsonFields.text(json, "message");
             reason = message.orElse(text);
         } catch (JsonProcessingException _) {
-            // Whatever it is, it is what there is.
+            // Not JSON: report the raw text.
         }
         return new ApiException(status, oneLine(reason));
     }

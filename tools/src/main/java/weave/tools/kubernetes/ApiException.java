@@ -2,7 +2,7 @@ package weave.tools.kubernetes;
 
 import java.io.IOException;
 
-/** The API server has refused a request. */
+/** The API server responded with an error status. */
 public final class ApiException extends IOException {
     static final int NOT_FOUND = 404;
     static final int CONFLICT = 409;
@@ -13,15 +13,15 @@ public final class ApiException extends IOException {
     private final int status;
 
     /**
-     * @param status of HTTP
-     * @param reason one line
+     * @param status the HTTP status code
+     * @param reason the server's message, in one line
      */
     ApiException(int status, String reason) {
-        super("the API server answers " + status + ": " + reason);
+        super("the API server returned " + status + ": " + reason);
         this.status = status;
     }
 
-    /** The status code of HTTP. */
+    /** The HTTP status code. */
     public int status() {
         return status;
     }

@@ -6,7 +6,7 @@ import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.metrics.Samples;
 import weave.tools.support.metrics.Series;
 
-/** What the daemon knows of its Kubernetes cluster. */
+/** Metrics about the Kubernetes cluster. */
 public final class ClusterMetrics implements MetricGroup {
     private static final Series NODES =
             Series.gauge("weave_kubernetes_nodes", "Nodes of the cluster, this one included.");
@@ -15,12 +15,12 @@ public final class ClusterMetrics implements MetricGroup {
                     "weave_kubernetes_api_up",
                     "1 if the API server responds; 0 while the last known node list is used.");
 
-    private final Supplier<Numbers> numbers;
+    private final Supplier<Snapshot> numbers;
 
-    /** The numbers at one moment. */
-    public record Numbers(int nodes, boolean isUp) {}
+    /** The values at one moment. */
+    public record Snapshot(int nodes, boolean isUp) {}
 
-    public ClusterMetrics(Supplier<Numbers> numbers) {
+    public ClusterMetrics(Supplier<Snapshot> numbers) {
         this.numbers = numbers;
     }
 
@@ -36,7 +36,7 @@ public final class ClusterMetrics implements MetricGroup {
 
     @Override
     public void collect(Samples samples) {
-        Numbers now = numbers.get();
+        Snapshot now = numbers.get();
         samples.add(NODES, now.nodes());
         samples.add(UP, now.isUp() ? 1 : 0);
     }

@@ -9,40 +9,42 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What matters of a node.
+ * The fields of a Node that the daemon uses.
  *
- * @param addresses IPv4 addresses at which other nodes reach it, the best one first; its own
- *     network's come before those of the outside
- * @param lostSince since when it has not been ready; empty if it is
- * @param networkReported whether its network is said to be available
+ * @param addresses its IPv4 addresses in order of preference: internal before external
+ * @param notReadySince when it stopped being ready; empty if it is ready
+ * @param isNetworkAvailable whether its condition NetworkUnavailable is False
  */
 public record ClusterNode(
-        String name, List<String> addresses, Optional<Instant> lostSince, boolean networkReported) {
+        String name,
+        List<String> addresses,
+        Optional<Instant> notReadySince,
+        boolean isNetworkAvailable) {
     private static final String IPV4 = "[0-9]{1,3}(\\.[0-9]{1,3}){3}";
 
     public ClusterNode {
         addresses = List.copyOf(addresses);
     }
 
-    /** Reads one, and remembers the version of what it read. */
+    /** Parses one Node and keeps its resource version. */
     static final class Parser {
         private String name = "";
         private String version = "";
-        private final List<String> inner = new ArrayList<>();
-        private final List<String> outer = new ArrayList<>();
-        private Instant lostSince;
-        private boolean networkReported;
+        private final List<String> internal = new ArrayList<>();
+        private final List<String> external = new ArrayList<>();
+        private Instant notReadySince;
+        private boolean isNetworkAvailable;
 
-        /** Reads the object that begins here. */
+        /** Parses the object at the current token. */
         Parser(JsonParser in) throws IOException {
-            Fields.of(
+            JsonFields.forEachField(
                     in,
                     field -> {
                         switch (field) {
                             case "metadata" -> metadata(in);
                             case "status" -> status(in);
                             default -> {
-                                // Labels, images and the like.
+                                // Not needed.
                             }
                         }
                     });
@@ -50,16 +52,16 @@ public record ClusterNode(
 
         /** Empty if it has no name. */
         Optional<ClusterNode> node() {
-            List<String> addresses = new ArrayList<>(inner);
-            addresses.addAll(outer);
+            List<String> addresses = new ArrayList<>(internal);
+            addresses.addAll(external);
             return name.isEmpty()
                     ? Optional.empty()
                     : Optional.of(
                             new ClusterNode(
                                     name,
                                     addresses,
-                                    Optional.ofNullable(lostSince),
-                                    networkReported));
+                                    Optional.ofNullable(notReadySince),
+                                    isNetworkAvailable));
         }
 
         String version() {
@@ -67,7 +69,7 @@ public record ClusterNode(
         }
 
         private void metadata(JsonParser in) throws IOException {
-            Fields.of(
+            JsonFields.forEachField(
                     in,
                     field -> {
                         switch (field) {
@@ -81,12 +83,12 @@ public record ClusterNode(
         }
 
         private void status(JsonParser in) throws IOException {
-            Fields.of(
+            JsonFields.forEachField(
                     in,
                     field -> {
                         switch (field) {
-                            case "addresses" -> Fields.each(in, () -> address(in));
-                            case "conditions" -> Fields.each(in, () -> condition(in));
+                            case "addresses" -> JsonFields.forEachElement(in, () -> address(in));
+                            case "conditions" -> JsonFields.forEachElement(in, () -> condition(in));
                             default -> {
                                 // Not needed.
                             }
@@ -96,7 +98,7 @@ public record ClusterNode(
 
         private void address(JsonParser in) throws IOException {
             String[] found = {"", ""};
-            Fields.of(
+            JsonFields.forEachField(
                     in,
                     field -> {
                         switch (field) {
@@ -109,10 +111,10 @@ public record ClusterNode(
                     });
             if (found[1].matches(IPV4)) {
                 switch (found[0]) {
-                    case "InternalIP" -> inner.add(found[1]);
-                    case "ExternalIP" -> outer.add(found[1]);
+                    case "InternalIP" -> internal.add(found[1]);
+                    case "ExternalIP" -> external.add(found[1]);
                     default -> {
-                        // A name.
+                        // A host name.
                     }
                 }
             }
@@ -120,7 +122,7 @@ public record ClusterNode(
 
         private void condition(JsonParser in) throws IOException {
             String[] found = {"", "", ""};
-            Fields.of(
+            JsonFields.forEachField(
                     in,
                     field -> {
                         switch (field) {
@@ -133,13 +135,13 @@ public record ClusterNode(
                         }
                     });
             if (found[0].equals("Ready") && !found[1].equals("True")) {
-                lostSince = instant(found[2]);
+                notReadySince = instant(found[2]);
             } else if (found[0].equals("NetworkUnavailable")) {
-                networkReported = found[1].equals("False");
+                isNetworkAvailable = found[1].equals("False");
             }
         }
 
-        /** Whoever writes no time has not been away for long, as far as we know. */
+        /** Without a valid time, assume that the node has only just become not ready. */
         private static Instant instant(String text) {
             try {
                 return Instant.parse(text);

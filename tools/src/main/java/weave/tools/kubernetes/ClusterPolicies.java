@@ -49,12 +49,12 @@ public final class ClusterPolicies implements PolicySource {
     private final ApiClient api;
     private final Semaphore changes = new Semaphore(0);
     private final Interner interner = new Interner();
-    private final KnownObjects<Workload, List<Workload>> pods =
-            new KnownObjects<>(pod -> !pod.addresses().isEmpty(), Stream::toList, changes::release);
-    private final KnownObjects<Map<String, String>, Map<String, Map<String, String>>> namespaces =
-            new KnownObjects<>(_ -> true, ClusterPolicies::byName, changes::release);
-    private final KnownObjects<ClusterPolicy, PolicyView> policies =
-            new KnownObjects<>(_ -> true, PolicyView::of, changes::release);
+    private final ObjectCache<Workload, List<Workload>> pods =
+            new ObjectCache<>(pod -> !pod.addresses().isEmpty(), Stream::toList, changes::release);
+    private final ObjectCache<Map<String, String>, Map<String, Map<String, String>>> namespaces =
+            new ObjectCache<>(_ -> true, ClusterPolicies::byName, changes::release);
+    private final ObjectCache<ClusterPolicy, PolicyView> policies =
+            new ObjectCache<>(_ -> true, PolicyView::of, changes::release);
     private final List<ObjectWatch<?>> watches;
     private final ClusterServices services;
     private Thread notifier;
@@ -66,16 +66,16 @@ public final class ClusterPolicies implements PolicySource {
     private volatile String lastLookupError = "";
 
     public ClusterPolicies(ApiClient api) {
-        this(api, ObjectWatch.Times.USUAL);
+        this(api, ObjectWatch.Timeouts.DEFAULT);
     }
 
-    ClusterPolicies(ApiClient api, ObjectWatch.Times times) {
+    ClusterPolicies(ApiClient api, ObjectWatch.Timeouts times) {
         this.api = api;
         this.services = new ClusterServices(api, times, interner, changes::release);
         this.watches =
                 List.of(
                         new ObjectWatch<>(api, PodParser.kind(interner), times, pods),
-                        new ObjectWatch<>(api, NamespaceLabels.kind(interner), times, namespaces),
+                        new ObjectWatch<>(api, NamespaceParser.kind(interner), times, namespaces),
                         new ObjectWatch<>(api, ClusterPolicy.kind(interner), times, policies));
     }
 
@@ -133,10 +133,10 @@ public final class ClusterPolicies implements PolicySource {
     /** Enforcing policies before the pods and services they allow are known would block those. */
     @Override
     public boolean isReady() {
-        return pods.isListed()
-                && namespaces.isListed()
-                && policies.isListed()
-                && services.isListed();
+        return pods.isSynced()
+                && namespaces.isSynced()
+                && policies.isSynced()
+                && services.isSynced();
     }
 
     @Override

@@ -16,15 +16,15 @@ import weave.core.policy.Selector;
 import weave.tools.policy.PolicyParser;
 
 /**
- * A NetworkPolicy as the cluster has it.
+ * A NetworkPolicy from the API server.
  *
- * @param refusal why it was not understood, in one line; empty if it was
+ * @param parseError why it could not be parsed, in one line; empty if it was
  */
 record ClusterPolicy(NamespacePolicy policy, String parseError) {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String SELECTOR = "podSelector";
 
-    /** Nobody has so many; the daemon's memory is not for them. */
+    /** Far more than any real cluster has; protects the daemon's memory. */
     private static final int POLICIES_MAX = 100_000;
 
     /** All policies of the cluster. */
@@ -33,24 +33,24 @@ record ClusterPolicy(NamespacePolicy policy, String parseError) {
                 "networkpolicies",
                 "/apis/networking.k8s.io/v1/networkpolicies",
                 "",
-                ObjectWatch.Kind.PAGE_USUAL,
+                ObjectWatch.Kind.DEFAULT_PAGE_SIZE,
                 POLICIES_MAX,
                 in -> read(in, interner));
     }
 
-    /** Reads the object that begins here. */
+    /** Parses the object at the current token. */
     static ObjectWatch.Item<ClusterPolicy> read(JsonParser in, Interner interner)
             throws IOException {
-        Metadata[] metadata = {Metadata.NONE};
+        ObjectMeta[] metadata = {ObjectMeta.NONE};
         JsonNode[] spec = {JsonNodeFactory.instance.objectNode()};
-        Fields.of(
+        JsonFields.forEachField(
                 in,
                 field -> {
                     switch (field) {
-                        case "metadata" -> metadata[0] = Metadata.read(in, interner);
+                        case "metadata" -> metadata[0] = ObjectMeta.read(in, interner);
                         case "spec" -> spec[0] = JSON.readTree(in);
                         default -> {
-                            // What it is.
+                            // Not needed.
                         }
                     }
                 });
@@ -64,16 +64,16 @@ record ClusterPolicy(NamespacePolicy policy, String parseError) {
                         : Optional.of(of(metadata[0], spec[0]).interned(interner)));
     }
 
-    private static ClusterPolicy of(Metadata metadata, JsonNode spec) {
+    private static ClusterPolicy of(ObjectMeta metadata, JsonNode spec) {
         try {
             return new ClusterPolicy(parse(metadata, spec), "");
         } catch (RuntimeException e) {
-            String why = ApiClient.oneLine(String.valueOf(e.getMessage()));
-            return new ClusterPolicy(closed(metadata, spec), why);
+            String error = ApiClient.oneLine(String.valueOf(e.getMessage()));
+            return new ClusterPolicy(denyAll(metadata, spec), error);
         }
     }
 
-    private static NamespacePolicy parse(Metadata metadata, JsonNode spec) {
+    private static NamespacePolicy parse(ObjectMeta metadata, JsonNode spec) {
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         object.putObject("metadata")
                 .put("namespace", metadata.namespace())
@@ -82,8 +82,8 @@ record ClusterPolicy(NamespacePolicy policy, String parseError) {
         return PolicyParser.policy("policy", object);
     }
 
-    /** Isolates whom the policy means, and allows nothing: what it allows is not known. */
-    private static NamespacePolicy closed(Metadata metadata, JsonNode spec) {
+    /** Isolates the selected pods and allows nothing, since the intended rules are unknown. */
+    private static NamespacePolicy denyAll(ObjectMeta metadata, JsonNode spec) {
         return new NamespacePolicy(
                 metadata.namespace(),
                 metadata.name(),
@@ -92,8 +92,8 @@ record ClusterPolicy(NamespacePolicy policy, String parseError) {
                 Map.of());
     }
 
-    /** Everybody if the selector is what was not understood. */
-    private static Selector selector(Metadata metadata, JsonNode spec) {
+    /** Selects all pods if the selector itself cannot be parsed. */
+    private static Selector selector(ObjectMeta metadata, JsonNode spec) {
         try {
             ObjectNode only = JsonNodeFactory.instance.objectNode();
             only.set(SELECTOR, spec.path(SELECTOR));
@@ -103,7 +103,7 @@ record ClusterPolicy(NamespacePolicy policy, String parseError) {
         }
     }
 
-    /** Both if it names others than there are. */
+    /** Both directions if {@code policyTypes} has an unknown value. */
     private static Set<Direction> directions(JsonNode spec) {
         Set<Direction> directions = EnumSet.noneOf(Direction.class);
         for (JsonNode type : spec.path("policyTypes")) {
@@ -116,11 +116,11 @@ record ClusterPolicy(NamespacePolicy policy, String parseError) {
             }
         }
         return directions.isEmpty()
-                ? PolicyParser.directionsLeftOut(!spec.path("egress").isEmpty())
+                ? PolicyParser.defaultDirections(!spec.path("egress").isEmpty())
                 : directions;
     }
 
-    /** Many namespaces have the same policies. */
+    /** Saves memory, since many namespaces have identical policies. */
     private ClusterPolicy interned(Interner interner) {
         return new ClusterPolicy(
                 new NamespacePolicy(

@@ -8,11 +8,11 @@ import weave.tools.daemon.report.FindingLines;
 import weave.tools.daemon.report.ReportSection;
 
 /**
- * The Kubernetes cluster that the daemon serves.
+ * The Kubernetes section of the daemon's report.
  *
- * @param node which node of it this host is; empty if none, as far as is known
- * @param nodes how many there are
- * @param warnings what an operator should know, a line each
+ * @param node this host's node name; empty if unknown
+ * @param nodes the number of nodes
+ * @param warnings warnings for the operator, one line each
  */
 @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
 public record ClusterReport(

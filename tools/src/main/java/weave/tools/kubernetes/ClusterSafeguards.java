@@ -34,7 +34,7 @@ public final class ClusterSafeguards {
     /** How long the start waits for an API server that drops packets. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The same on a node that has a copy. */
+    /** The start-up timeout on a node that has a cached copy. */
     private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration RETRY = Duration.ofSeconds(5);

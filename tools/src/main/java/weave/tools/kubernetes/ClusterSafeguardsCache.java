@@ -77,7 +77,9 @@ public final class ClusterSafeguardsCache {
         try {
             replace(FallbackFile.of(file), text);
         } catch (IOException refused) {
-            LOG.log(Level.DEBUG, "no copy in /run/weave either: " + FileTrouble.reason(refused));
+            LOG.log(
+                    Level.DEBUG,
+                    "cannot write to /run/weave either: " + FileTrouble.reason(refused));
         }
     }
 

@@ -11,62 +11,63 @@ import weave.core.policy.Service;
 import weave.core.policy.Service.Backend;
 import weave.core.policy.Workload.NamedPort;
 
-/** Knows the services of a cluster and who is behind each. */
+/** Watches the cluster's services and their backends. */
 final class ClusterServices implements AutoCloseable {
-    private final KnownObjects<ServiceFront, List<ServiceFront>> fronts;
-    private final KnownObjects<EndpointSlice, Map<String, List<EndpointSlice>>> slices;
+    private final ObjectCache<ServiceFrontend, List<ServiceFrontend>> frontends;
+    private final ObjectCache<EndpointSlice, Map<String, List<EndpointSlice>>> slices;
     private final List<ObjectWatch<?>> watches;
 
-    /** What {@code joined} was made of. */
-    private List<ServiceFront> joinedFronts;
+    /** The inputs from which {@code joined} was built. */
+    private List<ServiceFrontend> joinedFrontends;
 
     private Map<String, List<EndpointSlice>> joinedSlices;
     private List<Service> joined = List.of();
 
     /**
-     * @param changed is called after each change, and returns at once
+     * @param changed called after each change; must not block
      */
-    ClusterServices(ApiClient api, ObjectWatch.Times times, Interner interner, Runnable changed) {
-        fronts = new KnownObjects<>(_ -> true, Stream::toList, changed);
+    ClusterServices(
+            ApiClient api, ObjectWatch.Timeouts timeouts, Interner interner, Runnable changed) {
+        frontends = new ObjectCache<>(_ -> true, Stream::toList, changed);
         slices =
-                new KnownObjects<>(
+                new ObjectCache<>(
                         _ -> true,
                         all -> all.collect(Collectors.groupingBy(EndpointSlice::service)),
                         changed);
         watches =
                 List.of(
-                        new ObjectWatch<>(api, ServiceFront.kind(interner), times, fronts),
-                        new ObjectWatch<>(api, EndpointSlice.kind(interner), times, slices));
+                        new ObjectWatch<>(api, ServiceFrontend.kind(interner), timeouts, frontends),
+                        new ObjectWatch<>(api, EndpointSlice.kind(interner), timeouts, slices));
     }
 
     void start() {
         watches.forEach(ObjectWatch::start);
     }
 
-    /** Whether all have been listed once. */
-    boolean isListed() {
-        return fronts.isListed() && slices.isListed();
+    /** Whether the initial lists have been received. */
+    boolean isSynced() {
+        return frontends.isSynced() && slices.isSynced();
     }
 
-    /** Each address and port of each service; never changed afterwards. */
+    /** An immutable list with an entry for each address and port of each service. */
     synchronized List<Service> all() {
-        List<ServiceFront> presentFronts = fronts.view();
-        Map<String, List<EndpointSlice>> presentSlices = slices.view();
-        if (presentFronts != joinedFronts || presentSlices != joinedSlices) {
-            joined = join(presentFronts, presentSlices);
-            joinedFronts = presentFronts;
-            joinedSlices = presentSlices;
+        List<ServiceFrontend> currentFrontends = frontends.view();
+        Map<String, List<EndpointSlice>> currentSlices = slices.view();
+        if (currentFrontends != joinedFrontends || currentSlices != joinedSlices) {
+            joined = join(currentFrontends, currentSlices);
+            joinedFrontends = currentFrontends;
+            joinedSlices = currentSlices;
         }
         return joined;
     }
 
     private static List<Service> join(
-            List<ServiceFront> fronts, Map<String, List<EndpointSlice>> slices) {
+            List<ServiceFrontend> frontends, Map<String, List<EndpointSlice>> slices) {
         List<Service> services = new ArrayList<>();
-        for (ServiceFront front : fronts) {
-            List<EndpointSlice> own = slices.getOrDefault(front.fullName(), List.of());
-            for (AddressPrefix address : front.addresses()) {
-                for (NamedPort port : front.ports()) {
+        for (ServiceFrontend frontend : frontends) {
+            List<EndpointSlice> own = slices.getOrDefault(frontend.fullName(), List.of());
+            for (AddressPrefix address : frontend.addresses()) {
+                for (NamedPort port : frontend.ports()) {
                     services.add(
                             new Service(
                                     address,
@@ -79,7 +80,7 @@ final class ClusterServices implements AutoCloseable {
         return List.copyOf(services);
     }
 
-    /** Their port has the name of the service's. */
+    /** A backend port belongs to the service port with the same name and protocol. */
     private static List<Backend> backends(
             List<EndpointSlice> slices, NamedPort wanted, boolean isIpv4) {
         List<Backend> backends = new ArrayList<>();
@@ -95,7 +96,7 @@ final class ClusterServices implements AutoCloseable {
         return List.copyOf(backends);
     }
 
-    /** Why they may be old, in one line. */
+    /** Why the services may be stale, in one line. */
     Optional<String> trouble() {
         return watches.stream().flatMap(watch -> watch.trouble().stream()).findFirst();
     }

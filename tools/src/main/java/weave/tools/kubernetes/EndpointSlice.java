@@ -9,12 +9,12 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload.NamedPort;
 
 /**
- * Some of those who answer for a service: each of the addresses at each of the ports.
+ * A subset of a service's backends: each of the addresses on each of the ports.
  *
- * @param service its namespace and name
+ * @param service the service's namespace and name
  */
 record EndpointSlice(String service, List<AddressPrefix> addresses, List<NamedPort> ports) {
-    /** Each has a hundred endpoints at most. */
+    /** A slice holds at most 100 endpoints. */
     private static final int SLICES_MAX = 100_000;
 
     private static final String SERVICE = "kubernetes.io/service-name";
@@ -25,25 +25,26 @@ record EndpointSlice(String service, List<AddressPrefix> addresses, List<NamedPo
                 "endpointslices",
                 "/apis/discovery.k8s.io/v1/endpointslices",
                 "",
-                ObjectWatch.Kind.PAGE_USUAL,
+                ObjectWatch.Kind.DEFAULT_PAGE_SIZE,
                 SLICES_MAX,
                 in -> read(in, interner));
     }
 
     private static ObjectWatch.Item<EndpointSlice> read(JsonParser in, Interner interner)
             throws IOException {
-        Metadata[] metadata = {Metadata.NONE};
+        ObjectMeta[] metadata = {ObjectMeta.NONE};
         List<AddressPrefix> addresses = new ArrayList<>();
         List<NamedPort> ports = new ArrayList<>();
-        Fields.of(
+        JsonFields.forEachField(
                 in,
                 field -> {
                     switch (field) {
-                        case "metadata" -> metadata[0] = Metadata.read(in, interner);
-                        case "endpoints" -> Fields.each(in, () -> endpoint(in, addresses));
-                        case "ports" -> ports.addAll(NamedPorts.all(in, "port", interner));
+                        case "metadata" -> metadata[0] = ObjectMeta.read(in, interner);
+                        case "endpoints" ->
+                                JsonFields.forEachElement(in, () -> endpoint(in, addresses));
+                        case "ports" -> ports.addAll(PortParser.all(in, "port", interner));
                         default -> {
-                            // The addresses' family, which they show.
+                            // addressType is evident from the addresses.
                         }
                     }
                 });
@@ -63,20 +64,20 @@ record EndpointSlice(String service, List<AddressPrefix> addresses, List<NamedPo
     }
 
     /**
-     * Takes an endpoint that may be chosen. One that ends may still be, where no other is ready; of
-     * several addresses the first is used.
+     * Adds an endpoint that may receive traffic. A terminating one still may, when no other is
+     * ready. Of several addresses, only the first is used.
      */
     private static void endpoint(JsonParser in, List<AddressPrefix> addresses) throws IOException {
         List<String> texts = new ArrayList<>();
         boolean[] isReady = {true};
         boolean[] isServing = {false};
-        Fields.of(
+        JsonFields.forEachField(
                 in,
                 field -> {
                     if (field.equals("addresses")) {
-                        Fields.each(in, () -> texts.add(in.getValueAsString("")));
+                        JsonFields.forEachElement(in, () -> texts.add(in.getValueAsString("")));
                     } else if (field.equals("conditions")) {
-                        Fields.of(
+                        JsonFields.forEachField(
                                 in,
                                 condition -> {
                                     if (condition.equals("ready")) {

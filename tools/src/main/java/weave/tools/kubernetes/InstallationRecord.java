@@ -15,10 +15,10 @@ import java.util.Map;
 public final class InstallationRecord {
     public static final String ANNOTATION = "weaved.org/safeguards";
 
-    private final SharedObjects configMap;
+    private final SharedResource configMap;
 
     public InstallationRecord(ApiClient api) {
-        this.configMap = SharedObjects.configMap(api);
+        this.configMap = SharedResource.configMap(api);
     }
 
     /** Reads the record; {@code proposal} becomes the record if there is no ConfigMap yet. */
@@ -37,11 +37,11 @@ public final class InstallationRecord {
         metadata.set("resourceVersion", present.at("/metadata/resourceVersion"));
         metadata.putObject("annotations").put(ANNOTATION, known);
         // After a conflict, the next call tries again.
-        configMap.change(patch);
+        configMap.patch(patch);
         return known;
     }
 
-    /** An empty record is left out, so that a node that knows better can restore its own. */
+    /** An empty record is omitted, so that a node with a non-empty copy can restore it. */
     private static Map<String, String> annotations(String record) {
         return record.isEmpty() ? Map.of() : Map.of(ANNOTATION, record);
     }

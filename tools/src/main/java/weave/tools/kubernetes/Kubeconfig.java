@@ -13,11 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
-import weave.tools.policy.YamlText;
+import weave.tools.policy.YamlDecoder;
 
 /**
- * Reads the file by which {@code kubectl} finds a cluster, as YAML or JSON. Only the current
- * context counts; a login by another program is not possible for a daemon.
+ * Reads a kubeconfig file, YAML or JSON. Only the current context is used. Credential plugins
+ * ({@code exec}) are not supported, because a daemon cannot log in through another program.
  */
 final class Kubeconfig {
     private static final int HTTPS_PORT = 443;
@@ -32,10 +32,10 @@ final class Kubeconfig {
     }
 
     /**
-     * @throws IOException if it does not lead to a cluster; the message is one line
+     * @throws IOException if it describes no usable cluster; the message is one line
      */
-    static ClusterAccess read(Path file) throws IOException {
-        byte[] text = Material.in(file).read();
+    static ApiServerConfig read(Path file) throws IOException {
+        byte[] text = CredentialSource.ofFile(file).read();
         try {
             return new Kubeconfig(file, parse(text)).access();
         } catch (IOException | IllegalArgumentException e) {
@@ -43,7 +43,7 @@ final class Kubeconfig {
         }
     }
 
-    /** The parser's exceptions quote the file, which has secrets, so none is passed on. */
+    /** The parser's exceptions quote the file, which holds secrets, so none is kept as a cause. */
     @SuppressWarnings("UnusedException")
     private static JsonNode parse(byte[] text) throws IOException {
         YAMLMapper yaml = new YAMLMapper();
@@ -51,47 +51,48 @@ final class Kubeconfig {
                 .setStreamReadConstraints(
                         StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build());
         try {
-            // JSON is YAML, too.
-            return yaml.readTree(new YamlText(new ByteArrayInputStream(text)));
+            // The YAML parser also reads JSON.
+            return yaml.readTree(new YamlDecoder(new ByteArrayInputStream(text)));
         } catch (StreamConstraintsException e) {
             throw new IOException(
                     "it is nested deeper than " + DEPTH_MAX + " levels, or a number is too long");
         } catch (JsonProcessingException e) {
             if (e.getCause() != null
-                    && e.getCause().getCause() instanceof YamlText.Unreadable why) {
-                throw why;
+                    && e.getCause().getCause() instanceof YamlDecoder.Unreadable unreadable) {
+                throw unreadable;
             }
             JsonLocation at = e.getLocation();
             throw new IOException(
-                    "this is no YAML" + (at == null ? "" : " around line " + at.getLineNr()));
+                    "invalid YAML" + (at == null ? "" : " around line " + at.getLineNr()));
         } catch (RuntimeException e) {
-            throw new IOException("this is no YAML");
+            throw new IOException("invalid YAML");
         }
     }
 
-    private ClusterAccess access() throws IOException {
+    private ApiServerConfig access() throws IOException {
         String current = config.path("current-context").asText("");
         JsonNode context = named("contexts", current).path("context");
         JsonNode cluster = named("clusters", context.path("cluster").asText("")).path("cluster");
         JsonNode user = named("users", context.path("user").asText("")).path("user");
         URI server = URI.create(cluster.path("server").asText(""));
         if (!"https".equals(server.getScheme()) || server.getHost() == null) {
-            throw new IOException("the cluster's server is no https://host:port");
+            throw new IOException("invalid cluster server: expected https://host:port");
         }
-        Optional<Material> certificate = material(user, "client-certificate");
-        Optional<Material> key = material(user, "client-key");
-        Optional<Material> token = token(user);
+        Optional<CredentialSource> certificate = credential(user, "client-certificate");
+        Optional<CredentialSource> key = credential(user, "client-key");
+        Optional<CredentialSource> token = token(user);
         if (token.isEmpty() && (certificate.isEmpty() || key.isEmpty())) {
             throw new IOException("the user has neither a token nor a certificate with its key");
         }
-        return new ClusterAccess(
+        return new ApiServerConfig(
                 server.getHost().replaceAll("[\\[\\]]", ""),
-                server.getPort() < 0 ? HTTPS_PORT : ClusterAccess.port("" + server.getPort()),
-                material(cluster, "certificate-authority")
+                server.getPort() < 0 ? HTTPS_PORT : ApiServerConfig.port("" + server.getPort()),
+                credential(cluster, "certificate-authority")
                         .orElseThrow(
                                 () -> new IOException("the cluster has no certificate-authority")),
                 token,
-                certificate.flatMap(mine -> key.map(its -> new ClusterAccess.Identity(mine, its))));
+                certificate.flatMap(pem ->
+                        key.map(keyPem -> new ApiServerConfig.ClientCertificate(pem, keyPem))));
     }
 
     private JsonNode named(String list, String name) throws IOException {
@@ -100,31 +101,33 @@ final class Kubeconfig {
                 return each;
             }
         }
-        throw new IOException("there is no \"" + name + "\" among its " + list);
+        throw new IOException("no entry named \"" + name + "\" in " + list);
     }
 
-    private Optional<Material> token(JsonNode user) {
+    private Optional<CredentialSource> token(JsonNode user) {
         String path = user.path("tokenFile").asText("");
         String token = user.path("token").asText("");
         if (!path.isEmpty()) {
-            return Optional.of(Material.in(beside(path)));
+            return Optional.of(CredentialSource.ofFile(resolve(path)));
         }
         return token.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Material.of(token.getBytes(StandardCharsets.UTF_8)));
+                : Optional.of(CredentialSource.of(token.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Named by a path, or there itself in Base64. */
-    private Optional<Material> material(JsonNode from, String name) {
+    /** Given inline as Base64 in {@code <name>-data}, or as a path in {@code <name>}. */
+    private Optional<CredentialSource> credential(JsonNode from, String name) {
         String data = from.path(name + "-data").asText("");
         String path = from.path(name).asText("");
         if (!data.isEmpty()) {
-            return Optional.of(Material.of(Base64.getDecoder().decode(data)));
+            return Optional.of(CredentialSource.of(Base64.getDecoder().decode(data)));
         }
-        return path.isEmpty() ? Optional.empty() : Optional.of(Material.in(beside(path)));
+        return path.isEmpty()
+                ? Optional.empty()
+                : Optional.of(CredentialSource.ofFile(resolve(path)));
     }
 
-    private Path beside(String path) {
+    private Path resolve(String path) {
         return file.toAbsolutePath().resolveSibling(path);
     }
 }

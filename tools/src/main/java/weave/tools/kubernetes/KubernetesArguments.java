@@ -8,7 +8,7 @@ import weave.tools.daemon.config.Durations;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.UsageException;
 
-/** What each of the flags about Kubernetes accepts. */
+/** Validates the Kubernetes flags. */
 final class KubernetesArguments {
     private static final String FILE = "--kubeconfig";
     private static final String RECLAIM = "--reclaim-after";
@@ -16,20 +16,20 @@ final class KubernetesArguments {
     private KubernetesArguments() {}
 
     /**
-     * @return empty if no cluster is served
-     * @throws UsageException if one of them is wrong
+     * @return empty without {@code --kubernetes}
+     * @throws UsageException if a flag is invalid
      */
     static Optional<KubernetesSettings> kubernetes(
             KubernetesOptions options, Environment environment) {
         if (!options.isOn) {
             if (!Arguments.isEmpty(options.kubeconfig)) {
-                throw new UsageException(FILE + ": want --kubernetes, too");
+                throw new UsageException(FILE + ": requires --kubernetes");
             }
             if (!Arguments.isEmpty(options.reclaimAfter)) {
-                throw new UsageException(RECLAIM + ": want --kubernetes, too");
+                throw new UsageException(RECLAIM + ": requires --kubernetes");
             }
             if (options.hasSafeguards) {
-                throw new UsageException("--cluster-safeguards: want --kubernetes, too");
+                throw new UsageException("--cluster-safeguards: requires --kubernetes");
             }
             return Optional.empty();
         }
@@ -41,7 +41,7 @@ final class KubernetesArguments {
                         options.hasSafeguards));
     }
 
-    /** Less would take the addresses of nodes that only boot. */
+    /** A shorter time would reclaim the addresses of nodes that are merely rebooting. */
     private static Duration reclaimAfter(String given) {
         if (Arguments.isEmpty(given)) {
             return Duration.ZERO;
@@ -49,7 +49,7 @@ final class KubernetesArguments {
         return Durations.parse(given)
                 .filter(time -> time.compareTo(Duration.ofMinutes(10)) >= 0)
                 .orElseThrow(() ->
-                        Arguments.wrong(RECLAIM, given, "a time like 24h, 10 minutes or more"));
+                        Arguments.wrong(RECLAIM, given, "a duration of at least 10m, like 24h"));
     }
 
     private static Optional<Path> file(String given) {

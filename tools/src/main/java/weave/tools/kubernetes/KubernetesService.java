@@ -23,18 +23,18 @@ import weave.tools.mesh.ClusterPeers;
 import weave.tools.support.metrics.MetricGroup;
 
 /**
- * The Kubernetes cluster whose node this host is. Its nodes are the daemon's peers. All of it is
- * done on threads of its own, and goes on with what is known while the API server is away.
+ * Integrates the daemon with its Kubernetes cluster, whose nodes become its peers. All work runs on
+ * separate threads, and continues with cached data while the API server is unreachable.
  */
 public final class KubernetesService implements Service {
     private final KubernetesSettings settings;
     private final ClusterPeers peers;
     private final ApiClient api;
     private final Optional<ClusterSafeguards> safeguards;
-    private final ClusterDuties duties;
-    private final ClusterEvents events;
+    private final NodeReconciler reconciler;
+    private final FindingPoller events;
     private volatile Map<String, ClusterNode> nodes = Map.of();
-    private volatile Optional<ClusterNode> own = Optional.empty();
+    private volatile Optional<ClusterNode> localNode = Optional.empty();
     private NodeWatch watch;
 
     /**
@@ -59,13 +59,13 @@ public final class KubernetesService implements Service {
         this.api = client(settings);
         this.safeguards = ClusterSafeguards.of(settings, node);
         String self = mesh.name().toString();
-        NodeVoice voice = new NodeVoice(api, Clock.systemUTC());
-        this.events = new ClusterEvents(voice, findings, loop);
-        this.duties =
-                new ClusterDuties(
-                        voice,
+        NodeReporter reporter = new NodeReporter(api, Clock.systemUTC());
+        this.events = new FindingPoller(reporter, findings, loop);
+        this.reconciler =
+                new NodeReconciler(
+                        reporter,
                         reclaim.map(addresses ->
-                                new Reclaimer(api, self, addresses, settings.reclaimAfter())),
+                                new DepartedNodeReclaimer(api, self, addresses, settings.reclaimAfter())),
                         () -> checkSettings(range, enforcesPolicy));
     }
 
@@ -76,13 +76,13 @@ public final class KubernetesService implements Service {
         safeguards.ifPresent(ClusterSafeguards::refresh);
         return range.isEmpty()
                 ? List.of()
-                : new ClusterCheckup(api, range.get(), enforcesPolicy).look();
+                : new ClusterConfigCheck(api, range.get(), enforcesPolicy).run();
     }
 
     /**
-     * Who asks the API server.
+     * Creates a client for the API server.
      *
-     * @throws HostException if nobody says where it is
+     * @throws HostException if the server's address is unknown
      */
     public static ApiClient client(KubernetesSettings settings) {
         try {
@@ -92,10 +92,10 @@ public final class KubernetesService implements Service {
         }
     }
 
-    private static ClusterAccess access(KubernetesSettings settings) throws IOException {
+    private static ApiServerConfig access(KubernetesSettings settings) throws IOException {
         return settings.kubeconfig().isPresent()
-                ? ClusterAccess.ofFile(settings.kubeconfig().get())
-                : ClusterAccess.ofPod(System.getenv());
+                ? ApiServerConfig.ofFile(settings.kubeconfig().get())
+                : ApiServerConfig.ofPod(System.getenv());
     }
 
     @Override
@@ -107,60 +107,60 @@ public final class KubernetesService implements Service {
     public void begin() {
         peers.resume();
         watch = NodeWatch.start(api, this::changed);
-        duties.start();
+        reconciler.start();
         events.start();
     }
 
     private void changed(Map<String, ClusterNode> all) {
-        Set<String> addresses = OwnNode.addresses();
-        Optional<ClusterNode> found = OwnNode.in(all, settings.node(), addresses);
+        Set<String> addresses = LocalNode.addresses();
+        Optional<ClusterNode> found = LocalNode.find(all, settings.node(), addresses);
         nodes = all;
-        own = found;
-        peers.follow(OwnNode.others(all, found, addresses));
-        duties.changed(all, found);
-        events.changed(all.size(), found);
+        localNode = found;
+        peers.follow(LocalNode.peerAddresses(all, found, addresses));
+        reconciler.nodesChanged(all, found);
+        events.nodesChanged(all.size(), found);
     }
 
     @Override
     public List<MetricGroup> metrics() {
         return List.of(
-                new ClusterMetrics(
-                        () -> new ClusterMetrics.Numbers(nodes.size(), watch.trouble().isEmpty())));
+                new ClusterMetrics(() ->
+                        new ClusterMetrics.Snapshot(nodes.size(), watch.trouble().isEmpty())));
     }
 
     @Override
     public Report addTo(Report report) {
         return report.with(
                 new ClusterReport(
-                        own.map(ClusterNode::name).orElse(""),
+                        localNode.map(ClusterNode::name).orElse(""),
                         nodes.size(),
                         findings().stream().map(Finding::message).toList()));
     }
 
     @Override
     public List<Finding> findings() {
-        List<Finding> all = new ArrayList<>(duties.findings());
+        List<Finding> all = new ArrayList<>(reconciler.findings());
         safeguards.ifPresent(record -> all.addAll(record.findings()));
         return all;
     }
 
     @Override
     public Optional<String> trouble() {
-        return watch.trouble().or(duties::trouble).or(events::trouble).or(this::missing);
+        return watch.trouble().or(reconciler::trouble).or(events::trouble).or(this::unknownNodeError);
     }
 
-    private Optional<String> missing() {
-        return own.isPresent()
+    private Optional<String> unknownNodeError() {
+        return localNode.isPresent()
                 ? Optional.empty()
                 : Optional.of(
-                        "this host is none of the nodes: set NODE_NAME to the name of its node");
+                        "this host matches no node of the cluster: set NODE_NAME to its node name");
     }
 
-    /** Leaves the report as it is: pods go on talking while no daemon runs. */
+    /** Leaves the node's network condition as it is: pod traffic continues without a daemon. */
     @Override
     public void close() {
         events.close();
-        duties.close();
+        reconciler.close();
         if (watch != null) {
             watch.close();
         }

@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What the flags say about Kubernetes.
+ * The validated Kubernetes flags.
  *
- * @param kubeconfig says where the API server is; empty for what every pod is told
- * @param node the name of the node that this host is; empty to find it by its addresses
- * @param reclaimAfter how long a node may be away before others take its addresses over; zero if
- *     only nodes that were removed lose them
+ * @param kubeconfig the kubeconfig file; empty for the in-cluster configuration
+ * @param node this host's node name; empty to find the node by its addresses
+ * @param reclaimAfter how long a node may be not ready before its addresses are reclaimed; zero to
+ *     reclaim only those of deleted nodes
  * @param hasSafeguards whether the cluster's installation record adds flags
  */
 public record KubernetesSettings(

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Knows all nodes of a cluster. */
+/** Watches all nodes of the cluster. */
 public final class NodeWatch implements AutoCloseable {
-    /** More nodes than Kubernetes is made for. */
+    /** More nodes than Kubernetes supports. */
     private static final int NODES_MAX = 20_000;
 
     private static final ObjectWatch.Kind<ClusterNode> NODES =
@@ -19,18 +19,21 @@ public final class NodeWatch implements AutoCloseable {
 
     private final ObjectWatch<ClusterNode> watch;
 
-    NodeWatch(ApiClient api, ObjectWatch.Times times, Consumer<Map<String, ClusterNode>> listener) {
-        this.watch = new ObjectWatch<>(api, NODES, times, new Nodes(listener));
+    NodeWatch(
+            ApiClient api,
+            ObjectWatch.Timeouts times,
+            Consumer<Map<String, ClusterNode>> listener) {
+        this.watch = new ObjectWatch<>(api, NODES, times, new NodeStore(listener));
     }
 
     /**
-     * Begins to watch.
+     * Starts watching.
      *
-     * @param listener hears of all nodes by their names after each change, on the watch's own
-     *     thread; the map is never changed
+     * @param listener receives an immutable map of all nodes by name after each change, on the
+     *     watch's thread
      */
     public static NodeWatch start(ApiClient api, Consumer<Map<String, ClusterNode>> listener) {
-        NodeWatch watch = new NodeWatch(api, ObjectWatch.Times.USUAL, listener);
+        NodeWatch watch = new NodeWatch(api, ObjectWatch.Timeouts.DEFAULT, listener);
         watch.start();
         return watch;
     }
@@ -39,7 +42,7 @@ public final class NodeWatch implements AutoCloseable {
         watch.start();
     }
 
-    /** Why the list may be old, in one line; empty if it is not. */
+    /** Why the list may be stale, in one line; empty if it is current. */
     public Optional<String> trouble() {
         return watch.trouble();
     }
@@ -50,12 +53,12 @@ public final class NodeWatch implements AutoCloseable {
         return new ObjectWatch.Item<>("", name, read.version(), read.node());
     }
 
-    /** The nodes as they were told last. */
-    private static final class Nodes implements ObjectWatch.Keeper<ClusterNode> {
+    /** The nodes last passed to the listener. */
+    private static final class NodeStore implements ObjectWatch.Store<ClusterNode> {
         private final Consumer<Map<String, ClusterNode>> listener;
         private Map<String, ClusterNode> nodes = new TreeMap<>();
 
-        Nodes(Consumer<Map<String, ClusterNode>> listener) {
+        NodeStore(Consumer<Map<String, ClusterNode>> listener) {
             this.listener = listener;
         }
 
@@ -63,20 +66,20 @@ public final class NodeWatch implements AutoCloseable {
         public void replace(List<ObjectWatch.Item<ClusterNode>> all) {
             Map<String, ClusterNode> listed = new TreeMap<>();
             all.forEach(item -> item.object().ifPresent(node -> listed.put(item.name(), node)));
-            tell(listed);
+            publish(listed);
         }
 
         @Override
-        public void change(ObjectWatch.Item<ClusterNode> item) {
+        public void update(ObjectWatch.Item<ClusterNode> item) {
             if (!Objects.equals(nodes.get(item.name()), item.object().orElse(null))) {
                 Map<String, ClusterNode> changed = new TreeMap<>(nodes);
                 changed.remove(item.name());
                 item.object().ifPresent(node -> changed.put(item.name(), node));
-                tell(changed);
+                publish(changed);
             }
         }
 
-        private void tell(Map<String, ClusterNode> changed) {
+        private void publish(Map<String, ClusterNode> changed) {
             nodes = changed;
             listener.accept(changed);
         }
@@ -87,7 +90,7 @@ public final class NodeWatch implements AutoCloseable {
         }
     }
 
-    /** Ends the watch; the listener hears nothing more, or only what it is hearing now. */
+    /** Stops the watch. A listener call in progress may finish; no further call is made. */
     @Override
     public void close() {
         watch.close();

@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Follows all objects of one kind. They are listed once and then watched from that version on;
- * again listed only if the server no longer knows the version, which is its answer 410. While the
- * server is away the last list counts.
+ * Lists all objects of one kind, then watches them from that resource version. It lists again only
+ * when the server no longer has the version (status 410). While the server is unreachable, the last
+ * known objects stay in use.
  *
  * <pre>
- *   list ─▶ watch ─▶ ended, broken, silent ─▶ watch on, from the last version heard
+ *   list ─▶ watch ─▶ ended, broken, idle ─▶ watch again, from the last version received
  *    ▲        └───── 410 ──┐
  *    └─────────────────────┘
  * </pre>
@@ -27,88 +27,90 @@ import java.util.concurrent.ThreadLocalRandom;
 final class ObjectWatch<T> implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved.kubernetes");
 
-    /** From the server's memory, which is as good as its disk for us, and cheaper for it. */
-    private static final String WHOLE = "resourceVersion=0";
+    /** Reads from the server's cache, which is recent enough here and cheaper than etcd. */
+    private static final String FROM_CACHE = "resourceVersion=0";
 
     private final ApiClient api;
     private final Kind<T> kind;
-    private final Times times;
-    private final Keeper<T> keeper;
+    private final Timeouts timeouts;
+    private final Store<T> store;
     private final Thread thread;
 
-    /** Where to watch on from; {@code null} if all has to be listed. */
+    /** The resource version to resume from; {@code null} if a list is needed. */
     private String version;
 
     private int failures;
-    private volatile String trouble = "the API server has not answered yet";
+    private volatile String trouble = "the API server has not responded yet";
 
     /**
-     * What is followed.
+     * A kind of object to watch.
      *
-     * @param plural what messages call it
-     * @param selection which of them, as parameters that end with {@code &}; empty for all
-     * @param pageLength how many are asked for at once: a server that lists big objects as a whole
-     *     needs as much memory as all of them. 0 for all
-     * @param most that are believed
+     * @param plural its name in messages
+     * @param query selector parameters, ending with {@code &}; empty for all objects
+     * @param pageSize objects per list request, or 0 for no paging; for an unpaged list the server
+     *     needs memory for all objects at once
+     * @param countMax the most objects that are accepted
      */
     record Kind<T>(
             String plural,
             String path,
-            String selection,
-            int pageLength,
-            int most,
+            String query,
+            int pageSize,
+            int countMax,
             Parser<T> parser) {
-        /** For objects that are not small. */
-        static final int PAGE_USUAL = 500;
+        /** For large objects. */
+        static final int DEFAULT_PAGE_SIZE = 500;
     }
 
-    /** Reads an object; the parser stands where it begins. */
+    /** Parses the object at the current token. */
     @FunctionalInterface
     interface Parser<T> {
         Item<T> read(JsonParser in) throws IOException;
     }
 
     /**
-     * What was read of an object.
+     * A parsed object.
      *
-     * @param namespace empty for those that are in none
-     * @param name empty if it has none, and is none
-     * @param object empty if it is gone, or as good as gone
+     * @param namespace empty for cluster-scoped objects
+     * @param name empty if it has no name; such an item is ignored
+     * @param object empty if it is deleted, or is to be treated as deleted
      */
     record Item<T>(String namespace, String name, String version, Optional<T> object) {}
 
-    /** Keeps what is heard. Only the watch's own thread changes it. */
-    interface Keeper<T> {
-        /** All that there are. */
+    /** Stores the watched objects. Only the watch's thread modifies it. */
+    interface Store<T> {
+        /** Replaces the content with a complete list. */
         void replace(List<Item<T>> all);
 
-        /** One that has come, changed or gone, or of which nothing has changed that matters. */
-        void change(Item<T> item);
+        /** Applies an addition, modification or deletion, which may change no relevant field. */
+        void update(Item<T> item);
 
         int size();
     }
 
     /**
-     * How patient a watch is.
+     * The timeouts of a watch.
      *
-     * @param watch how long it lasts before the server ends it
-     * @param silence after which the connection counts as dead; bookmarks come every minute
-     * @param pauseMin before another attempt, and doubled with each up to {@code pauseMax}
+     * @param watch the longest duration before the server ends it
+     * @param idle the time without data after which the connection counts as dead; bookmarks arrive
+     *     every minute
+     * @param backoffMin the delay before a retry; doubles with each failure up to {@code
+     *     backoffMax}
      */
-    record Times(Duration watch, Duration silence, Duration pauseMin, Duration pauseMax) {
-        static final Times USUAL =
-                new Times(
+    record Timeouts(Duration watch, Duration idle, Duration backoffMin, Duration backoffMax) {
+        static final Timeouts DEFAULT =
+                new Timeouts(
                         Duration.ofMinutes(8),
                         Duration.ofMinutes(3),
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(30));
     }
 
-    ObjectWatch(ApiClient api, Kind<T> kind, Times times, Keeper<T> keeper) {
+    ObjectWatch(ApiClient api, Kind<T> kind, Timeouts timeouts, Store<T> store) {
         this.api = api;
         this.kind = kind;
-        this.times = times;
-        this.keeper = keeper;
+        this.timeouts = timeouts;
+        this.store = store;
         this.thread = Thread.ofVirtual().name("weaved-" + kind.plural()).unstarted(this::run);
     }
 
@@ -116,7 +118,7 @@ final class ObjectWatch<T> implements AutoCloseable {
         thread.start();
     }
 
-    /** Why what is known may be old, in one line; empty if it is not. */
+    /** Why the objects may be stale, in one line; empty if they are current. */
     Optional<String> trouble() {
         return Optional.ofNullable(trouble);
     }
@@ -141,7 +143,7 @@ final class ObjectWatch<T> implements AutoCloseable {
             if (refused.status() == ApiException.GONE && version != null) {
                 version = null;
                 failures++;
-                pause();
+                backOff();
             } else {
                 failed(refused);
             }
@@ -150,53 +152,56 @@ final class ObjectWatch<T> implements AutoCloseable {
         }
     }
 
-    private void answered() {
+    private void recovered() {
         if (trouble != null) {
             trouble = null;
-            LOG.log(Level.INFO, "the API server answers: " + keeper.size() + " " + kind.plural());
+            LOG.log(
+                    Level.INFO,
+                    "connected to the API server: " + store.size() + " " + kind.plural());
         }
     }
 
-    /** The first failure is no news: watches break whenever an API server is replaced. */
+    /** The first failure is not reported: watches break whenever an API server is replaced. */
     private void failed(Exception failure) throws InterruptedException {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedException();
         }
         if (++failures > 1 || version == null) {
-            String why = ApiClient.oneLine(String.valueOf(failure.getMessage()));
-            if (!why.equals(trouble)) {
-                LOG.log(Level.WARNING, kind.plural() + ": " + why + "; going on with those known");
+            String message = ApiClient.oneLine(String.valueOf(failure.getMessage()));
+            if (!message.equals(trouble)) {
+                LOG.log(Level.WARNING, kind.plural() + ": " + message + "; using cached data");
             }
-            trouble = why;
+            trouble = message;
         }
-        pause();
+        backOff();
     }
 
-    private void pause() throws InterruptedException {
-        long most = times.pauseMin().toMillis() << Math.min(failures - 1, 10);
-        long pause = Math.min(most, times.pauseMax().toMillis());
-        Thread.sleep(ThreadLocalRandom.current().nextLong(pause / 2, pause + 1));
+    private void backOff() throws InterruptedException {
+        long doubled = timeouts.backoffMin().toMillis() << Math.min(failures - 1, 10);
+        long delay = Math.min(doubled, timeouts.backoffMax().toMillis());
+        Thread.sleep(ThreadLocalRandom.current().nextLong(delay / 2, delay + 1));
     }
 
     private void list() throws IOException {
         List<Item<T>> listed = new ArrayList<>();
         String listedVersion =
-                kind.pageLength() == 0 ? page(WHOLE, listed).version() : pages(listed);
+                kind.pageSize() == 0 ? page(FROM_CACHE, listed).version() : pages(listed);
         if (listedVersion.isEmpty()) {
-            throw new IOException("the API server's list of " + kind.plural() + " has no version");
+            throw new IOException(
+                    "the API server's list of " + kind.plural() + " has no resourceVersion");
         }
         version = listedVersion;
-        keeper.replace(listed);
-        answered();
+        store.replace(listed);
+        recovered();
     }
 
-    /** All pages show one version, which the server forgets after some minutes. */
+    /** All pages belong to one resource version, which the server expires after a few minutes. */
     private String pages(List<Item<T>> listed) throws IOException {
-        String limit = "limit=" + kind.pageLength();
+        String limit = "limit=" + kind.pageSize();
         Page page = page(limit, listed);
         try {
-            while (!page.next().isEmpty()) {
-                String next = URLEncoder.encode(page.next(), StandardCharsets.US_ASCII);
+            while (!page.continueToken().isEmpty()) {
+                String next = URLEncoder.encode(page.continueToken(), StandardCharsets.US_ASCII);
                 page = page(limit + "&continue=" + next, listed);
             }
         } catch (ApiException refused) {
@@ -204,32 +209,33 @@ final class ObjectWatch<T> implements AutoCloseable {
                 throw refused;
             }
             listed.clear();
-            page = page(WHOLE, listed);
+            page = page(FROM_CACHE, listed);
         }
         return page.version();
     }
 
     /**
-     * A part of a list.
+     * One page of a list.
      *
-     * @param next what the server calls the following one; empty if there is none
+     * @param continueToken requests the next page; empty on the last one
      */
-    private record Page(String version, String next) {}
+    private record Page(String version, String continueToken) {}
 
-    private Page page(String which, List<Item<T>> listed) throws IOException {
+    private Page page(String paging, List<Item<T>> listed) throws IOException {
         String[] found = {"", ""};
         api.get(
-                kind.path() + "?" + kind.selection() + which,
+                kind.path() + "?" + kind.query() + paging,
                 in -> {
                     in.nextToken();
-                    Fields.of(
+                    JsonFields.forEachField(
                             in,
                             field -> {
                                 switch (field) {
                                     case "metadata" -> pageMetadata(in, found);
-                                    case "items" -> Fields.each(in, () -> add(listed, in));
+                                    case "items" ->
+                                            JsonFields.forEachElement(in, () -> add(listed, in));
                                     default -> {
-                                        // What kind of list it is.
+                                        // Not needed.
                                     }
                                 }
                             });
@@ -239,14 +245,14 @@ final class ObjectWatch<T> implements AutoCloseable {
     }
 
     private static void pageMetadata(JsonParser in, String[] found) throws IOException {
-        Fields.of(
+        JsonFields.forEachField(
                 in,
                 field -> {
                     switch (field) {
                         case "resourceVersion" -> found[0] = in.getValueAsString("");
                         case "continue" -> found[1] = in.getValueAsString("");
                         default -> {
-                            // How many remain.
+                            // Not needed.
                         }
                     }
                 });
@@ -261,31 +267,31 @@ final class ObjectWatch<T> implements AutoCloseable {
     }
 
     private void limit(int count) throws IOException {
-        if (count > kind.most()) {
+        if (count > kind.countMax()) {
             throw new IOException(
-                    "the API server lists more than " + kind.most() + " " + kind.plural());
+                    "the API server lists more than " + kind.countMax() + " " + kind.plural());
         }
     }
 
     private void watch() throws IOException {
-        long seconds = times.watch().toSeconds();
-        long some = ThreadLocalRandom.current().nextLong(seconds / 2, seconds + 1);
+        long seconds = timeouts.watch().toSeconds();
+        long timeoutSeconds = ThreadLocalRandom.current().nextLong(seconds / 2, seconds + 1);
         String path =
                 kind.path()
                         + "?"
-                        + kind.selection()
+                        + kind.query()
                         + "watch=1&allowWatchBookmarks=true&timeoutSeconds="
-                        + some
+                        + timeoutSeconds
                         + "&resourceVersion="
                         + version;
-        long began = System.nanoTime();
-        boolean isAlive =
-                api.follow(
+        long startNanos = System.nanoTime();
+        boolean hadEvents =
+                api.watch(
                         path,
-                        times.silence(),
-                        times.watch().plus(times.silence()),
+                        timeouts.idle(),
+                        timeouts.watch().plus(timeouts.idle()),
                         in -> {
-                            answered();
+                            recovered();
                             boolean hasEvents = false;
                             while (in.nextToken() != null) {
                                 event(in);
@@ -294,26 +300,27 @@ final class ObjectWatch<T> implements AutoCloseable {
                             }
                             return hasEvents;
                         });
-        if (!isAlive && System.nanoTime() - began < times.pauseMin().toNanos()) {
-            throw new IOException("the API server ends every watch at once");
+        if (!hadEvents && System.nanoTime() - startNanos < timeouts.backoffMin().toNanos()) {
+            throw new IOException("the API server closes every watch immediately");
         }
     }
 
     /** An event is {@code {"type": …, "object": …}}; the type comes first. */
     private void event(JsonParser in) throws IOException {
         if (in.currentToken() != JsonToken.START_OBJECT) {
-            throw new IOException("the API server's events are none");
+            throw new IOException(
+                    "invalid watch event from the API server: expected a JSON object");
         }
         String[] type = {""};
         int[] code = {0};
         List<Item<T>> read = new ArrayList<>(1);
-        Fields.of(
+        JsonFields.forEachField(
                 in,
                 field -> {
                     if (field.equals("type")) {
                         type[0] = in.getValueAsString("");
                     } else if (field.equals("object") && type[0].equals("ERROR")) {
-                        Fields.of(
+                        JsonFields.forEachField(
                                 in,
                                 each -> {
                                     if (each.equals("code")) {
@@ -325,19 +332,19 @@ final class ObjectWatch<T> implements AutoCloseable {
                     }
                 });
         if (type[0].equals("ERROR") || read.isEmpty()) {
-            throw new ApiException(code[0], "the watch ends");
+            throw new ApiException(code[0], "watch terminated");
         }
         apply(type[0], read.getFirst());
     }
 
     private void apply(String type, Item<T> item) throws IOException {
-        // A bookmark only brings a newer version.
+        // A bookmark only advances the resource version.
         if (!item.name().isEmpty() && !type.equals("BOOKMARK")) {
             boolean isGone = type.equals("DELETED") || item.object().isEmpty();
             if (!isGone) {
-                limit(keeper.size());
+                limit(store.size());
             }
-            keeper.change(
+            store.update(
                     isGone
                             ? new Item<>(
                                     item.namespace(), item.name(), item.version(), Optional.empty())
@@ -348,7 +355,7 @@ final class ObjectWatch<T> implements AutoCloseable {
         }
     }
 
-    /** Ends the watch; the keeper hears nothing more, or only what it is hearing now. */
+    /** Stops the watch. A store update in progress may finish; no further one is made. */
     @Override
     public void close() {
         thread.interrupt();

@@ -10,25 +10,26 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload;
 
 /**
- * Reads what policies say of a pod. One that has ended keeps its address in the API server while
- * others may have got it, and one on its host's network is that host: neither is there for them.
+ * Parses the fields of a Pod that policies refer to. Two kinds of pod are ignored: a terminated
+ * one, which keeps its address in the API server although another pod may have it by now, and one
+ * on the host network, which counts as its host.
  */
 final class PodParser {
-    private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
+    private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
 
-    /** The server leaves out those that have ended; clusters keep thousands of them. */
-    private static final String ALIVE =
+    /** Has the server filter out terminated pods; clusters keep thousands of them. */
+    private static final String NOT_TERMINATED =
             "fieldSelector=status.phase%21%3DSucceeded%2Cstatus.phase%21%3DFailed&";
 
-    /** More than Kubernetes is made for. */
+    /** More pods than Kubernetes supports. */
     private static final int PODS_MAX = 300_000;
 
     private final Interner interner;
     private final List<Workload.NamedPort> ports = new ArrayList<>();
     private final List<AddressPrefix> addresses = new ArrayList<>();
-    private Metadata metadata = Metadata.NONE;
-    private boolean isOnHost;
-    private boolean hasEnded;
+    private ObjectMeta metadata = ObjectMeta.NONE;
+    private boolean isHostNetwork;
+    private boolean isTerminated;
 
     private PodParser(Interner interner) {
         this.interner = interner;
@@ -39,24 +40,24 @@ final class PodParser {
         return new ObjectWatch.Kind<>(
                 "pods",
                 "/api/v1/pods",
-                ALIVE,
-                ObjectWatch.Kind.PAGE_USUAL,
+                NOT_TERMINATED,
+                ObjectWatch.Kind.DEFAULT_PAGE_SIZE,
                 PODS_MAX,
                 in -> read(in, interner));
     }
 
-    /** Reads the pod that begins here. */
+    /** Parses the pod at the current token. */
     static ObjectWatch.Item<Workload> read(JsonParser in, Interner interner) throws IOException {
         PodParser pod = new PodParser(interner);
-        Fields.of(
+        JsonFields.forEachField(
                 in,
                 field -> {
                     switch (field) {
-                        case "metadata" -> pod.metadata = Metadata.read(in, interner);
+                        case "metadata" -> pod.metadata = ObjectMeta.read(in, interner);
                         case "spec" -> pod.spec(in);
                         case "status" -> pod.status(in);
                         default -> {
-                            // What it is.
+                            // Not needed.
                         }
                     }
                 });
@@ -68,7 +69,7 @@ final class PodParser {
                 metadata.namespace(),
                 metadata.name(),
                 metadata.version(),
-                isOnHost || hasEnded || metadata.name().isEmpty()
+                isHostNetwork || isTerminated || metadata.name().isEmpty()
                         ? Optional.empty()
                         : Optional.of(
                                 new Workload(
@@ -80,13 +81,15 @@ final class PodParser {
     }
 
     private void spec(JsonParser in) throws IOException {
-        Fields.of(
+        JsonFields.forEachField(
                 in,
                 field -> {
                     switch (field) {
-                        case "hostNetwork" -> isOnHost = in.getValueAsBoolean();
-                        case "containers" -> Fields.each(in, () -> container(in, false));
-                        case "initContainers" -> Fields.each(in, () -> container(in, true));
+                        case "hostNetwork" -> isHostNetwork = in.getValueAsBoolean();
+                        case "containers" ->
+                                JsonFields.forEachElement(in, () -> container(in, false));
+                        case "initContainers" ->
+                                JsonFields.forEachElement(in, () -> container(in, true));
                         default -> {
                             // Not needed.
                         }
@@ -95,40 +98,43 @@ final class PodParser {
     }
 
     /**
-     * Takes the ports of a container that runs as long as the pod.
+     * Collects the named ports of a container that runs for the pod's whole lifetime.
      *
-     * @param isFirst whether it runs before the others, and ends if it does not say otherwise
+     * @param isInit whether it is an init container, which keeps running only with {@code
+     *     restartPolicy: Always}
      */
-    private void container(JsonParser in, boolean isFirst) throws IOException {
-        List<Workload.NamedPort> own = new ArrayList<>();
-        boolean[] staysOn = {!isFirst};
-        Fields.of(
+    private void container(JsonParser in, boolean isInit) throws IOException {
+        List<Workload.NamedPort> declared = new ArrayList<>();
+        boolean[] keepsRunning = {!isInit};
+        JsonFields.forEachField(
                 in,
                 field -> {
                     if (field.equals("ports")) {
-                        // A number needs no container that declares it.
-                        NamedPorts.all(in, "containerPort", interner).stream()
+                        // Policies can use a numeric port without a container declaring it.
+                        PortParser.all(in, "containerPort", interner).stream()
                                 .filter(port -> !port.name().isEmpty())
-                                .forEach(own::add);
-                    } else if (field.equals("restartPolicy") && isFirst) {
-                        staysOn[0] = in.getValueAsString("").equals("Always");
+                                .forEach(declared::add);
+                    } else if (field.equals("restartPolicy") && isInit) {
+                        keepsRunning[0] = in.getValueAsString("").equals("Always");
                     }
                 });
-        if (staysOn[0]) {
-            ports.addAll(own);
+        if (keepsRunning[0]) {
+            ports.addAll(declared);
         }
     }
 
     private void status(JsonParser in) throws IOException {
-        Fields.of(
+        JsonFields.forEachField(
                 in,
                 field -> {
                     switch (field) {
-                        case "phase" -> hasEnded = ENDED.contains(in.getValueAsString(""));
+                        case "phase" ->
+                                isTerminated = TERMINAL_PHASES.contains(in.getValueAsString(""));
                         case "podIP" -> address(in.getValueAsString(""));
                         case "podIPs" ->
-                                Fields.each(
-                                        in, () -> Fields.text(in, "ip").ifPresent(this::address));
+                                JsonFields.forEachElement(
+                                        in,
+                                        () -> JsonFields.text(in, "ip").ifPresent(this::address));
                         default -> {
                             // Not needed.
                         }
@@ -136,7 +142,7 @@ final class PodParser {
                 });
     }
 
-    /** The first address stands in both fields. */
+    /** The first address appears in both {@code podIP} and {@code podIPs}. */
     private void address(String text) {
         AddressPrefix.parse(text)
                 .filter(address -> !addresses.contains(address))

@@ -1,12 +1,11 @@
 /**
- * A cluster of Kubernetes as the daemon sees it: a small client of the API server, and what it
- * tells of nodes, pods and network policies. COLD: on threads of its own that may wait, never on
- * the control loop. Objects are read as they arrive, and nothing is kept of them but what is asked
- * for.
+ * The daemon's Kubernetes integration: a small API client, and watches on nodes, pods and network
+ * policies. COLD: runs on its own threads, which may block, never on the control loop. Objects are
+ * parsed as they stream in, and only the required fields are kept.
  *
  * <pre>
- *   ClusterAccess ─▶ ApiClient ─▶ ObjectWatch ─▶ NodeWatch, ClusterPolicies ─▶ whoever listens
- *   where, as whom   a request    all of a kind, kept up to date
+ *   ApiServerConfig ─▶ ApiClient ─▶ ObjectWatch ─▶ NodeWatch, ClusterPolicies ─▶ listeners
+ *   address, login     a request    list and watch of one kind
  * </pre>
  */
 package weave.tools.kubernetes;

@@ -21,30 +21,30 @@ import weave.linux.LinuxException;
 import weave.tools.support.http.EventStream;
 
 /**
- * Tells what policy has kept from passing: to whoever listens within a second, and as counts. The
- * programs count; nothing is told packet by packet.
+ * Reports packets dropped by policy: as counters, and within a second to clients of the log stream.
+ * The BPF programs only count drops; nothing is reported per packet.
  */
 public final class DropWatch implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved.policy");
-    private static final long LISTENED_MILLIS = 1_000;
-    private static final long ALONE_MILLIS = 10_000;
+    private static final long STREAMING_POLL_MILLIS = 1_000;
+    private static final long IDLE_POLL_MILLIS = 10_000;
 
-    /** A scan of ports must not make a series for each. */
+    /** A port scan must not create a metric series for each port. */
     private static final int SERIES_MAX = 500;
 
     private final Supplier<List<Drop>> drops;
     private final Supplier<PolicyState> state;
     private final EventStream stream = new EventStream();
-    private final Map<Kind, Long> seen = new HashMap<>();
+    private final Map<CounterKey, Long> lastCounts = new HashMap<>();
     private final Map<Blocked, Long> byPort = new ConcurrentHashMap<>();
     private final Map<String, Long> byPolicy = new ConcurrentHashMap<>();
     private final Thread thread =
             Thread.ofVirtual().name("weaved-policy-drops").unstarted(this::run);
 
-    /** What tells one count of the kernel's from the others. */
-    private record Kind(Drop without) {
-        static Kind of(Drop drop) {
-            return new Kind(
+    /** Identifies one of the kernel's drop counters. */
+    private record CounterKey(Drop withoutCounts) {
+        static CounterKey of(Drop drop) {
+            return new CounterKey(
                     new Drop(
                             drop.port(),
                             drop.isKnown(),
@@ -57,7 +57,7 @@ public final class DropWatch implements AutoCloseable {
         }
     }
 
-    /** What was meant to be reached; port 0 stands for all others, too. */
+    /** The destination of dropped packets; port 0 also collects those beyond the series limit. */
     public record Blocked(String protocol, int port) {}
 
     public DropWatch(Supplier<List<Drop>> drops, Supplier<PolicyState> state) {
@@ -69,17 +69,17 @@ public final class DropWatch implements AutoCloseable {
         thread.start();
     }
 
-    /** A line for each kind of packet that was dropped since the last one. */
+    /** One line for each kind of packet dropped since the previous poll. */
     public EventStream stream() {
         return stream;
     }
 
-    /** How many packets were dropped, by where they were to go. */
+    /** Counts of dropped packets, by destination. */
     public Map<Blocked, Long> byPort() {
         return Map.copyOf(byPort);
     }
 
-    /** How many packets were dropped, by the policies that allow them not. */
+    /** Counts of dropped packets, by the policies that blocked them. */
     public Map<String, Long> byPolicy() {
         return Map.copyOf(byPolicy);
     }
@@ -88,11 +88,11 @@ public final class DropWatch implements AutoCloseable {
         try {
             long waited = 0;
             while (true) {
-                Thread.sleep(LISTENED_MILLIS);
-                waited += LISTENED_MILLIS;
-                if (stream.isRead() || waited >= ALONE_MILLIS) {
+                Thread.sleep(STREAMING_POLL_MILLIS);
+                waited += STREAMING_POLL_MILLIS;
+                if (stream.isRead() || waited >= IDLE_POLL_MILLIS) {
                     waited = 0;
-                    look();
+                    poll();
                 }
             }
         } catch (InterruptedException end) {
@@ -100,53 +100,53 @@ public final class DropWatch implements AutoCloseable {
         }
     }
 
-    /** Looks now. */
-    synchronized void look() {
+    /** Reads the kernel's counters once. */
+    synchronized void poll() {
         try {
-            Map<Kind, Long> now = new HashMap<>();
-            Map<Drop, Long> news = new LinkedHashMap<>();
+            Map<CounterKey, Long> now = new HashMap<>();
+            Map<Drop, Long> increases = new LinkedHashMap<>();
             for (Drop drop : drops.get()) {
-                Kind kind = Kind.of(drop);
+                CounterKey kind = CounterKey.of(drop);
                 now.put(kind, drop.packets());
-                long before = seen.getOrDefault(kind, 0L);
-                // The kernel may have forgotten it in between, and begun anew.
+                long before = lastCounts.getOrDefault(kind, 0L);
+                // The kernel may have evicted the counter and restarted it from zero.
                 long more = drop.packets() >= before ? drop.packets() - before : drop.packets();
                 if (more > 0) {
-                    news.put(drop, more);
+                    increases.put(drop, more);
                 }
             }
-            seen.clear();
-            seen.putAll(now);
-            if (!news.isEmpty()) {
-                tell(news, state.get());
+            lastCounts.clear();
+            lastCounts.putAll(now);
+            if (!increases.isEmpty()) {
+                report(increases, state.get());
             }
         } catch (LinuxException refused) {
-            LOG.log(Level.DEBUG, "drops are not told: {0}", refused.getMessage());
+            LOG.log(Level.DEBUG, "cannot read the drop counters: {0}", refused.getMessage());
         }
     }
 
-    /** A scan of ports makes thousands of kinds at once, and there may be as many containers. */
-    private void tell(Map<Drop, Long> news, PolicyState now) {
+    /** Builds the address index once: there may be thousands of counters and of containers. */
+    private void report(Map<Drop, Long> increases, PolicyState now) {
         Map<AddressPrefix, Workload> known = now.byAddress();
-        news.forEach((drop, packets) ->
-                tell(
+        increases.forEach((drop, packets) ->
+                report(
                         drop,
                         packets,
                         now,
                         new Remote(drop.other(), Optional.ofNullable(known.get(drop.other())))));
     }
 
-    private void tell(Drop drop, long packets, PolicyState now, Remote other) {
+    private void report(Drop drop, long packets, PolicyState now, Remote other) {
         String protocol =
                 Protocol.of(drop.protocol()).map(Enum::name).orElseGet(() -> name(drop.protocol()));
         Blocked blocked = new Blocked(protocol, drop.destination());
-        boolean isRoom = byPort.size() < SERIES_MAX || byPort.containsKey(blocked);
-        byPort.merge(isRoom ? blocked : new Blocked(protocol, 0), packets, Long::sum);
-        Workload here = now.localByPort().get(drop.port());
-        String reason = reason(drop, now, here, other);
+        boolean hasRoom = byPort.size() < SERIES_MAX || byPort.containsKey(blocked);
+        byPort.merge(hasRoom ? blocked : new Blocked(protocol, 0), packets, Long::sum);
+        Workload local = now.localByPort().get(drop.port());
+        String reason = reason(drop, now, local, other);
         byPolicy.merge(reason, packets, Long::sum);
         if (stream.isRead()) {
-            stream.offer("drop", line(drop, protocol, packets, here, other, reason));
+            stream.offer("drop", line(drop, protocol, packets, local, other, reason));
         }
     }
 
@@ -158,38 +158,38 @@ public final class DropWatch implements AutoCloseable {
         };
     }
 
-    private static String reason(Drop drop, PolicyState now, Workload here, Remote other) {
-        if (here == null) {
+    private static String reason(Drop drop, PolicyState now, Workload local, Remote other) {
+        if (local == null) {
             return "a container that is not known yet";
         }
         PortSet port =
                 Protocol.of(drop.protocol())
                         .map(one -> PortSet.of(one, drop.destination(), drop.destination()))
                         .orElse(PortSet.WITHOUT_PORTS);
-        Judgement judgement = now.policies().side(here, drop.direction()).judge(other, port);
+        Judgement judgement = now.policies().side(local, drop.direction()).judge(other, port);
         return judgement.policies().isEmpty() || judgement.isAllowed()
                 ? "policies of before"
                 : String.join(", ", PolicyStatus.listed(judgement.policies()));
     }
 
     private static String line(
-            Drop drop, String protocol, long packets, Workload here, Remote other, String reason) {
-        String inside = here == null ? "port " + drop.port() : here.fullName();
+            Drop drop, String protocol, long packets, Workload local, Remote other, String reason) {
+        String inside = local == null ? "port " + drop.port() : local.fullName();
         String outside =
                 other.workload().map(Workload::fullName).orElseGet(() -> drop.other().toString());
-        boolean isLeaving = drop.direction() == Direction.EGRESS;
+        boolean isEgress = drop.direction() == Direction.EGRESS;
         return "blocked "
                 + protocol
                 + " from "
-                + (isLeaving ? inside : outside)
+                + (isEgress ? inside : outside)
                 + " to "
-                + (isLeaving ? outside : inside)
+                + (isEgress ? outside : inside)
                 + (drop.destination() == 0 ? "" : " port " + drop.destination())
                 + ", "
                 + packets
                 + (packets == 1 ? " packet" : " packets")
                 + " "
-                + (isLeaving ? "leaving" : "arriving")
+                + (isEgress ? "leaving" : "arriving")
                 + ", by "
                 + reason;
     }

@@ -16,14 +16,14 @@ import weave.core.policy.NamespacePolicy;
 import weave.tools.daemon.findings.Finding;
 
 /**
- * Policies in a file, which is read again when it has changed, however an editor saves it. A broken
- * one leaves the old ones in force.
+ * Policies from a file, which is reloaded when it changes, however an editor saves it. If it is
+ * invalid, the previous policies stay enforced.
  */
 public final class FileSource implements PolicySource {
     private static final Logger LOG = System.getLogger("weaved.policy");
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** Each so many bytes of a broken file delay the next attempt by a step. */
+    /** The retry of an invalid file is delayed by one poll for each multiple of this size. */
     private static final int BYTES_PER_RETRY_STEP = 100_000;
 
     private final Path path;
@@ -40,30 +40,31 @@ public final class FileSource implements PolicySource {
     /** False while the file has been blank since the start. */
     private volatile boolean isLoaded;
 
-    /** Steps until an unchanged broken file is read again. */
+    /** Polls until an unchanged invalid file is read again. */
     private long retryDelay;
 
-    /** By which a file is known to be as it was; {@code null} if there is none. */
-    private Look read;
+    /** The file's stamp when it was last read; {@code null} if it was missing. */
+    private FileStamp lastRead;
 
-    /** As it was at the last look: only one that nobody is writing is read. */
-    private Look seen;
+    /** The stamp at the last poll: a file is read only once it has stopped changing. */
+    private FileStamp lastPolled;
 
-    /** What changes with a file, links to it included. */
-    private record Look(Object file, long modified, long length) {}
+    /** Changes when the file is modified or replaced, or a symlink to it is redirected. */
+    private record FileStamp(Object file, long modified, long length) {}
 
     /**
-     * Reads it. A blank file leaves the previous run's policies in the kernel until it has content.
+     * Loads the file. A blank file leaves the previous run's policies in the kernel until it has
+     * content.
      *
-     * @throws PolicyException if it is broken now: an operator who starts with it wants to know
+     * @throws PolicyException if it is invalid, so that the operator notices at start-up
      */
     public FileSource(Path path) {
         this.path = path;
-        read = look();
+        lastRead = stamp();
         try {
             adopt(load());
         } catch (PolicyFile.Blank blank) {
-            if (read != null && read.length() == 0) {
+            if (lastRead != null && lastRead.length() == 0) {
                 throw blank;
             }
             reject(blank);
@@ -86,7 +87,7 @@ public final class FileSource implements PolicySource {
 
     private void reject(PolicyException broken) {
         String effect = isLoaded ? "" : "; new containers have no network";
-        complain(
+        reportError(
                 Level.WARNING,
                 broken.getMessage() + effect + "; the old policies stay in force",
                 null);
@@ -102,21 +103,22 @@ public final class FileSource implements PolicySource {
         try {
             while (true) {
                 Thread.sleep(INTERVAL);
-                step();
+                poll();
             }
         } catch (InterruptedException end) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Looks now. */
-    void step() {
-        Look now = look();
-        boolean isStill = Objects.equals(now, seen);
-        seen = now;
-        // What the system refused may work a moment later, with the file as it was.
-        if (isStill && (!Objects.equals(now, read) || (trouble != null && retryDelay-- <= 0))) {
-            read = now;
+    /** Checks the file once. */
+    void poll() {
+        FileStamp now = stamp();
+        boolean isStable = Objects.equals(now, lastPolled);
+        lastPolled = now;
+        // An I/O error may be transient, so an unchanged file is retried too.
+        if (isStable
+                && (!Objects.equals(now, lastRead) || (trouble != null && retryDelay-- <= 0))) {
+            lastRead = now;
             retryDelay = now == null ? 0 : now.length() / BYTES_PER_RETRY_STEP;
             read();
         }
@@ -125,9 +127,9 @@ public final class FileSource implements PolicySource {
     private void read() {
         try {
             LoadedPolicies loaded = load();
-            if (!Objects.equals(look(), read)) {
+            if (!Objects.equals(stamp(), lastRead)) {
                 // Rewritten meanwhile: the part that was read may lack policies.
-                read = new Look(null, -1, -1);
+                lastRead = new FileStamp(null, -1, -1);
                 return;
             }
             adopt(loaded);
@@ -136,22 +138,22 @@ public final class FileSource implements PolicySource {
         } catch (PolicyException broken) {
             reject(broken);
         } catch (RuntimeException bug) {
-            complain(Level.ERROR, path + " cannot be read: " + bug, bug);
+            reportError(Level.ERROR, path + " cannot be read: " + bug, bug);
         }
     }
 
-    /** Logs what is wrong once, however often it is found. */
-    private void complain(Level level, String what, RuntimeException bug) {
-        if (!what.equals(trouble)) {
-            trouble = what;
-            LOG.log(level, what, bug);
+    /** Logs an error once, however often it recurs. */
+    private void reportError(Level level, String message, RuntimeException bug) {
+        if (!message.equals(trouble)) {
+            trouble = message;
+            LOG.log(level, message, bug);
         }
     }
 
-    private Look look() {
+    private FileStamp stamp() {
         try {
             BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
-            return new Look(file.fileKey(), file.lastModifiedTime().toMillis(), file.size());
+            return new FileStamp(file.fileKey(), file.lastModifiedTime().toMillis(), file.size());
         } catch (IOException gone) {
             return null;
         }

@@ -33,8 +33,8 @@ public final class HostSource implements PolicySource {
     }
 
     @Override
-    public Snapshot now() {
-        return Snapshot.NOTHING;
+    public Snapshot snapshot() {
+        return Snapshot.EMPTY;
     }
 
     @Override

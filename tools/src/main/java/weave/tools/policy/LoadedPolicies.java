@@ -10,9 +10,9 @@ import weave.core.policy.NamespacePolicy;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.policy.PolicyProblem.Kind;
 
-/** Collects a file for the daemon: the policies to enforce, and a finding for each bad one. */
+/** The result of loading a file: the policies to enforce, and a finding for each bad one. */
 final class LoadedPolicies implements PolicyFile.Listener {
-    /** Findings of one kind; a last one counts the rest. */
+    /** The limit for each kind; one more finding counts the rest. */
     private static final int FINDINGS_MAX = 10;
 
     private final String file;
@@ -33,7 +33,7 @@ final class LoadedPolicies implements PolicyFile.Listener {
                         .max(Comparator.comparing(PolicyProblem::kind));
         if (worst.isPresent()
                 && counts.merge(worst.get().kind(), 1, Integer::sum) <= FINDINGS_MAX) {
-            String subject = PolicyException.oneLine(Fields.shortened(name));
+            String subject = PolicyException.oneLine(PolicyField.truncate(name));
             findings.add(finding(worst.get().kind(), subject, worst.get().message()));
         }
     }
@@ -70,7 +70,7 @@ final class LoadedPolicies implements PolicyFile.Listener {
         List<Finding> all = new ArrayList<>(findings);
         counts.forEach((kind, count) -> {
             if (count > FINDINGS_MAX) {
-                String rest = (count - FINDINGS_MAX) + " more policies have such a problem";
+                String rest = (count - FINDINGS_MAX) + " more policies have this kind of problem";
                 all.add(finding(kind, file, file + ": " + rest));
             }
         });

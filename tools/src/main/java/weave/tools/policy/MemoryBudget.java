@@ -20,7 +20,7 @@ final class MemoryBudget {
     private final Map<Object, Object> shared = new HashMap<>();
     private long retained;
 
-    /** Of the syntax tree of the current object. */
+    /** The bytes used by the current object's syntax tree. */
     private long temporary;
 
     /** The budget is used up; reading must stop. */

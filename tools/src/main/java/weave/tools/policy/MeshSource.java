@@ -29,7 +29,7 @@ public final class MeshSource implements PolicySource {
     private final Map<Workload, Long> missed = new HashMap<>();
 
     private Set<Workload> told = Set.of();
-    private volatile Snapshot now = Snapshot.NOTHING;
+    private volatile Snapshot now = Snapshot.EMPTY;
 
     /**
      * @param loop on which the directory is used
@@ -89,7 +89,7 @@ public final class MeshSource implements PolicySource {
     }
 
     @Override
-    public Snapshot now() {
+    public Snapshot snapshot() {
         return now;
     }
 

@@ -19,51 +19,51 @@ final class MetadataValidator {
     private static final int ANNOTATIONS_MAX = 256 << 10;
     private static final List<String> OWNER = List.of("apiVersion", "kind", "name", "uid");
 
-    /** Typing errors up to which a key still means "namespace". */
+    /** The edit distance up to which a key counts as a misspelt "namespace". */
     private static final int TYPOS_MAX = 3;
 
     /** Fields of the spec that wrong indentation has moved into the metadata. */
     private static final Set<String> MISPLACED =
             Set.of("spec", "podSelector", "policyTypes", "ingress", "egress");
 
-    private final Problems problems;
+    private final ProblemCollector problems;
 
-    MetadataValidator(Problems problems) {
+    MetadataValidator(ProblemCollector problems) {
         this.problems = problems;
     }
 
-    void check(Fields object) {
-        Optional<Fields> version = object.find("apiVersion");
+    void check(PolicyField object) {
+        Optional<PolicyField> version = object.find("apiVersion");
         if (version.isEmpty()) {
-            problems.add(NONCONFORMING, object, "apiVersion is missing: want " + API_VERSION);
+            problems.add(NONCONFORMING, object, "apiVersion is missing: expected " + API_VERSION);
         } else if (!version.get().node().text().equals(API_VERSION)) {
-            problems.want(NONCONFORMING, version.get(), API_VERSION);
+            problems.invalid(NONCONFORMING, version.get(), API_VERSION);
         }
         object.find("status")
-                .ifPresent(status -> problems.want(NONCONFORMING, status, "no status"));
-        Fields metadata = object.required("metadata");
+                .ifPresent(status -> problems.invalid(NONCONFORMING, status, "no status"));
+        PolicyField metadata = object.required("metadata");
         metadata.children().forEach(field -> field(metadata, field));
     }
 
-    private void field(Fields metadata, Fields field) {
+    private void field(PolicyField metadata, PolicyField field) {
         switch (field.node().key()) {
             case "name" -> {
-                problems.quotes(field);
+                problems.checkQuoted(field);
                 if (!NameSyntax.isObjectName(field.text())) {
-                    problems.want(NONCONFORMING, field, "up to 253 of a-z, 0-9, '-' and '.'");
+                    problems.invalid(NONCONFORMING, field, "up to 253 of a-z, 0-9, '-' and '.'");
                 }
             }
             case "namespace" -> namespace(field);
             case "labels" -> map(field, NameSyntax::isLabelKey, NameSyntax::isLabelValue);
             case "annotations" -> annotations(field);
             case "generateName" -> {
-                if (type(field, SyntaxNode.Type.TEXT, "a text")
+                if (type(field, SyntaxNode.Type.TEXT, "a string")
                         && !NameSyntax.isObjectName(field.text() + "x")) {
-                    problems.want(NONCONFORMING, field, "the start of a name");
+                    problems.invalid(NONCONFORMING, field, "the start of a name");
                 }
             }
             case "selfLink", "uid", "resourceVersion" ->
-                    type(field, SyntaxNode.Type.TEXT, "a text");
+                    type(field, SyntaxNode.Type.TEXT, "a string");
             case "creationTimestamp", "deletionTimestamp" -> timestamp(field);
             case "generation", "deletionGracePeriodSeconds" ->
                     type(field, SyntaxNode.Type.INTEGER, "a number");
@@ -88,82 +88,82 @@ final class MetadataValidator {
                             field.path()
                                     + " is not a field of "
                                     + metadata.path()
-                                    + ": want name, namespace, labels or annotations");
+                                    + ": expected name, namespace, labels or annotations");
         }
     }
 
-    private void namespace(Fields field) {
+    private void namespace(PolicyField field) {
         if (isUnset(field)) {
             problems.add(DOUBTFUL, field, field.path() + " is empty, which means default");
         } else if (NameSyntax.isNamespace(field.text())) {
-            problems.quotes(field);
+            problems.checkQuoted(field);
         } else {
-            problems.want(FAULTY, field, "up to 63 of a-z, 0-9 and '-'");
+            problems.invalid(FAULTY, field, "up to 63 of a-z, 0-9 and '-'");
         }
     }
 
-    private void timestamp(Fields field) {
+    private void timestamp(PolicyField field) {
         try {
             if (type(field, SyntaxNode.Type.TEXT, "a time") && !isUnset(field)) {
                 var _ = OffsetDateTime.parse(field.text());
             }
         } catch (DateTimeParseException _) {
-            problems.want(NONCONFORMING, field, "a time like 2025-01-31T12:00:00Z");
+            problems.invalid(NONCONFORMING, field, "a time like 2025-01-31T12:00:00Z");
         }
     }
 
-    private void list(Fields list, Predicate<Fields> isValid, String wanted) {
+    private void list(PolicyField list, Predicate<PolicyField> isValid, String expected) {
         if (type(list, SyntaxNode.Type.LIST, "a list")) {
             list.children()
                     .filter(isValid.negate())
-                    .forEach(element -> problems.want(NONCONFORMING, element, wanted));
+                    .forEach(element -> problems.invalid(NONCONFORMING, element, expected));
         }
     }
 
-    private void annotations(Fields field) {
+    private void annotations(PolicyField field) {
         map(field, NameSyntax::isAnnotationKey, _ -> true);
         long length =
                 field.node().children().stream()
                         .mapToLong(one -> one.key().length() + (long) one.text().length())
                         .sum();
         if (length > ANNOTATIONS_MAX) {
-            problems.want(NONCONFORMING, field, "at most 256 KB");
+            problems.invalid(NONCONFORMING, field, "at most 256 KB");
         }
     }
 
-    private void map(Fields map, Predicate<String> isKey, Predicate<String> isValue) {
+    private void map(PolicyField map, Predicate<String> isKey, Predicate<String> isValue) {
         if (type(map, SyntaxNode.Type.OBJECT, "keys with their values")) {
             map.children()
                     .forEach(entry -> {
                         if (!isKey.test(entry.node().key())) {
-                            problems.key(NONCONFORMING, entry, entry.node().key());
+                            problems.invalidKey(NONCONFORMING, entry, entry.node().key());
                         }
-                        if (type(entry, SyntaxNode.Type.TEXT, "a text in quotes")
+                        if (type(entry, SyntaxNode.Type.TEXT, "a quoted string")
                                 && !isValue.test(entry.text())) {
-                            problems.want(NONCONFORMING, entry, Problems.LABEL_VALUE);
+                            problems.invalid(NONCONFORMING, entry, ProblemCollector.LABEL_VALUE);
                         }
                     });
         }
     }
 
-    /** Returns whether the field has this type, and reports another one. */
-    private boolean type(Fields field, SyntaxNode.Type type, String wanted) {
+    /** Returns whether the field has this type, and reports a mismatch. */
+    private boolean type(PolicyField field, SyntaxNode.Type type, String expected) {
         if (field.node().type() != type && !isUnset(field)) {
-            problems.want(NONCONFORMING, field, wanted);
+            problems.invalid(NONCONFORMING, field, expected);
         }
         return field.node().type() == type;
     }
 
-    private static boolean isUnset(Fields field) {
+    private static boolean isUnset(PolicyField field) {
         return field.node().type() == SyntaxNode.Type.NULL
                 || (field.node().isText() && field.text().isEmpty());
     }
 
-    static boolean isMisplaced(Fields field) {
+    static boolean isMisplaced(PolicyField field) {
         return MISPLACED.contains(field.node().key());
     }
 
-    static boolean isMisspeltNamespace(Fields field) {
+    static boolean isMisspeltNamespace(PolicyField field) {
         String key = field.node().key();
         String lower = key.toLowerCase(Locale.ROOT);
         return !key.equals("namespace")

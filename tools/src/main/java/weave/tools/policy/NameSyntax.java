@@ -3,7 +3,7 @@ package weave.tools.policy;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** The syntax of names and labels: Kubernetes' rules, and what containers have outside of it. */
+/** The syntax of names and labels: Kubernetes' rules, and the looser ones of other runtimes. */
 final class NameSyntax {
     private static final int LABEL_MAX = 63;
     private static final int SUBDOMAIN_MAX = 253;

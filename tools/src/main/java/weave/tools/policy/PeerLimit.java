@@ -17,19 +17,19 @@ final class PeerLimit {
     static final String EXCEEDED =
             "the policies of this host's containers name more than "
                     + PEERS_MAX
-                    + " peers and ranges, so the containers that they isolate are cut off: merge"
+                    + " peers and ranges, so the containers that they isolate are blocked: merge"
                     + " ranges";
 
     private PeerLimit() {}
 
     /** Counts only the policies that select one of these containers. */
-    static boolean isExceeded(List<NamespacePolicy> policies, Collection<Workload> here) {
+    static boolean isExceeded(List<NamespacePolicy> policies, Collection<Workload> local) {
         if (policies.stream().flatMap(PeerLimit::peers).count() <= PEERS_MAX) {
             return false;
         }
         Set<Object> distinct = new HashSet<>();
         return policies.stream()
-                .filter(policy -> here.stream().anyMatch(one -> selects(policy, one)))
+                .filter(policy -> local.stream().anyMatch(one -> selects(policy, one)))
                 .flatMap(PeerLimit::peers)
                 .anyMatch(peer -> distinct.add(peer) && distinct.size() > PEERS_MAX);
     }

@@ -4,13 +4,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 import weave.tools.daemon.config.Arguments;
 
-/** What each of the flags about network policy accepts. */
+/** Validates the network policy flags. */
 final class PolicyArguments {
     private PolicyArguments() {}
 
     /**
-     * @param hasCluster whether one is served; Weave Net's scripts say {@code --expect-npc} without
-     * @throws weave.tools.daemon.config.UsageException if one of them is wrong
+     * @param hasCluster whether {@code --kubernetes} is set; Weave Net's scripts pass {@code
+     *     --expect-npc} without it
+     * @throws weave.tools.daemon.config.UsageException if a flag is invalid
      */
     static PolicySettings policy(PolicyOptions options, boolean hasCluster) {
         return new PolicySettings(file(options.file), options.ofCluster && hasCluster);

@@ -62,7 +62,7 @@ public final class PolicyCheck implements PolicyFile.Listener {
             out.accept(PolicyException.oneLine(name) + " is faulty; the daemon enforces instead:");
         }
         for (NamespacePolicy policy : enforced) {
-            for (String line : PolicyWords.of(policy)) {
+            for (String line : PolicyFormatter.describe(policy)) {
                 // Only invalid names and labels have control characters.
                 out.accept(problems.isEmpty() ? line : PolicyException.oneLine(line));
             }

@@ -2,7 +2,7 @@ package weave.tools.policy;
 
 import java.util.regex.Pattern;
 
-/** A policy that cannot be read; the message is one line and says where and what is accepted. */
+/** An unreadable policy. The one-line message gives the position and what is expected. */
 public sealed class PolicyException extends RuntimeException permits PolicyFile.Blank {
     private static final long serialVersionUID = 1L;
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
@@ -15,7 +15,7 @@ public sealed class PolicyException extends RuntimeException permits PolicyFile.
         super(oneLine(message), cause);
     }
 
-    /** Names that somebody has made up may contain anything. */
+    /** User-supplied names may contain control characters. */
     static String oneLine(String message) {
         return INVISIBLE.matcher(message).replaceAll("?");
     }

@@ -29,7 +29,7 @@ import weave.tools.host.FileTrouble;
  * one policy's syntax tree is in memory at a time.
  */
 public final class PolicyFile {
-    /** How a file states that there are no policies. */
+    /** The content that explicitly declares an empty set of policies. */
     static final String NO_POLICIES = "{apiVersion: v1, kind: List, items: []}";
 
     private static final int LENGTH_MAX = 64 << 20;
@@ -62,7 +62,7 @@ public final class PolicyFile {
          */
         void policy(String name, List<NamespacePolicy> enforced, List<PolicyProblem> problems);
 
-        /** An object is no policy. Reading goes on unless this throws. */
+        /** An object is not a valid policy. Reading continues unless this throws. */
         void refused(PolicyException reason);
     }
 
@@ -76,10 +76,10 @@ public final class PolicyFile {
     }
 
     /** Applies the limit to pipes and growing files, whose length is not known in advance. */
-    private static final class Limited extends FilterInputStream {
+    private static final class LimitedInputStream extends FilterInputStream {
         private long length;
 
-        Limited(InputStream in) {
+        LimitedInputStream(InputStream in) {
             super(in);
         }
 
@@ -88,7 +88,7 @@ public final class PolicyFile {
             int count = in.read(buffer, offset, most);
             length += count;
             if (length > LENGTH_MAX) {
-                throw new IOException("it has more than " + (LENGTH_MAX >> 20) + " MB");
+                throw new IOException("it is larger than " + (LENGTH_MAX >> 20) + " MB");
             }
             return count;
         }
@@ -115,14 +115,14 @@ public final class PolicyFile {
     }
 
     /**
-     * Reads one.
+     * Reads a file.
      *
-     * @throws PolicyException if it is missing, blank, past a limit, or not YAML
+     * @throws PolicyException if it is missing, blank, over a limit, or not YAML
      */
     public static void read(Path path, Listener listener) {
         try {
             if (Files.size(path) > LENGTH_MAX) {
-                throw new PolicyException(path + " has more than " + (LENGTH_MAX >> 20) + " MB");
+                throw new PolicyException(path + " is larger than " + (LENGTH_MAX >> 20) + " MB");
             }
             try (InputStream bytes = Files.newInputStream(path)) {
                 read(path.toString(), bytes, listener);
@@ -135,7 +135,7 @@ public final class PolicyFile {
     }
 
     static void read(String source, InputStream bytes, Listener listener) throws IOException {
-        YamlText text = new YamlText(new Limited(bytes));
+        YamlDecoder text = new YamlDecoder(new LimitedInputStream(bytes));
         try (JsonParser yaml = YAML.createParser(text)) {
             TokenStream in = new TokenStream(yaml, new MemoryBudget(), text::tokenRead);
             PolicyFile file = new PolicyFile(source, listener, in);
@@ -198,7 +198,7 @@ public final class PolicyFile {
         in.budget().release(borrowed);
     }
 
-    /** Passes items on at once: where kubectl has sorted the keys, they come before the kind. */
+    /** Handles items as they are read: with kubectl's sorted keys, they precede the kind. */
     private List<SyntaxNode> fields() throws IOException {
         List<SyntaxNode> fields = new ArrayList<>();
         while (in.next() != JsonToken.END_OBJECT) {
@@ -218,16 +218,16 @@ public final class PolicyFile {
     }
 
     private void accept(SyntaxNode node) {
-        // Between two lines of dashes, or behind the last one, there may be nothing.
+        // A document between two separators, or after the last one, may be empty.
         if (node.type() == SyntaxNode.Type.NULL || (node.isText() && node.text().isEmpty())) {
             return;
         }
-        Fields object = Fields.root(source, node);
+        PolicyField object = PolicyField.root(source, node);
         NamespacePolicy policy;
         try {
             if (isList(object)) {
-                // Items have been read already; this refuses them if they are no list.
-                object.only("apiVersion", "kind", "metadata", "items").list("items").close();
+                // The items were already read; this only rejects a value that is not a list.
+                object.allowOnly("apiVersion", "kind", "metadata", "items").list("items").close();
                 return;
             }
             policy = parser.policy(object);
@@ -247,27 +247,29 @@ public final class PolicyFile {
         listener.policy(policy.fullName(), enforced, problems);
     }
 
-    private static boolean isList(Fields object) {
-        Fields at = object.find("kind").orElse(object);
+    private static boolean isList(PolicyField object) {
+        PolicyField at = object.find("kind").orElse(object);
         String kind = object.find("kind").map(field -> field.node().text()).orElse("");
         return switch (kind) {
             case "List", "NetworkPolicyList" -> true;
             case "NetworkPolicy" -> false;
             default ->
                     throw new PolicyException(
-                            "%skind is \"%s\": want NetworkPolicy"
-                                    .formatted(at.position(), Fields.shortened(kind)));
+                            "%skind is \"%s\": expected NetworkPolicy"
+                                    .formatted(at.position(), PolicyField.truncate(kind)));
         };
     }
 
-    private void requireNewName(Fields object, NamespacePolicy policy) {
+    private void requireNewName(PolicyField object, NamespacePolicy policy) {
         if (!names.containsKey(policy.namespace())) {
             in.budget().retain(NAME_SET_BYTES);
             names.put(policy.namespace(), HashSet.newHashSet(1));
         }
         if (!names.get(policy.namespace()).add(policy.name())) {
             throw new PolicyException(
-                    object.position() + Fields.shortened(policy.fullName()) + " is there twice");
+                    object.position()
+                            + PolicyField.truncate(policy.fullName())
+                            + " is defined twice");
         }
     }
 }

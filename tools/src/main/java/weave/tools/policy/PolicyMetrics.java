@@ -8,7 +8,7 @@ import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.metrics.Samples;
 import weave.tools.support.metrics.Series;
 
-/** What network policy does, in part under the names of Weave Net's controller. */
+/** Network policy metrics; some keep the names of Weave Net's policy controller. */
 public final class PolicyMetrics implements MetricGroup {
     private static final Series BLOCKED =
             Series.counter(
@@ -29,7 +29,7 @@ public final class PolicyMetrics implements MetricGroup {
 
     private final Supplier<Snapshot> numbers;
 
-    /** The numbers at one moment. */
+    /** The values at one moment. */
     public record Snapshot(
             int policies,
             boolean hasTrouble,

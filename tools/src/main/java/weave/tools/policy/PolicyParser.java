@@ -28,9 +28,9 @@ import weave.core.policy.Protocol;
 import weave.core.policy.Selector;
 
 /**
- * Reads NetworkPolicy objects of {@code networking.k8s.io/v1}. In files, selectors know two things
- * more than Kubernetes' do: {@code names} and {@code subnets}. It refuses what has no meaning;
- * {@link PolicyValidator} finds the remaining mistakes.
+ * Parses NetworkPolicy objects of {@code networking.k8s.io/v1}. In files, selectors support two
+ * extensions: {@code names} and {@code subnets}. It rejects input that has no meaning; {@link
+ * PolicyValidator} finds the remaining mistakes.
  */
 public final class PolicyParser {
     private static final String INGRESS = "ingress";
@@ -57,36 +57,37 @@ public final class PolicyParser {
     }
 
     /**
-     * Reads one that an API server has validated.
+     * Parses a policy that an API server has validated.
      *
-     * @param place where it stands, for messages
-     * @throws PolicyException if it is none, or has what is not known here
+     * @param place its origin, for messages
+     * @throws PolicyException if it is not a policy, or has an unknown field or value
      */
     public static NamespacePolicy policy(String place, JsonNode object) {
         MemoryBudget budget = new MemoryBudget();
         try (JsonParser parser = object.traverse()) {
             TokenStream in = new TokenStream(parser, budget, () -> {});
             in.next();
-            return new PolicyParser(budget).policy(Fields.root(place, SyntaxNode.read(in, "", 0)));
+            return new PolicyParser(budget)
+                    .policy(PolicyField.root(place, SyntaxNode.read(in, "", 0)));
         } catch (IOException | MemoryBudget.Exceeded e) {
             throw new PolicyException(place + ": " + e.getMessage(), e);
         }
     }
 
-    NamespacePolicy policy(Fields object) {
-        object.only("apiVersion", "kind", "metadata", "spec", "status");
-        Fields metadata = object.required("metadata");
+    NamespacePolicy policy(PolicyField object) {
+        object.allowOnly("apiVersion", "kind", "metadata", "spec", "status");
+        PolicyField metadata = object.required("metadata");
         String namespace =
                 metadata.find("namespace")
-                        .map(Fields::text)
+                        .map(PolicyField::text)
                         .filter(text -> !text.isEmpty())
                         .orElse(PolicyControl.DEFAULT_NAMESPACE);
         String name = metadata.text("name");
-        Fields spec =
-                object.of(namespace + "/" + name)
-                        .written("spec")
-                        .orElseGet(() -> Fields.root("", SyntaxNode.object(0, List.of())))
-                        .only("podSelector", "policyTypes", INGRESS, EGRESS);
+        PolicyField spec =
+                object.withOwner(namespace + "/" + name)
+                        .findIncludingNull("spec")
+                        .orElseGet(() -> PolicyField.root("", SyntaxNode.object(0, List.of())))
+                        .allowOnly("podSelector", "policyTypes", INGRESS, EGRESS);
         List<PolicyRule> ingress = rules(spec.list(INGRESS), "from");
         List<PolicyRule> egress = rules(spec.list(EGRESS), "to");
         // The record, and its place in lists and in the set of names.
@@ -101,29 +102,30 @@ public final class PolicyParser {
                         3L * OBJECT_BYTES));
     }
 
-    private static Set<Direction> directions(Fields spec, boolean hasEgress) {
+    private static Set<Direction> directions(PolicyField spec, boolean hasEgress) {
         Set<Direction> directions = EnumSet.noneOf(Direction.class);
-        for (Fields type : spec.list("policyTypes").toList()) {
+        for (PolicyField type : spec.list("policyTypes").toList()) {
             directions.add(
                     switch (type.text()) {
                         case "Ingress" -> Direction.INGRESS;
                         case "Egress" -> Direction.EGRESS;
-                        default -> throw type.wrong("Ingress or Egress");
+                        default -> throw type.invalid("Ingress or Egress");
                     });
         }
-        return directions.isEmpty() ? directionsLeftOut(hasEgress) : directions;
+        return directions.isEmpty() ? defaultDirections(hasEgress) : directions;
     }
 
-    /** What the API server fills in. */
-    public static Set<Direction> directionsLeftOut(boolean hasEgress) {
+    /** The API server's default for {@code policyTypes}. */
+    public static Set<Direction> defaultDirections(boolean hasEgress) {
         return hasEgress ? EnumSet.allOf(Direction.class) : EnumSet.of(Direction.INGRESS);
     }
 
-    private List<PolicyRule> rules(Stream<Fields> rules, String peers) {
-        return budget.share(rules.map(rule -> rule(rule.only(peers, "ports"), peers)).toList());
+    private List<PolicyRule> rules(Stream<PolicyField> rules, String peers) {
+        return budget.share(
+                rules.map(rule -> rule(rule.allowOnly(peers, "ports"), peers)).toList());
     }
 
-    private PolicyRule rule(Fields rule, String peers) {
+    private PolicyRule rule(PolicyField rule, String peers) {
         return budget.share(
                 new PolicyRule(
                         budget.share(rule.list(peers).map(this::peer).toList()),
@@ -131,8 +133,8 @@ public final class PolicyParser {
                 OBJECT_BYTES);
     }
 
-    /** Those with numbers become one: there may be thousands. */
-    private List<PolicyPort> ports(Stream<Fields> all) {
+    /** Merges numeric ports into one set, since there may be thousands. */
+    private List<PolicyPort> ports(Stream<PolicyField> all) {
         List<PolicyPort> ports = new ArrayList<>();
         List<PortSet> numbers = new ArrayList<>();
         all.forEach(one -> {
@@ -151,32 +153,33 @@ public final class PolicyParser {
         return budget.share(ports);
     }
 
-    private Peer peer(Fields peer) {
-        peer.only("podSelector", "namespaceSelector", "ipBlock");
-        Optional<Fields> block = peer.find("ipBlock");
+    private Peer peer(PolicyField peer) {
+        peer.allowOnly("podSelector", "namespaceSelector", "ipBlock");
+        Optional<PolicyField> block = peer.find("ipBlock");
         Optional<Selector> pods = peer.find("podSelector").map(this::selector);
         Optional<Selector> namespaces = peer.find("namespaceSelector").map(this::labels);
         if (block.isPresent()) {
             if (pods.isPresent() || namespaces.isPresent()) {
-                throw peer.wrong("either ipBlock or selectors");
+                throw peer.invalid("either ipBlock or selectors");
             }
-            return block(block.get().only("cidr", "except"));
+            return block(block.get().allowOnly("cidr", "except"));
         }
         if (pods.isEmpty() && namespaces.isEmpty()) {
-            throw peer.wrong("podSelector, namespaceSelector or ipBlock");
+            throw peer.invalid("podSelector, namespaceSelector or ipBlock");
         }
         return budget.share(
                 new Peer.Workloads(pods.orElse(Selector.ALL), namespaces), RECORD_BYTES);
     }
 
-    private Peer block(Fields block) {
-        AddressPrefix prefix = prefix(block.find("cidr").orElseThrow(() -> block.wrong("a cidr")));
+    private Peer block(PolicyField block) {
+        AddressPrefix prefix =
+                prefix(block.find("cidr").orElseThrow(() -> block.invalid("a cidr")));
         List<AddressPrefix> holes =
                 block.list("except")
                         .map(hole -> {
                             AddressPrefix inner = prefix(hole);
                             if (!prefix.contains(inner)) {
-                                throw hole.wrong("a part of " + prefix);
+                                throw hole.invalid("a range within " + prefix);
                             }
                             return inner;
                         })
@@ -184,70 +187,72 @@ public final class PolicyParser {
         return budget.share(new Peer.Block(prefix, budget.share(holes)), OBJECT_BYTES);
     }
 
-    private AddressPrefix prefix(Fields text) {
+    private AddressPrefix prefix(PolicyField text) {
         return AddressPrefix.parse(text.text())
                 .map(prefix -> budget.share(prefix, RECORD_BYTES))
-                .orElseThrow(() -> text.wrong("a range like 10.0.0.0/8 or fd00::/8"));
+                .orElseThrow(() -> text.invalid("a range like 10.0.0.0/8 or fd00::/8"));
     }
 
-    private static PolicyPort port(Fields port) {
-        port.only("protocol", "port", "endPort");
+    private static PolicyPort port(PolicyField port) {
+        port.allowOnly("protocol", "port", "endPort");
         Protocol protocol =
                 port.find("protocol")
                         .map(text ->
                                 Protocol.of(text.text())
-                                        .orElseThrow(() -> text.wrong("TCP, UDP or SCTP")))
+                                        .orElseThrow(() -> text.invalid("TCP, UDP or SCTP")))
                         .orElse(Protocol.TCP);
-        Optional<Fields> number = port.find("port");
-        Optional<Fields> end = port.find("endPort");
+        Optional<PolicyField> number = port.find("port");
+        Optional<PolicyField> end = port.find("endPort");
         if (number.isEmpty()) {
             if (end.isPresent()) {
-                throw port.wrong("a port for endPort to begin with");
+                throw port.invalid("a port together with endPort");
             }
             return new PolicyPort.Numbers(PortSet.of(protocol));
         }
         if (number.get().node().isText()) {
             if (number.get().text().matches("[0-9]*")) {
-                throw number.get().wrong("a port as a number without quotes, or its name");
+                throw number.get().invalid("a port as a number without quotes, or its name");
             }
             if (end.isPresent()) {
-                throw port.wrong("a number as port where there is an endPort");
+                throw port.invalid("a numeric port together with endPort");
             }
             return new PolicyPort.Name(number.get().text(), protocol);
         }
         int first = number(number.get());
         int last = end.map(PolicyParser::number).orElse(first);
         if (last < first) {
-            throw port.wrong("an endPort that is not less than the port");
+            throw port.invalid("an endPort that is not less than the port");
         }
         return new PolicyPort.Numbers(PortSet.of(protocol, first, last));
     }
 
-    private static int number(Fields port) {
+    private static int number(PolicyField port) {
         int number =
                 port.node().type() == SyntaxNode.Type.INTEGER
                         ? Integer.parseInt(port.node().text())
                         : 0;
         if (number < 1 || number > PORT_MAX) {
-            throw port.wrong("a port, 1 to 65535, or its name");
+            throw port.invalid("a port, 1 to 65535, or its name");
         }
         return number;
     }
 
-    /** Of containers, by more than labels. */
-    private Selector selector(Fields selector) {
-        selector.only("matchLabels", "matchExpressions", "names", "subnets");
+    /** Parses a container selector, which may also match names and subnets. */
+    private Selector selector(PolicyField selector) {
+        selector.allowOnly("matchLabels", "matchExpressions", "names", "subnets");
         return selector(
                 selector,
                 selector.list("names").map(this::name).toList(),
                 selector.list("subnets").map(this::prefix).toList());
     }
 
-    private Selector labels(Fields selector) {
-        return selector(selector.only("matchLabels", "matchExpressions"), List.of(), List.of());
+    private Selector labels(PolicyField selector) {
+        return selector(
+                selector.allowOnly("matchLabels", "matchExpressions"), List.of(), List.of());
     }
 
-    private Selector selector(Fields selector, List<Pattern> names, List<AddressPrefix> subnets) {
+    private Selector selector(
+            PolicyField selector, List<Pattern> names, List<AddressPrefix> subnets) {
         return budget.share(
                 new Selector(
                         selector.find("matchLabels").map(this::matchLabels).orElse(Map.of()),
@@ -257,9 +262,9 @@ public final class PolicyParser {
                 RECORD_BYTES);
     }
 
-    private Map<String, String> matchLabels(Fields all) {
+    private Map<String, String> matchLabels(PolicyField all) {
         if (all.node().type() != SyntaxNode.Type.OBJECT) {
-            throw all.wrong("labels with their values");
+            throw all.invalid("labels with their values");
         }
         Map<String, String> labels = new HashMap<>();
         all.children()
@@ -276,25 +281,26 @@ public final class PolicyParser {
                 : budget.share(labels, 2L * OBJECT_BYTES * labels.size());
     }
 
-    private Selector.Term term(Fields term) {
-        term.only("key", "operator", "values");
+    private Selector.Term term(PolicyField term) {
+        term.allowOnly("key", "operator", "values");
         Selector.Operator operator =
                 switch (term.text("operator")) {
                     case "In" -> Selector.Operator.IN;
                     case "NotIn" -> Selector.Operator.NOT_IN;
                     case "Exists" -> Selector.Operator.EXISTS;
                     case "DoesNotExist" -> Selector.Operator.DOES_NOT_EXIST;
-                    default -> throw term.wrong("In, NotIn, Exists or DoesNotExist as operator");
+                    default -> throw term.invalid("In, NotIn, Exists or DoesNotExist as operator");
                 };
         Set<String> values =
                 term.list("values")
-                        .map(Fields::text)
+                        .map(PolicyField::text)
                         .map(budget::share)
                         .collect(Collectors.toSet());
         boolean hasValues =
                 operator == Selector.Operator.IN || operator == Selector.Operator.NOT_IN;
         if (values.isEmpty() == hasValues) {
-            throw term.wrong(hasValues ? "values for its operator" : "no values for its operator");
+            throw term.invalid(
+                    hasValues ? "values for its operator" : "no values for its operator");
         }
         return budget.share(
                 new Selector.Term(
@@ -304,9 +310,9 @@ public final class PolicyParser {
                 2L * OBJECT_BYTES * (1 + values.size()));
     }
 
-    private Pattern name(Fields name) {
+    private Pattern name(PolicyField name) {
         if (name.text().length() > GLOB_MAX) {
-            throw name.wrong("a name of at most " + GLOB_MAX + " characters");
+            throw name.invalid("a name of at most " + GLOB_MAX + " characters");
         }
         if (globs.size() == GLOBS_MAX) {
             globs.clear();
@@ -323,7 +329,7 @@ public final class PolicyParser {
                 });
     }
 
-    /** A name in which {@code *} stands for any text. */
+    /** Compiles a name in which {@code *} matches any text. */
     static Pattern glob(String name) {
         return Pattern.compile(
                 GLOB_PART
@@ -334,8 +340,8 @@ public final class PolicyParser {
                                         : Matcher.quoteReplacement(Pattern.quote(part.group()))));
     }
 
-    /** The name that such a pattern was made of. */
-    static String written(Pattern glob) {
+    /** The inverse of {@link #glob}. */
+    static String globText(Pattern glob) {
         return Pattern.compile("\\\\Q(.*?)\\\\E|\\.\\*")
                 .matcher(glob.pattern())
                 .replaceAll(part ->

@@ -8,11 +8,11 @@ import java.util.Map;
 import weave.tools.daemon.report.ReportSection;
 
 /**
- * Network policy on this host.
+ * The network policy section of the daemon's report.
  *
- * @param policies how many are in force
- * @param containers whom they are about here
- * @param dropped packets that did not pass, by the policies that allow them not
+ * @param policies the number of enforced policies
+ * @param containers the local containers
+ * @param dropped counts of dropped packets, by the policies that blocked them
  */
 @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
 public record PolicyReport(
@@ -28,8 +28,8 @@ public record PolicyReport(
     /**
      * A container and the policies that isolate it.
      *
-     * @param ingress as far as others connect to it
-     * @param egress as far as it connects to others
+     * @param ingress the policies for its incoming connections
+     * @param egress the policies for its outgoing connections
      */
     @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
     public record Container(

@@ -8,17 +8,17 @@ import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 
-/** What operators ask about network policy. */
+/** The HTTP routes for network policy. */
 public final class PolicyRoutes {
-    private static final String PLACE = "a container's name or an IP address";
+    private static final String ENDPOINT_SYNTAX = "a container's name or an IP address";
 
     private PolicyRoutes() {}
 
     /**
      * Adds {@code /policy}, {@code /policy/explain} and {@code /policy/log}.
      *
-     * @param page what is in force, for people
-     * @param log a line for each kind of packet that is dropped
+     * @param page the status page
+     * @param log the stream of dropped packets, one line for each kind
      */
     public static void addTo(
             Routes routes, Supplier<PolicyState> state, Supplier<String> page, EventStream log) {
@@ -45,11 +45,12 @@ public final class PolicyRoutes {
 
     private static Response explain(Request request, PolicyState state) {
         request.expect("from", "to", "port");
-        String from = request.one("from", PLACE);
-        String to = request.one("to", PLACE);
+        String from = request.one("from", ENDPOINT_SYNTAX);
+        String to = request.one("to", ENDPOINT_SYNTAX);
         String port = request.exact("port").stream().findFirst().orElse("");
         try {
-            return Response.text(Response.OK, new Explanation(state).of(from, to, port));
+            return Response.text(
+                    Response.OK, new ConnectionExplainer(state).explain(from, to, port));
         } catch (PolicyException unknown) {
             return Response.refusal(Response.BAD_REQUEST, unknown.getMessage());
         }

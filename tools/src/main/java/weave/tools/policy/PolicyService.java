@@ -199,7 +199,7 @@ public final class PolicyService implements Service {
 
     /** Only a state that was compiled and written has taken time. */
     private boolean hasAppliedPolicies() {
-        return control.state().tookNanos() > 0;
+        return control.state().applyNanos() > 0;
     }
 
     /** Ports with a predecessor's programs keep its policies; the others must not stay open. */
@@ -220,7 +220,7 @@ public final class PolicyService implements Service {
 
         @Override
         public void found(PluggedIn one) {
-            control.found(tenant(one));
+            control.discovered(tenant(one));
             // The control tries only once to attach the programs; the watch retries if this throws.
             PortGuards.unguarded(bridge).stream()
                     .filter(port -> port.index() == one.port())
@@ -229,7 +229,7 @@ public final class PolicyService implements Service {
 
         @Override
         public void left(Set<Integer> remaining) {
-            control.retain(remaining);
+            control.retainPorts(remaining);
         }
     }
 
@@ -270,7 +270,7 @@ public final class PolicyService implements Service {
 
     /** All of whom policies speak, wherever they run. */
     public Collection<Workload> everybody() {
-        return control.state().everybody();
+        return control.state().workloads();
     }
 
     @Override
@@ -284,19 +284,19 @@ public final class PolicyService implements Service {
 
                     @Override
                     public void detached(String ident, List<Cidr> addresses) {
-                        whenEnforcing(() -> control.lost(ident, prefixes(addresses)));
+                        whenEnforcing(() -> control.addressesRemoved(ident, prefixes(addresses)));
                     }
 
                     @Override
                     public void ended(String ident) {
-                        whenEnforcing(() -> control.left(ident));
+                        whenEnforcing(() -> control.removed(ident));
                     }
                 });
     }
 
     private void arrive(ContainerListener.Arrival arrival) {
         try {
-            control.arrived(
+            control.attached(
                     new Tenant(
                             arrival.port(),
                             arrival.ident(),
@@ -329,10 +329,10 @@ public final class PolicyService implements Service {
         return List.of(
                 new PolicyMetrics(() -> {
                     PolicyState now = control.state();
-                    return new PolicyMetrics.Numbers(
+                    return new PolicyMetrics.Snapshot(
                             now.policies().count(),
                             control.trouble().isPresent(),
-                            now.tookNanos() / NANOS,
+                            now.applyNanos() / NANOS,
                             drops.byPort());
                 }));
     }
@@ -341,7 +341,7 @@ public final class PolicyService implements Service {
     public Report addTo(Report report) {
         PolicyState now = control.state();
         return report.with(
-                new PolicyReport(now.policies().count(), now.concerned(), drops.byPolicy()));
+                new PolicyReport(now.policies().count(), now.containers(), drops.byPolicy()));
     }
 
     @Override

@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What the flags say about network policy.
+ * The validated network policy flags.
  *
- * @param file with policies; empty without one
- * @param ofCluster whether those of the Kubernetes cluster count
+ * @param file the policy file, if any
+ * @param ofCluster whether the Kubernetes cluster's policies are enforced
  */
 public record PolicySettings(Optional<Path> file, boolean ofCluster) {
-    /** Whether anything is enforced. */
+    /** Whether network policy is enabled. */
     public boolean isOn() {
         return file.isPresent() || ofCluster;
     }

@@ -8,7 +8,7 @@ import weave.core.policy.Direction;
 import weave.core.policy.Policies;
 import weave.core.policy.Workload;
 
-/** What is in force on this host, for people and for the report. */
+/** Renders the enforced policies for {@code weave status policy} and for the report. */
 public final class PolicyStatus {
     private static final double NANOS_PER_MILLI = 1e6;
 
@@ -17,7 +17,7 @@ public final class PolicyStatus {
 
     private PolicyStatus() {}
 
-    /** A page: how many there are, and a line for each container here. */
+    /** The status page: totals, then one line for each local container. */
     public static String of(PolicyState state, Optional<String> trouble) {
         StringBuilder page = new StringBuilder();
         page.append(
@@ -40,7 +40,7 @@ public final class PolicyStatus {
         state.unknown()
                 .forEach(one ->
                         page.append(
-                                "  %s: not known yet, so cut off where a policy could mean it%n"
+                                "  %s: not known yet, so blocked where a policy could select it%n"
                                         .formatted(one.who().isEmpty() ? one.ident() : one.who())));
         return page.toString();
     }
@@ -49,7 +49,7 @@ public final class PolicyStatus {
         return policies.isEmpty() ? "everything" : "by " + String.join(", ", policies);
     }
 
-    /** Who is here, and which policies say something of each. */
+    /** The local containers, each with the policies that select it. */
     static List<PolicyReport.Container> containers(Policies policies, Collection<Workload> here) {
         return here.stream()
                 .map(one ->

@@ -23,16 +23,16 @@ final class PolicyValidator {
     private static final Pattern PORT_RANGE = Pattern.compile("(\\d{1,5}) *[-:–] *(\\d{1,5})");
     private static final Pattern LEADING_ZERO = Pattern.compile("(^|[./])0\\d");
 
-    private final Problems problems = new Problems();
+    private final ProblemCollector problems = new ProblemCollector();
 
     private PolicyValidator() {}
 
     /**
      * @param policy the result of parsing the object
      */
-    static List<PolicyProblem> check(Fields object, NamespacePolicy policy) {
+    static List<PolicyProblem> check(PolicyField object, NamespacePolicy policy) {
         PolicyValidator validator = new PolicyValidator();
-        Fields named = object.of(policy.fullName());
+        PolicyField named = object.withOwner(policy.fullName());
         new MetadataValidator(validator.problems).check(named);
         named.find("spec").ifPresent(spec -> validator.spec(spec, policy));
         if (named.find("spec").flatMap(spec -> spec.find("podSelector")).isEmpty()) {
@@ -45,7 +45,7 @@ final class PolicyValidator {
         return validator.problems.all();
     }
 
-    private void spec(Fields spec, NamespacePolicy policy) {
+    private void spec(PolicyField spec, NamespacePolicy policy) {
         spec.find("podSelector")
                 .ifPresent(selector -> {
                     selector(selector);
@@ -57,7 +57,7 @@ final class PolicyValidator {
                     }
                 });
         if (spec.list("policyTypes").count() > Direction.values().length) {
-            problems.want(NONCONFORMING, spec.required("policyTypes"), "at most two types");
+            problems.invalid(NONCONFORMING, spec.required("policyTypes"), "at most two types");
         }
         rules(spec, "ingress", "from", policy.directions().contains(Direction.INGRESS));
         rules(spec, "egress", "to", policy.directions().contains(Direction.EGRESS));
@@ -72,8 +72,8 @@ final class PolicyValidator {
                 .selects(selector.labels());
     }
 
-    private void rules(Fields spec, String field, String peers, boolean isEnforced) {
-        Optional<Fields> rules = spec.written(field);
+    private void rules(PolicyField spec, String field, String peers, boolean isEnforced) {
+        Optional<PolicyField> rules = spec.findIncludingNull(field);
         if (rules.isPresent() && !isEnforced) {
             String type = field.equals("egress") ? "Egress" : "Ingress";
             // Exported and generated policies often have an empty list beside explicit types.
@@ -93,8 +93,8 @@ final class PolicyValidator {
                 });
     }
 
-    private void empty(Kind kind, Fields parent, String field, String effect) {
-        parent.written(field)
+    private void empty(Kind kind, PolicyField parent, String field, String effect) {
+        parent.findIncludingNull(field)
                 .filter(_ -> !parent.hasContent(field))
                 .ifPresent(list ->
                         problems.add(
@@ -103,30 +103,30 @@ final class PolicyValidator {
                                 list.path() + " is empty, " + effect + ": fill it or remove it"));
     }
 
-    private void peer(Fields peer) {
+    private void peer(PolicyField peer) {
         peer.find("podSelector").ifPresent(this::selector);
         peer.find("namespaceSelector").ifPresent(this::selector);
         peer.find("ipBlock").ifPresent(this::block);
     }
 
-    private void block(Fields block) {
+    private void block(PolicyField block) {
         AddressPrefix whole = cidr(block.required("cidr"), true);
         block.list("except")
                 .forEach(hole -> {
                     if (cidr(hole, true).equals(whole)) {
-                        problems.want(FAULTY, hole, "a range that is smaller than the cidr");
+                        problems.invalid(FAULTY, hole, "a range that is smaller than the cidr");
                     }
                 });
     }
 
-    private AddressPrefix cidr(Fields field, boolean needsLength) {
+    private AddressPrefix cidr(PolicyField field, boolean needsLength) {
         String text = field.text();
         AddressPrefix prefix = AddressPrefix.parse(text).orElseThrow();
         int slash = text.indexOf('/');
         boolean isIpv6 = text.contains(":");
         if (slash < 0) {
             if (needsLength) {
-                problems.want(NONCONFORMING, field, text + (isIpv6 ? "/128" : "/32"));
+                problems.invalid(NONCONFORMING, field, text + (isIpv6 ? "/128" : "/32"));
             }
             return prefix;
         }
@@ -134,36 +134,36 @@ final class PolicyValidator {
         if (address.high() != prefix.high()
                 || address.low() != prefix.low()
                 || (isIpv6 ? prefix.isIpv4() : LEADING_ZERO.matcher(text).find())) {
-            problems.add(DOUBTFUL, field, field.described() + ", which means " + prefix);
+            problems.add(DOUBTFUL, field, field.describe() + ", which means " + prefix);
         }
         return prefix;
     }
 
-    private void port(Fields port) {
+    private void port(PolicyField port) {
         if (!port.node().isText()) {
             return;
         }
         Matcher range = PORT_RANGE.matcher(port.text());
         if (range.matches()) {
-            problems.want(
+            problems.invalid(
                     FAULTY,
                     port,
                     "port: %s and endPort: %s".formatted(range.group(1), range.group(2)));
         } else if (!NameSyntax.isPortName(port.text())) {
-            problems.want(
+            problems.invalid(
                     FAULTY, port, "one number, or a name: up to 15 of a-z, 0-9 and single '-'");
         } else {
-            problems.quotes(port);
+            problems.checkQuoted(port);
             problems.add(
                     DOUBTFUL,
                     port,
-                    port.described() + ", which matches only in Kubernetes pods: use the number");
+                    port.describe() + ", which matches only in Kubernetes pods: use the number");
         }
     }
 
-    private void selector(Fields selector) {
+    private void selector(PolicyField selector) {
         selector.find("matchLabels").stream()
-                .flatMap(Fields::children)
+                .flatMap(PolicyField::children)
                 .forEach(label -> {
                     key(label, label.node().key());
                     value(label);
@@ -171,7 +171,7 @@ final class PolicyValidator {
         selector.list("matchExpressions")
                 .forEach(term -> {
                     key(term.required("key"), term.text("key"));
-                    problems.quotes(term.required("key"));
+                    problems.checkQuoted(term.required("key"));
                     term.list("values").forEach(this::value);
                 });
         empty(FAULTY, selector, "names", "which would select every container");
@@ -179,26 +179,26 @@ final class PolicyValidator {
         selector.list("names")
                 .filter(name -> !NameSyntax.isContainerGlob(name.text()))
                 .forEach(name ->
-                        problems.want(FAULTY, name, "one container name, with * for any text"));
+                        problems.invalid(FAULTY, name, "one container name, with * for any text"));
         selector.list("subnets").forEach(subnet -> cidr(subnet, false));
     }
 
-    private void key(Fields at, String key) {
+    private void key(PolicyField at, String key) {
         if (!NameSyntax.isLabelKey(key)) {
-            problems.key(NameSyntax.isPlausibleKey(key) ? NONCONFORMING : FAULTY, at, key);
+            problems.invalidKey(NameSyntax.isPlausibleKey(key) ? NONCONFORMING : FAULTY, at, key);
         }
     }
 
-    private void value(Fields value) {
-        problems.quotes(value);
+    private void value(PolicyField value) {
+        problems.checkQuoted(value);
         if (value.text().isEmpty()) {
             problems.add(
                     DOUBTFUL, value, value.path() + " is empty, and matches only an empty label");
         } else if (!NameSyntax.isLabelValue(value.text())) {
-            problems.want(
+            problems.invalid(
                     NameSyntax.isPlausibleValue(value.text()) ? NONCONFORMING : FAULTY,
                     value,
-                    Problems.LABEL_VALUE);
+                    ProblemCollector.LABEL_VALUE);
         }
     }
 }

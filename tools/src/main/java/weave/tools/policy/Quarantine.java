@@ -35,9 +35,9 @@ final class Quarantine {
 
     private Quarantine() {}
 
-    /** One policy for each namespace that may be meant. */
-    static List<NamespacePolicy> of(Fields object, NamespacePolicy policy) {
-        Fields metadata = object.required("metadata");
+    /** One policy for each namespace that the author may have meant. */
+    static List<NamespacePolicy> of(PolicyField object, NamespacePolicy policy) {
+        PolicyField metadata = object.required("metadata");
         boolean isSpecDoubtful = metadata.children().anyMatch(MetadataValidator::isMisplaced);
         Selector selector = isSpecDoubtful ? Selector.ALL : widened(policy.selector());
         Set<Direction> directions =
@@ -47,7 +47,7 @@ final class Quarantine {
                 .toList();
     }
 
-    private static Set<String> namespaces(Fields metadata, String parsed) {
+    private static Set<String> namespaces(PolicyField metadata, String parsed) {
         Set<String> all = new TreeSet<>();
         Stream.concat(
                         Stream.of(parsed),
@@ -69,7 +69,7 @@ final class Quarantine {
                 .orElse(List.of(EVERY_NAMESPACE));
     }
 
-    /** Keeps the sound conditions. Of a label with a faulty value, only the key is required. */
+    /** Keeps the valid conditions. For a label with an invalid value, only the key is required. */
     private static Selector widened(Selector selector) {
         Map<String, String> labels = new HashMap<>();
         List<Term> terms = new ArrayList<>();
@@ -93,7 +93,7 @@ final class Quarantine {
         }
         boolean areNamesSound =
                 selector.names().stream()
-                        .map(PolicyParser::written)
+                        .map(PolicyParser::globText)
                         .allMatch(NameSyntax::isContainerGlob);
         Selector wide =
                 new Selector(

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
  * A YAML or JSON value with its line. It takes less than half the memory of a Jackson tree.
  *
  * @param key its name in the enclosing object; empty in a list
- * @param line that of its key, if it has one
- * @param text of a scalar; else empty
+ * @param line the line of its key, if it has one
+ * @param text the value of a scalar; else empty
  */
 record SyntaxNode(Type type, String key, int line, String text, List<SyntaxNode> children) {
     private static final int NODE_BYTES = 56;
@@ -89,7 +89,7 @@ record SyntaxNode(Type type, String key, int line, String text, List<SyntaxNode>
     }
 
     /** Appends it as JSON, and stops soon after the given total length. */
-    void show(StringBuilder to, int lengthMax) {
+    void appendJson(StringBuilder to, int lengthMax) {
         if (type != Type.OBJECT && type != Type.LIST) {
             to.append(isText() ? quoted(text) : type == Type.NULL ? "null" : text);
             return;
@@ -98,7 +98,7 @@ record SyntaxNode(Type type, String key, int line, String text, List<SyntaxNode>
         for (int i = 0; i < children.size() && to.length() <= lengthMax; i++) {
             SyntaxNode child = children.get(i);
             to.append(i == 0 ? "" : ",").append(type == Type.OBJECT ? quoted(child.key) + ":" : "");
-            child.show(to, lengthMax);
+            child.appendJson(to, lengthMax);
         }
         to.append(type == Type.OBJECT ? '}' : ']');
     }

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The tokens of policy objects. Refuses aliases, which Jackson would return as plain text.
+ * The tokens of policy objects. Rejects YAML aliases, which Jackson would return as plain text.
  *
  * @param progress called after each token
  */
@@ -24,7 +24,7 @@ record TokenStream(JsonParser parser, MemoryBudget budget, Runnable progress) {
         if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
             throw new JsonParseException(
                     parser,
-                    "*" + parser.getText() + " is not followed here: write out what it means");
+                    "alias *" + parser.getText() + " is not supported: write out its value");
         }
         return token;
     }

@@ -120,7 +120,7 @@ class KubernetesIT {
         Await.until(
                 () -> "status tells: " + one.get("/status"),
                 Host.SOON,
-                () -> one.get("/status").contains("Trouble: no API server at 127.0.0.1:"));
+                () -> one.get("/status").contains("Trouble: cannot connect to the API server at 127.0.0.1:"));
     }
 
     @Test

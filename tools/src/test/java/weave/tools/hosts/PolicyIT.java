@@ -227,7 +227,7 @@ class PolicyIT {
         String yes = two.weave("policy", "explain", friend.ip(), name, "" + OPEN).orFail();
         assertTrue(yes.contains(": passes\n") && yes.contains("yes, by default/guarded"), yes);
         String no = two.weave("policy", "explain", friend.ip(), name, "udp/53").orFail();
-        assertTrue(no.contains("no, as default/guarded allows it not"), no);
+        assertTrue(no.contains("no, as no rule in default/guarded matches"), no);
         String all = two.weave("policy", "explain", friend.ip(), name).orFail();
         assertTrue(all.contains("passes: TCP/" + OPEN), all);
         assertFalse(connects(friend, subject, SHUT));

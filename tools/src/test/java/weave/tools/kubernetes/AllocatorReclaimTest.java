@@ -20,19 +20,19 @@ class AllocatorReclaimTest {
 
     private final VirtualLoop loop = new VirtualLoop();
     private final AddressMesh mesh = new AddressMesh(loop, new Random(1));
-    private final Machine one = new Machine(mesh, 1, "one");
-    private final Machine two = new Machine(mesh, 2, "two");
-    private final Machine three = new Machine(mesh, 3, "three");
+    private final SimulatedNode one = new SimulatedNode(mesh, 1, "one");
+    private final SimulatedNode two = new SimulatedNode(mesh, 2, "two");
+    private final SimulatedNode three = new SimulatedNode(mesh, 3, "three");
 
     @BeforeEach
     void start() {
-        for (Machine machine : List.of(one, two, three)) {
+        for (SimulatedNode machine : List.of(one, two, three)) {
             start(machine);
         }
         loop.runSeconds(1);
     }
 
-    private void start(Machine machine) {
+    private void start(SimulatedNode machine) {
         machine.start(new IpamInit(IpamInit.Mode.SEED, 0, List.of(one.name, two.name, three.name)));
     }
 
@@ -67,20 +67,22 @@ class AllocatorReclaimTest {
         lose().takeOver(three.name.toString());
         loop.runSeconds(1);
         start(three);
-        CompletableFuture<Cidr> address = three.allocator().allocate("pod", Machine.UNIVERSE, true);
+        CompletableFuture<Cidr> address =
+                three.allocator().allocate("pod", SimulatedNode.UNIVERSE, true);
         loop.runSeconds(1);
 
         assertTrue(three.owned().stream().anyMatch(own -> contains(own, address.join())));
-        for (Machine other : List.of(one, two)) {
+        for (SimulatedNode other : List.of(one, two)) {
             assertFalse(other.owned().stream().anyMatch(own -> contains(own, address.join())));
         }
     }
 
     @Test
     void shouldBelieveItsDiskWhenNobodyIsThere() {
-        List.of(one, two, three).forEach(Machine::die);
+        List.of(one, two, three).forEach(SimulatedNode::die);
         start(three);
-        CompletableFuture<Cidr> address = three.allocator().allocate("pod", Machine.UNIVERSE, true);
+        CompletableFuture<Cidr> address =
+                three.allocator().allocate("pod", SimulatedNode.UNIVERSE, true);
 
         loop.runSeconds(1);
         assertFalse(address.isDone());

@@ -25,7 +25,7 @@ class ApiClientTest {
 
     private static String name(JsonParser in) throws IOException {
         in.nextToken();
-        return Fields.text(in, "name").orElse("none");
+        return JsonFields.text(in, "name").orElse("none");
     }
 
     @Test
@@ -65,7 +65,7 @@ class ApiClientTest {
             assertEquals("gzip", api.asked().getFirst().headers().get("accept-encoding"));
             // What goes on for minutes has to be read as it comes.
             Duration patience = Duration.ofSeconds(10);
-            assertEquals(name, client.follow("/", patience, patience, ApiClientTest::name));
+            assertEquals(name, client.watch("/", patience, patience, ApiClientTest::name));
             assertEquals(null, api.asked().getLast().headers().get("accept-encoding"));
         }
     }
@@ -95,7 +95,7 @@ class ApiClientTest {
     void shouldUseTheTokenThatTheFileHasNow(@TempDir Path folder) throws IOException {
         Path token = folder.resolve("token");
         try (PlayedApi api = PlayedApi.start((_, answer) -> answer.whole(200, "{}"))) {
-            ApiClient client = new ApiClient(api.access(Material.in(token)));
+            ApiClient client = new ApiClient(api.access(CredentialSource.ofFile(token)));
             for (String each : List.of("first", "second\n")) {
                 Files.writeString(token, each);
                 client.get("/", ApiClientTest::name);
@@ -122,10 +122,10 @@ class ApiClientTest {
             ApiException refused =
                     assertThrows(
                             ApiException.class, () -> client.get("/status", ApiClientTest::name));
-            assertEquals("the API server answers 403: nodes is forbidden", refused.getMessage());
+            assertEquals("the API server returned 403: nodes is forbidden", refused.getMessage());
             assertEquals(403, refused.status());
             assertEquals(
-                    "the API server answers 502: <html>no</html>",
+                    "the API server returned 502: <html>no</html>",
                     assertThrows(ApiException.class, () -> client.get("/", ApiClientTest::name))
                             .getMessage());
         }
@@ -143,7 +143,7 @@ class ApiClientTest {
                             IOException.class,
                             () -> new ApiClient(api.access(), SHORT).get("/", ApiClientTest::name));
             assertTrue(
-                    silent.getMessage().endsWith("does not go on answering"), silent.getMessage());
+                    silent.getMessage().startsWith("timed out reading from"), silent.getMessage());
         }
     }
 
@@ -159,11 +159,7 @@ class ApiClientTest {
                     IOException.class,
                     () ->
                             new ApiClient(api.access())
-                                    .follow(
-                                            "/",
-                                            SHORT,
-                                            SHORT.multipliedBy(2),
-                                            ApiClientTest::name));
+                                    .watch("/", SHORT, SHORT.multipliedBy(2), ApiClientTest::name));
         }
     }
 
@@ -195,12 +191,12 @@ class ApiClientTest {
     @Test
     void shouldBelieveOnlyTheClustersAuthorities() throws IOException {
         try (PlayedApi api = PlayedApi.start((_, answer) -> answer.whole(200, "{}"))) {
-            ClusterAccess right = api.access();
-            ClusterAccess wrong =
-                    new ClusterAccess(
+            ApiServerConfig right = api.access();
+            ApiServerConfig wrong =
+                    new ApiServerConfig(
                             right.host(),
                             right.port(),
-                            Material.of(ServerCertificate.make().certificate()),
+                            CredentialSource.of(ServerCertificate.make().certificate()),
                             right.token(),
                             Optional.empty());
 
@@ -210,7 +206,7 @@ class ApiClientTest {
                             () -> new ApiClient(wrong).get("/", ApiClientTest::name));
 
             assertTrue(
-                    refused.getMessage().startsWith("no secure connection to the API server at "),
+                    refused.getMessage().startsWith("TLS handshake failed with the API server at "),
                     refused.getMessage());
             assertEquals(List.of(), api.asked());
         }
@@ -221,14 +217,14 @@ class ApiClientTest {
         Map<String, String> environment =
                 Map.of("KUBERNETES_SERVICE_HOST", "fd00::1", "KUBERNETES_SERVICE_PORT", "6443");
 
-        ClusterAccess access = ClusterAccess.ofPod(environment, account);
+        ApiServerConfig access = ApiServerConfig.ofPod(environment, account);
 
         assertEquals("[fd00::1]:6443", access.toString());
         assertTrue(
-                assertThrows(IOException.class, () -> access.authorities().read())
+                assertThrows(IOException.class, () -> access.caCertificates().read())
                         .getMessage()
                         .endsWith("ca.crt: no such file or directory"));
-        assertThrows(IOException.class, () -> ClusterAccess.ofPod(Map.of(), account));
+        assertThrows(IOException.class, () -> ApiServerConfig.ofPod(Map.of(), account));
     }
 
     @Test

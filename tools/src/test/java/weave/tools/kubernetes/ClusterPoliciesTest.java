@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static weave.tools.kubernetes.ApiObject.namespace;
-import static weave.tools.kubernetes.ApiObject.pod;
-import static weave.tools.kubernetes.ApiObject.policy;
+import static weave.tools.kubernetes.ApiObjectFixture.namespace;
+import static weave.tools.kubernetes.ApiObjectFixture.pod;
+import static weave.tools.kubernetes.ApiObjectFixture.policy;
 import static weave.tools.kubernetes.NodeWatchTest.until;
-import static weave.tools.kubernetes.PolicyStage.NAMESPACES;
-import static weave.tools.kubernetes.PolicyStage.PODS;
-import static weave.tools.kubernetes.PolicyStage.POLICIES;
+import static weave.tools.kubernetes.PolicyApiFixture.NAMESPACES;
+import static weave.tools.kubernetes.PolicyApiFixture.PODS;
+import static weave.tools.kubernetes.PolicyApiFixture.POLICIES;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,8 +33,8 @@ import weave.tools.policy.PolicySource;
 import weave.tools.policy.Tenant;
 
 class ClusterPoliciesTest {
-    private static final ObjectWatch.Times TIMES =
-            new ObjectWatch.Times(
+    private static final ObjectWatch.Timeouts TIMES =
+            new ObjectWatch.Timeouts(
                     Duration.ofSeconds(60),
                     Duration.ofSeconds(20),
                     Duration.ofMillis(10),
@@ -42,7 +42,8 @@ class ClusterPoliciesTest {
 
     private static final String CLOSED = "{\"podSelector\":{},\"policyTypes\":[\"Ingress\"]}";
 
-    private final PolicyStage stage = new PolicyStage().with(NAMESPACES, namespace("shop"));
+    private final PolicyApiFixture stage =
+            new PolicyApiFixture().with(NAMESPACES, namespace("shop"));
 
     /** When it was told of changes. */
     private final Queue<Long> changes = new ConcurrentLinkedQueue<>();
@@ -78,7 +79,7 @@ class ClusterPoliciesTest {
 
     @Test
     void shouldKnowPodsNamespacesAndPoliciesWhenAllAreListed() throws Exception {
-        ApiObject first = pod("web-1", "10.32.0.1");
+        ApiObjectFixture first = pod("web-1", "10.32.0.1");
         stage.with(
                 PODS,
                 first.with("/status/podIPs", "[{\"ip\":\"10.32.0.1\"},{\"ip\":\"fd00::1\"}]"),
@@ -112,7 +113,7 @@ class ClusterPoliciesTest {
 
     @Test
     void shouldLeaveOutPortsOfContainersThatRunBeforeTheOthers() throws Exception {
-        ApiObject pod = pod("web-1", "10.32.0.1");
+        ApiObjectFixture pod = pod("web-1", "10.32.0.1");
         String once = pod.json().at("/spec/initContainers").toString().replace("Always", "Never");
         stage.with(PODS, pod.with("/spec/initContainers", once));
         try (PlayedApi api = PlayedApi.start(stage);

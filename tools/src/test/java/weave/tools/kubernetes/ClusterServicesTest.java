@@ -2,11 +2,11 @@ package weave.tools.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static weave.tools.kubernetes.ApiObject.service;
-import static weave.tools.kubernetes.ApiObject.slice;
+import static weave.tools.kubernetes.ApiObjectFixture.service;
+import static weave.tools.kubernetes.ApiObjectFixture.slice;
 import static weave.tools.kubernetes.NodeWatchTest.until;
-import static weave.tools.kubernetes.PolicyStage.SERVICES;
-import static weave.tools.kubernetes.PolicyStage.SLICES;
+import static weave.tools.kubernetes.PolicyApiFixture.SERVICES;
+import static weave.tools.kubernetes.PolicyApiFixture.SLICES;
 
 import java.nio.file.Path;
 import java.util.Map;
@@ -18,7 +18,7 @@ import weave.core.policy.Service;
 import weave.core.policy.Service.Backend;
 
 class ClusterServicesTest {
-    private final PolicyStage stage = new PolicyStage();
+    private final PolicyApiFixture stage = new PolicyApiFixture();
 
     /** Like {@code 10.96.0.10 UDP/53} and {@code 10.32.0.1:5353}. */
     private static Map<String, Set<String>> read(ClusterPolicies source) {

@@ -48,13 +48,13 @@ class KubeconfigTest {
 
     @TempDir private Path folder;
 
-    private ClusterAccess read(String text) throws IOException {
+    private ApiServerConfig read(String text) throws IOException {
         Path file = folder.resolve("config");
         Files.writeString(file, text);
-        return ClusterAccess.ofFile(file);
+        return ApiServerConfig.ofFile(file);
     }
 
-    private static String text(Material material) throws IOException {
+    private static String text(CredentialSource material) throws IOException {
         return new String(material.read(), StandardCharsets.UTF_8);
     }
 
@@ -62,18 +62,18 @@ class KubeconfigTest {
     void shouldFollowTheCurrentContext() throws IOException {
         Files.writeString(folder.resolve("own.crt"), "CERTIFICATE");
 
-        ClusterAccess access = read(USUAL);
+        ApiServerConfig access = read(USUAL);
 
         assertEquals("10.0.0.1:6443", access.toString());
-        assertEquals("CA", text(access.authorities()));
+        assertEquals("CA", text(access.caCertificates()));
         assertEquals("abc", text(access.token().orElseThrow()));
-        assertEquals("CERTIFICATE", text(access.identity().orElseThrow().certificate()));
-        assertEquals("KEY", text(access.identity().orElseThrow().key()));
+        assertEquals("CERTIFICATE", text(access.clientCertificate().orElseThrow().certificate()));
+        assertEquals("KEY", text(access.clientCertificate().orElseThrow().key()));
     }
 
     @Test
     void shouldReadJsonToo() throws IOException {
-        ClusterAccess access =
+        ApiServerConfig access =
                 read(
                         """
                         {"current-context": "c", "contexts": [{"name": "c", "context":
@@ -95,7 +95,7 @@ class KubeconfigTest {
             Files.writeString(
                     file, "\uFEFF" + text.replace("\n", "\r\n"), Charset.forName(charset));
 
-            assertEquals("abc", text(ClusterAccess.ofFile(file).token().orElseThrow()));
+            assertEquals("abc", text(ApiServerConfig.ofFile(file).token().orElseThrow()));
         }
     }
 
@@ -104,7 +104,7 @@ class KubeconfigTest {
         "'[',5000,nested deeper than 100 levels",
         "'{a: ',5000,nested deeper than 100 levels",
         "'- ',5000,nested deeper than 100 levels",
-        "'1',1100000,has more than 1 MB"
+        "'1',1100000,is larger than 1 MB"
     })
     void shouldRefuseInALineWhenPastALimit(String part, int times, String complaint) {
         IOException refused =
@@ -116,12 +116,13 @@ class KubeconfigTest {
 
     @ParameterizedTest
     @CsvSource({
-        "':6443',':99999','port is no port'",
-        "'current-context: weaved@kubernetes','current-context: x','no \"x\" among its contexts'",
-        "'https://10.0.0.1:6443','http://10.0.0.1:80','no https://host:port'",
+        "':6443',':99999','invalid API server port'",
+        "'current-context: weaved@kubernetes','current-context: x','no entry named \"x\" in"
+                + " contexts'",
+        "'https://10.0.0.1:6443','http://10.0.0.1:80','expected https://host:port'",
         "'certificate-authority-data','x','no certificate-authority'",
         "'client-key-data: S0VZ\n    token','x','neither a token nor a certificate'",
-        "'kind: Config','kind Config','no YAML around line 15'"
+        "'kind: Config','kind Config','invalid YAML around line 15'"
     })
     void shouldSayWhatIsWrongInALine(String part, String instead, String complaint) {
         assertTrue(USUAL.contains(part), part);

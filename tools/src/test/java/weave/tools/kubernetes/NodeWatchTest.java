@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class NodeWatchTest {
-    private static final ObjectWatch.Times TIMES =
-            new ObjectWatch.Times(
+    private static final ObjectWatch.Timeouts TIMES =
+            new ObjectWatch.Timeouts(
                     Duration.ofSeconds(20),
                     Duration.ofSeconds(2),
                     Duration.ofMillis(10),
@@ -168,7 +168,10 @@ class NodeWatchTest {
         try (NodeWatch watch = watch(first)) {
             assertEquals(Set.of("a"), next().keySet());
             first.close();
-            until(() -> watch.trouble().orElse("").startsWith("no API server at 127.0.0.1:"));
+            until(() ->
+                    watch.trouble()
+                            .orElse("")
+                            .startsWith("cannot connect to the API server at 127.0.0.1:"));
             try (PlayedApi _ = PlayedApi.start(first.port(), player)) {
                 until(() -> watch.trouble().isEmpty());
             }

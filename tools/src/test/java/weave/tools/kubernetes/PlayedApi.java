@@ -77,15 +77,15 @@ public final class PlayedApi implements AutoCloseable {
     }
 
     /** How it is reached, by a token that never changes. */
-    public ClusterAccess access() throws IOException {
-        return access(Material.of("secret".getBytes(StandardCharsets.US_ASCII)));
+    public ApiServerConfig access() throws IOException {
+        return access(CredentialSource.of("secret".getBytes(StandardCharsets.US_ASCII)));
     }
 
-    ClusterAccess access(Material token) throws IOException {
-        return new ClusterAccess(
+    ApiServerConfig access(CredentialSource token) throws IOException {
+        return new ApiServerConfig(
                 "127.0.0.1",
                 listener.getLocalPort(),
-                Material.of(CERTIFICATE.certificate()),
+                CredentialSource.of(CERTIFICATE.certificate()),
                 Optional.of(token),
                 Optional.empty());
     }

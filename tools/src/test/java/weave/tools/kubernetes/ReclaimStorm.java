@@ -40,7 +40,7 @@ final class ReclaimStorm implements AutoCloseable {
     private final Random random;
     private final VirtualLoop loop = new VirtualLoop();
     private final AddressMesh mesh;
-    private final Stage stage;
+    private final SeededScheduler stage;
     private final PlayedCluster cluster = new PlayedCluster();
     private final PlayedApi api;
 
@@ -50,13 +50,13 @@ final class ReclaimStorm implements AutoCloseable {
     /** The number of the machine on whose behalf a thread asks. */
     private final ThreadLocal<Integer> asker = new ThreadLocal<>();
 
-    private final List<Watcher> watchers = new ArrayList<>();
-    private final List<Machine> machines = new ArrayList<>();
+    private final List<SimulatedNodeWatch> watchers = new ArrayList<>();
+    private final List<SimulatedNode> machines = new ArrayList<>();
 
     /** Nodes that live, though somebody has deleted them. */
     private final Set<String> denied = new TreeSet<>();
 
-    private final Set<Machine> racers = new LinkedHashSet<>();
+    private final Set<SimulatedNode> racers = new LinkedHashSet<>();
 
     private final Map<Long, String> taken = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
@@ -66,9 +66,9 @@ final class ReclaimStorm implements AutoCloseable {
     ReclaimStorm(long seed) throws IOException {
         random = new Random(seed);
         mesh = new AddressMesh(loop, random);
-        stage = new Stage(random);
+        stage = new SeededScheduler(random);
         api = PlayedApi.start(this::play);
-        Material token = () -> asker.get().toString().getBytes(StandardCharsets.US_ASCII);
+        CredentialSource token = () -> asker.get().toString().getBytes(StandardCharsets.US_ASCII);
         client = new ApiClient(api.access(token), PATIENCE);
     }
 
@@ -83,16 +83,16 @@ final class ReclaimStorm implements AutoCloseable {
 
     private void begin() throws IOException {
         for (int i = 0; i < NODES; i++) {
-            machines.add(new Machine(mesh, ++names, "n" + names));
+            machines.add(new SimulatedNode(mesh, ++names, "n" + names));
         }
         List<PeerName> all = machines.stream().map(machine -> machine.name).toList();
-        PeerBook book = PeerBook.NONE;
-        for (Machine machine : machines) {
+        PeerAnnotations book = new PeerAnnotations("", Map.of(), Map.of());
+        for (SimulatedNode machine : machines) {
             start(machine, new IpamInit(IpamInit.Mode.SEED, 0, all));
-            var change = book.with(machine.name.toString(), machine.node);
+            var change = book.registerPatch(machine.name.toString(), machine.node);
             change.withObject("/metadata").remove("resourceVersion");
             cluster.put(BOOK, change.toString());
-            book = PeerBook.read(cluster.object(BOOK));
+            book = PeerAnnotations.read(cluster.object(BOOK));
         }
         loop.runSeconds(1);
         machines.forEach(this::addPod);
@@ -100,7 +100,9 @@ final class ReclaimStorm implements AutoCloseable {
         assertEquals(NODES, taken.size(), "not all have an address");
         for (int i = 0; i < RACERS; i++) {
             byte[] token = ("watcher" + i).getBytes(StandardCharsets.US_ASCII);
-            Watcher watcher = new Watcher(cluster, new ApiClient(api.access(Material.of(token))));
+            SimulatedNodeWatch watcher =
+                    new SimulatedNodeWatch(
+                            cluster, new ApiClient(api.access(CredentialSource.of(token))));
             watchers.add(watcher);
             watcher.start();
         }
@@ -111,7 +113,7 @@ final class ReclaimStorm implements AutoCloseable {
         if (what < 10) {
             happen();
         } else if (what < 30) {
-            Machine machine = any(true);
+            SimulatedNode machine = any(true);
             if (random.nextInt(3) > 0) {
                 addPod(machine);
             } else {
@@ -132,10 +134,10 @@ final class ReclaimStorm implements AutoCloseable {
     }
 
     private void happen() throws IOException {
-        List<Machine> off = machines.stream().filter(machine -> !machine.isUp()).toList();
+        List<SimulatedNode> off = machines.stream().filter(machine -> !machine.isUp()).toList();
         int what = random.nextInt(10);
         if (what < 4 && off.size() < AWAY_MAX) {
-            Machine machine = any(true);
+            SimulatedNode machine = any(true);
             taken.values().removeAll(machine.pods.keySet());
             machine.die();
         } else if (what < 6 && !off.isEmpty()) {
@@ -144,7 +146,7 @@ final class ReclaimStorm implements AutoCloseable {
             comeBack(off.get(random.nextInt(off.size())));
         } else if (random.nextBoolean()) {
             // Its pods go on: a mistake, as it will be there again when somebody starts kubelet.
-            Machine machine = any(true);
+            SimulatedNode machine = any(true);
             remove(machine.node);
             denied.add(machine.node);
         } else {
@@ -153,7 +155,7 @@ final class ReclaimStorm implements AutoCloseable {
     }
 
     private void restoreDenied() throws IOException {
-        for (Machine machine : machines) {
+        for (SimulatedNode machine : machines) {
             if (machine.isUp() && denied.contains(machine.node)) {
                 list(machine.node);
             }
@@ -162,11 +164,11 @@ final class ReclaimStorm implements AutoCloseable {
     }
 
     /** As it was, under another name, or installed anew. */
-    private void comeBack(Machine machine) throws IOException {
+    private void comeBack(SimulatedNode machine) throws IOException {
         int how = random.nextInt(3);
         if (how == 0) {
             machines.remove(machine);
-            Machine replacement = new Machine(mesh, ++names, machine.node);
+            SimulatedNode replacement = new SimulatedNode(mesh, ++names, machine.node);
             machines.add(replacement);
             start(replacement);
             return;
@@ -190,7 +192,7 @@ final class ReclaimStorm implements AutoCloseable {
                 });
     }
 
-    private static void clean(Machine machine) {
+    private static void clean(SimulatedNode machine) {
         for (String ident : List.copyOf(machine.allocator().all().keySet())) {
             if (!machine.pods.containsKey(ident) && !ident.startsWith("new")) {
                 machine.allocator().releaseAll(ident);
@@ -198,14 +200,14 @@ final class ReclaimStorm implements AutoCloseable {
         }
     }
 
-    private void start(Machine machine) throws IOException {
+    private void start(SimulatedNode machine) throws IOException {
         start(machine, IpamInit.parse("consensus"));
     }
 
-    private void start(Machine machine, IpamInit init) throws IOException {
+    private void start(SimulatedNode machine, IpamInit init) throws IOException {
         machine.start(init);
         machine.reclaimer =
-                new Reclaimer(
+                new DepartedNodeReclaimer(
                         client,
                         machine.name.toString(),
                         machine.heritage(task -> stage.cue(machine.number, task)),
@@ -235,16 +237,16 @@ final class ReclaimStorm implements AutoCloseable {
         watchers.forEach(watcher -> watcher.add(event));
     }
 
-    private Machine any(boolean isUp) {
-        List<Machine> all = machines.stream().filter(one -> one.isUp() == isUp).toList();
+    private SimulatedNode any(boolean isUp) {
+        List<SimulatedNode> all = machines.stream().filter(one -> one.isUp() == isUp).toList();
         return all.get(random.nextInt(all.size()));
     }
 
-    private void addPod(Machine machine) {
+    private void addPod(SimulatedNode machine) {
         String pod = "pod" + podCount++;
         int life = machine.life();
         machine.allocator()
-                .allocate(pod, Machine.UNIVERSE, true)
+                .allocate(pod, SimulatedNode.UNIVERSE, true)
                 .thenAccept(cidr -> {
                     if (machine.isIn(life)) {
                         String other = taken.putIfAbsent(cidr.number(), pod);
@@ -256,7 +258,7 @@ final class ReclaimStorm implements AutoCloseable {
                 });
     }
 
-    private void endPod(Machine machine) {
+    private void endPod(SimulatedNode machine) {
         if (!machine.pods.isEmpty()) {
             String pod = machine.pods.keySet().iterator().next();
             taken.remove(machine.pods.remove(pod));
@@ -274,35 +276,35 @@ final class ReclaimStorm implements AutoCloseable {
         while (racers.size() < RACERS) {
             racers.add(any(true));
         }
-        PeerBook book = PeerBook.read(cluster.object(BOOK));
-        Set<Machine> all = new LinkedHashSet<>(racers);
+        PeerAnnotations book = PeerAnnotations.read(cluster.object(BOOK));
+        Set<SimulatedNode> all = new LinkedHashSet<>(racers);
         machines.stream()
                 .filter(machine -> machine.isUp() && isBound(machine, book))
                 .limit(RACERS)
                 .forEach(all::add);
         int turn = 0;
-        for (Machine machine : all) {
+        for (SimulatedNode machine : all) {
             if (!machine.isBusy) {
                 race(machine, watchers.get(turn++ % RACERS).nodes());
             }
         }
     }
 
-    private static boolean isBound(Machine machine, PeerBook book) {
+    private static boolean isBound(SimulatedNode machine, PeerAnnotations book) {
         String self = machine.name.toString();
         return !book.nodes().containsKey(self)
-                || book.heirs().containsValue(self)
+                || book.claimants().containsValue(self)
                 || book.nodes().entrySet().stream()
                         .anyMatch(one ->
                                 one.getValue().equals(machine.node) && !one.getKey().equals(self));
     }
 
-    private void race(Machine machine, Map<String, ClusterNode> nodes) {
+    private void race(SimulatedNode machine, Map<String, ClusterNode> nodes) {
         if (!nodes.containsKey(machine.node)) {
             return;
         }
         machine.isBusy = true;
-        Reclaimer reclaimer = machine.reclaimer;
+        DepartedNodeReclaimer reclaimer = machine.reclaimer;
         String node = machine.node;
         stage.enter();
         Thread.ofVirtual()
@@ -356,8 +358,8 @@ final class ReclaimStorm implements AutoCloseable {
     private void check() {
         assertEquals(List.of(), violations);
         TreeMap<Long, Cidr> owned = new TreeMap<>();
-        Map<Long, Machine> owners = new HashMap<>();
-        for (Machine machine : machines) {
+        Map<Long, SimulatedNode> owners = new HashMap<>();
+        for (SimulatedNode machine : machines) {
             if (machine.isUp()) {
                 for (Cidr cidr : machine.owned()) {
                     owned.put(cidr.range().start(), cidr);
@@ -365,7 +367,7 @@ final class ReclaimStorm implements AutoCloseable {
                 }
             }
         }
-        for (Machine machine : machines) {
+        for (SimulatedNode machine : machines) {
             machine.pods.forEach((pod, address) -> {
                 var range = owned.floorEntry(address);
                 boolean isOthers =
@@ -381,7 +383,7 @@ final class ReclaimStorm implements AutoCloseable {
 
     private void settle() throws IOException {
         restoreDenied();
-        for (Machine machine : List.copyOf(machines)) {
+        for (SimulatedNode machine : List.copyOf(machines)) {
             if (!machine.isUp()) {
                 remove(machine.node);
                 machines.remove(machine);
@@ -392,10 +394,10 @@ final class ReclaimStorm implements AutoCloseable {
         Set<String> present = new TreeSet<>();
         machines.forEach(machine -> present.add(machine.name.toString()));
         for (int i = 0;
-                !PeerBook.read(cluster.object(BOOK)).nodes().keySet().equals(present);
+                !PeerAnnotations.read(cluster.object(BOOK)).nodes().keySet().equals(present);
                 i++) {
             assertTrue(i < 500, () -> "still listed: " + listedOnly(present));
-            for (Watcher watcher : watchers) {
+            for (SimulatedNodeWatch watcher : watchers) {
                 while (watcher.hear()) {
                     check();
                 }
@@ -409,19 +411,19 @@ final class ReclaimStorm implements AutoCloseable {
         }
         loop.runSeconds(120);
         long size = 0;
-        for (Machine machine : machines) {
+        for (SimulatedNode machine : machines) {
             for (Cidr cidr : machine.owned()) {
                 size += cidr.size();
             }
             assertEquals(machine.pods.keySet(), machine.allocator().all().keySet());
         }
-        assertEquals(Machine.UNIVERSE.size(), size, "addresses are lost, or owned twice");
+        assertEquals(SimulatedNode.UNIVERSE.size(), size, "addresses are lost, or owned twice");
     }
 
     private Set<String> listedOnly(Set<String> present) {
         try {
             Set<String> listed =
-                    new TreeSet<>(PeerBook.read(cluster.object(BOOK)).nodes().keySet());
+                    new TreeSet<>(PeerAnnotations.read(cluster.object(BOOK)).nodes().keySet());
             listed.removeAll(present);
             return listed;
         } catch (IOException e) {
@@ -431,7 +433,7 @@ final class ReclaimStorm implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        watchers.forEach(Watcher::close);
+        watchers.forEach(SimulatedNodeWatch::close);
         api.close();
     }
 }

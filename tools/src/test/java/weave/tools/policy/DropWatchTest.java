@@ -37,7 +37,7 @@ class DropWatchTest {
     private void look(Drop... now) {
         drops.clear();
         drops.addAll(List.of(now));
-        watch.look();
+        watch.poll();
     }
 
     @Test
@@ -92,9 +92,9 @@ class DropWatchTest {
                             return List.of(drop(7, Direction.INGRESS, 6, 80, 1));
                         },
                         () -> state);
-        other.look();
+        other.poll();
         refuses[0] = false;
-        other.look();
+        other.poll();
         assertEquals(1, other.byPort().size());
     }
 }

@@ -38,8 +38,8 @@ class FileSourceTest {
 
     /** Looks until nothing has changed between two looks. */
     private void look() {
-        source.step();
-        source.step();
+        source.poll();
+        source.poll();
     }
 
     private void assertForce(String policy) {
@@ -59,11 +59,11 @@ class FileSourceTest {
     @Test
     void shouldReadAFileThatWasWrittenInPlaceAsSoonAsNobodyWrites() throws IOException {
         Files.writeString(file, "kind: Netw");
-        source.step();
+        source.poll();
         write("policy.yaml", "second");
-        source.step();
+        source.poll();
         assertForce("first");
-        source.step();
+        source.poll();
         assertForce("second");
     }
 

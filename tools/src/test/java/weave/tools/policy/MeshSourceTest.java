@@ -40,7 +40,7 @@ class MeshSourceTest {
     }
 
     private Set<String> known() {
-        return source.now().workloads().stream()
+        return source.snapshot().workloads().stream()
                 .map(one -> one.fullName() + one.addresses())
                 .collect(Collectors.toSet());
     }
@@ -61,7 +61,7 @@ class MeshSourceTest {
                                 Texts.addresses("10.32.0.1", "fd00::1"),
                                 List.of()),
                         new Workload("default", "db", Map.of(), List.of(), List.of())),
-                Set.copyOf(source.now().workloads()));
+                Set.copyOf(source.snapshot().workloads()));
     }
 
     @Test
@@ -71,7 +71,7 @@ class MeshSourceTest {
         assertEquals(Set.of("default/web[10.32.0.1]"), known());
         loop.runSeconds(30);
         announce("c1", "web", "10.32.0.1");
-        assertEquals(1, source.now().workloads().size());
+        assertEquals(1, source.snapshot().workloads().size());
         loop.runSeconds(31);
         assertEquals(Set.of("default/web[10.32.0.1]"), known());
         withdraw("c1");

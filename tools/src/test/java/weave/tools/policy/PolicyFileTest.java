@@ -133,7 +133,7 @@ class PolicyFileTest {
     }
 
     private static List<List<String>> words(List<NamespacePolicy> policies) {
-        return policies.stream().map(PolicyWords::of).toList();
+        return policies.stream().map(PolicyFormatter::describe).toList();
     }
 
     @Test
@@ -157,31 +157,32 @@ class PolicyFileTest {
                 Arguments.of("a: b: c", "f: cannot be read at line 1: "),
                 Arguments.of("kind: List\n\tx", "f: cannot be read at line "),
                 Arguments.of(
-                        "- kind: NetworkPolicy", "f, line 1: kind is \"\": want NetworkPolicy"),
+                        "- kind: NetworkPolicy", "f, line 1: kind is \"\": expected NetworkPolicy"),
                 Arguments.of(
-                        HEAD + "---\nkind: Pod", "f, line 4: kind is \"Pod\": want NetworkPolicy"),
+                        HEAD + "---\nkind: Pod",
+                        "f, line 4: kind is \"Pod\": expected NetworkPolicy"),
                 Arguments.of(
                         "kind: List\n"
                                 + "items: [{kind: NetworkPolicy, metadata: {name: a}}, {kind: X}]",
-                        "f, line 2: kind is \"X\": want NetworkPolicy"),
+                        "f, line 2: kind is \"X\": expected NetworkPolicy"),
                 Arguments.of(
                         "kind: List\nitem: []",
-                        "f, line 2: there is no item here, only apiVersion, kind,"
+                        "f, line 2: unknown field item: expected one of apiVersion, kind,"
                                 + " metadata, items"),
                 Arguments.of(
                         "kind: List\nitems: {a: {kind: X}}",
-                        "f, line 2: items is {\"a\":{\"kind\":\"X\"}}: want a list"),
-                Arguments.of(HEAD + "---\n" + HEAD, "f, line 4: default/a is there twice"),
+                        "f, line 2: items is {\"a\":{\"kind\":\"X\"}}: expected a list"),
+                Arguments.of(HEAD + "---\n" + HEAD, "f, line 4: default/a is defined twice"),
                 Arguments.of(
                         HEAD + "spec: {podSelector: {}, podSelector: {matchLabels: {a: b}}}",
                         "f: cannot be read at line 3: Duplicate field 'podSelector'"),
                 Arguments.of(
                         HEAD + "spec: {podSelector: {matchLabels: {a: &x web, b: *x}}}",
-                        "f: cannot be read at line 3: *x is not followed here:"
-                                + " write out what it means"),
+                        "f: cannot be read at line 3: alias *x is not supported:"
+                                + " write out its value"),
                 Arguments.of(
                         "x: &x {a: b}\n" + HEAD + "spec: {podSelector: {matchLabels: {<<: *x}}}",
-                        "f: cannot be read at line 4: *x is not followed here"),
+                        "f: cannot be read at line 4: alias *x is not supported"),
                 Arguments.of(
                         "[".repeat(5_000), "f: cannot be read at line 1: it is nested too deeply"),
                 Arguments.of(
@@ -215,7 +216,7 @@ class PolicyFileTest {
             file.setLength((64 << 20) + 1);
         }
         assertEquals(
-                large + " has more than 64 MB",
+                large + " is larger than 64 MB",
                 assertThrows(PolicyException.class, () -> read(large)).getMessage());
     }
 
@@ -239,7 +240,7 @@ class PolicyFileTest {
                             () -> {
                                 try {
                                     LoadedPolicies loaded = Texts.load(text);
-                                    loaded.policies().forEach(PolicyWords::of);
+                                    loaded.policies().forEach(PolicyFormatter::describe);
                                     for (Finding finding : loaded.findings()) {
                                         assertTrue(
                                                 finding.message().matches("f, line \\d+: .*"),

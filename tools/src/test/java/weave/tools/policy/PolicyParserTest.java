@@ -59,7 +59,7 @@ class PolicyParserTest {
                         .getFirst()
                         .ports()
                         .getFirst();
-        assertEquals(expected, PolicyWords.ports(one.at(List.of())));
+        assertEquals(expected, PolicyFormatter.ports(one.at(List.of())));
         assertEquals(
                 new PolicyPort.Name("web", Protocol.UDP),
                 policy("{ingress: [{ports: [{port: web, protocol: UDP}]}]}")
@@ -75,76 +75,77 @@ class PolicyParserTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "[]                          | spec is []: want an object with podSelector,"
+                "[]                          | spec is []: expected an object with podSelector,"
                         + " policyTypes, ingress, egress",
-                "{podSelektor: {}}           | spec: there is no podSelektor here, only"
+                "{podSelektor: {}}           | spec: unknown field podSelektor: expected one of"
                         + " podSelector, policyTypes, ingress, egress",
-                "{policyTypes: Ingress}      | spec.policyTypes is \"Ingress\": want a list",
-                "{policyTypes: [ingress]}    | spec.policyTypes[0] is \"ingress\": want Ingress or"
-                        + " Egress",
-                "{ingress: [{}, {to: []}]}   | spec.ingress[1]: there is no to here, only from,"
-                        + " ports",
-                "{egress: [{from: []}]}      | spec.egress[0]: there is no from here, only to,"
-                        + " ports",
-                "{ingress: [null]}           | spec.ingress[0] is null: want an object with from,"
-                        + " ports",
-                "{ingress: [{from: [{}]}]}   | spec.ingress[0].from[0] is {}: want podSelector,"
+                "{policyTypes: Ingress}      | spec.policyTypes is \"Ingress\": expected a list",
+                "{policyTypes: [ingress]}    | spec.policyTypes[0] is \"ingress\": expected Ingress"
+                        + " or Egress",
+                "{ingress: [{}, {to: []}]}   | spec.ingress[1]: unknown field to: expected one of"
+                        + " from, ports",
+                "{egress: [{from: []}]}      | spec.egress[0]: unknown field from: expected one of"
+                        + " to, ports",
+                "{ingress: [null]}           | spec.ingress[0] is null: expected an object with"
+                        + " from, ports",
+                "{ingress: [{from: [{}]}]}   | spec.ingress[0].from[0] is {}: expected podSelector,"
                         + " namespaceSelector or ipBlock",
                 "{ingress: [{from: [{ipBlock: {cidr: 10.0.0.0/8}, podSelector: {}}]}]} |"
-                        + " spec.ingress[0].from[0] is"
-                        + " {\"ipBlock\":{\"cidr\":\"10.0.0.0/8\"},\"podSelector\":{}}: want either"
-                        + " ipBlock or selectors",
-                "{ingress: [{from: [{ipBlock: {}}]}]} | spec.ingress[0].from[0].ipBlock is {}: want"
-                        + " a cidr",
+                    + " spec.ingress[0].from[0] is"
+                    + " {\"ipBlock\":{\"cidr\":\"10.0.0.0/8\"},\"podSelector\":{}}: expected either"
+                    + " ipBlock or selectors",
+                "{ingress: [{from: [{ipBlock: {}}]}]} | spec.ingress[0].from[0].ipBlock is {}:"
+                    + " expected a cidr",
                 "{ingress: [{from: [{ipBlock: {cidr: db}}]}]} |"
-                        + " spec.ingress[0].from[0].ipBlock.cidr is \"db\": want a range like"
+                        + " spec.ingress[0].from[0].ipBlock.cidr is \"db\": expected a range like"
                         + " 10.0.0.0/8 or fd00::/8",
                 "{ingress: [{from: [{ipBlock: {cidr: 10.0.0.0/8, except: [11.0.0.0/8]}}]}]} |"
-                    + " spec.ingress[0].from[0].ipBlock.except[0] is \"11.0.0.0/8\": want a part of"
-                    + " 10.0.0.0/8",
+                        + " spec.ingress[0].from[0].ipBlock.except[0] is \"11.0.0.0/8\": expected a"
+                        + " range within 10.0.0.0/8",
                 "{ingress: [{ports: [{protocol: tcp}]}]} | spec.ingress[0].ports[0].protocol is"
-                        + " \"tcp\": want TCP, UDP or SCTP",
-                "{ingress: [{ports: [{port: 0}]}]} | spec.ingress[0].ports[0].port is 0: want a"
+                        + " \"tcp\": expected TCP, UDP or SCTP",
+                "{ingress: [{ports: [{port: 0}]}]} | spec.ingress[0].ports[0].port is 0: expected a"
                         + " port, 1 to 65535, or its name",
                 "{ingress: [{ports: [{port: 65536}]}]} | spec.ingress[0].ports[0].port is 65536:"
-                        + " want a port, 1 to 65535, or its name",
+                        + " expected a port, 1 to 65535, or its name",
                 "{ingress: [{ports: [{port: 4294967376}]}]} | spec.ingress[0].ports[0].port is"
-                        + " 4294967376: want a port, 1 to 65535, or its name",
-                "{ingress: [{ports: [{port: 80.5}]}]} | spec.ingress[0].ports[0].port is 80.5: want"
-                        + " a port, 1 to 65535, or its name",
+                        + " 4294967376: expected a port, 1 to 65535, or its name",
+                "{ingress: [{ports: [{port: 80.5}]}]} | spec.ingress[0].ports[0].port is 80.5:"
+                    + " expected a port, 1 to 65535, or its name",
                 "{ingress: [{ports: [{port: \"80\"}]}]} | spec.ingress[0].ports[0].port is \"80\":"
-                        + " want a port as a number without quotes, or its name",
+                        + " expected a port as a number without quotes, or its name",
                 "{ingress: [{ports: [{endPort: 9}]}]} | spec.ingress[0].ports[0] is"
-                        + " {\"endPort\":9}: want a port for endPort to begin with",
+                        + " {\"endPort\":9}: expected a port together with endPort",
                 "{ingress: [{ports: [{port: web, endPort: 9}]}]} | spec.ingress[0].ports[0] is"
-                    + " {\"port\":\"web\",\"endPort\":9}: want a number as port where there is an"
-                    + " endPort",
+                        + " {\"port\":\"web\",\"endPort\":9}: expected a numeric port together with"
+                        + " endPort",
                 "{ingress: [{ports: [{port: 9, endPort: 8}]}]} | spec.ingress[0].ports[0] is"
-                    + " {\"port\":9,\"endPort\":8}: want an endPort that is not less than the port",
-                "{podSelector: {matchLabels: [a]}} | spec.podSelector.matchLabels is [\"a\"]: want"
-                        + " labels with their values",
+                    + " {\"port\":9,\"endPort\":8}: expected an endPort that is not less than the"
+                    + " port",
+                "{podSelector: {matchLabels: [a]}} | spec.podSelector.matchLabels is [\"a\"]:"
+                    + " expected labels with their values",
                 "{podSelector: {matchLabels: {a: true}}} | spec.podSelector.matchLabels.a is true:"
-                        + " want a text, quoted if it looks like something else",
+                        + " expected a string; quote numbers and booleans",
                 "{podSelector: {matchLabels: {a: null}}} | spec.podSelector.matchLabels: a is"
                         + " missing",
                 "{podSelector: {matchExpressions: [{key: a, operator: in}]}} |"
-                    + " spec.podSelector.matchExpressions[0] is"
-                    + " {\"key\":\"a\",\"operator\":\"in\"}: want In, NotIn, Exists or DoesNotExist"
-                    + " as operator",
-                "{podSelector: {matchExpressions: [{key: a, operator: NotIn}]}} |"
                         + " spec.podSelector.matchExpressions[0] is"
-                        + " {\"key\":\"a\",\"operator\":\"NotIn\"}: want values for its operator",
-                "{podSelector: {matchExpressions: [{key: a, operator: Exists, values: [b]}]}} |"
+                        + " {\"key\":\"a\",\"operator\":\"in\"}: expected In, NotIn, Exists or"
+                        + " DoesNotExist as operator",
+                "{podSelector: {matchExpressions: [{key: a, operator: NotIn}]}} |"
                     + " spec.podSelector.matchExpressions[0] is"
-                    + " {\"key\":\"a\",\"operator\":\"Exists\",\"values\":[\"b\"]}: want no values"
-                    + " for its operator",
+                    + " {\"key\":\"a\",\"operator\":\"NotIn\"}: expected values for its operator",
+                "{podSelector: {matchExpressions: [{key: a, operator: Exists, values: [b]}]}} |"
+                        + " spec.podSelector.matchExpressions[0] is"
+                        + " {\"key\":\"a\",\"operator\":\"Exists\",\"values\":[\"b\"]}: expected no"
+                        + " values for its operator",
                 "{podSelector: {matchExpressions: [{operator: Exists}]}} |"
                         + " spec.podSelector.matchExpressions[0]: key is missing",
                 "{podSelector: {subnets: [10.0.0.0/33]}} | spec.podSelector.subnets[0] is"
-                        + " \"10.0.0.0/33\": want a range like 10.0.0.0/8 or fd00::/8",
+                        + " \"10.0.0.0/33\": expected a range like 10.0.0.0/8 or fd00::/8",
                 "{ingress: [{from: [{namespaceSelector: {names: [a]}}]}]} |"
-                        + " spec.ingress[0].from[0].namespaceSelector: there is no names here, only"
-                        + " matchLabels, matchExpressions"
+                    + " spec.ingress[0].from[0].namespaceSelector: unknown field names: expected"
+                    + " one of matchLabels, matchExpressions"
             })
     void shouldSayWhereItIsWrongAndWhatIsAccepted(String spec, String said) {
         assertEquals(
@@ -156,13 +157,13 @@ class PolicyParserTest {
     void shouldSayInOneLineWhatHasSeveral() {
         String line =
                 assertThrows(PolicyException.class, () -> policy("{\"a\\nb\": 1}")).getMessage();
-        assertTrue(line.contains("there is no a?b here"), line);
+        assertTrue(line.contains("unknown field a?b:"), line);
         line =
                 assertThrows(
                                 PolicyException.class,
                                 () -> policy("{ingress: " + "x".repeat(99) + "}"))
                         .getMessage();
-        assertTrue(line.endsWith("xxx…: want a list"), line);
+        assertTrue(line.endsWith("xxx…: expected a list"), line);
     }
 
     @Test
@@ -186,7 +187,7 @@ class PolicyParserTest {
     })
     void shouldUnderstandAStarInNames(String glob, String name, boolean fits) {
         assertEquals(fits, PolicyParser.glob(glob).matcher(name).matches());
-        assertEquals(glob, PolicyParser.written(PolicyParser.glob(glob)));
+        assertEquals(glob, PolicyParser.globText(PolicyParser.glob(glob)));
         assertEquals(Set.of(Direction.INGRESS), policy("{}").directions());
     }
 }

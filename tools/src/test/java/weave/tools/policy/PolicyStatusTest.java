@@ -41,8 +41,8 @@ class PolicyStatusTest {
                 trouble: out of sorts
                   shop/web (10.32.0.1, fd00::1)  incoming: by shop/one, shop/two  \
                 outgoing: everything
-                  c8: not known yet, so cut off where a policy could mean it
-                  shop/late: not known yet, so cut off where a policy could mean it
+                  c8: not known yet, so blocked where a policy could select it
+                  shop/late: not known yet, so blocked where a policy could select it
                 """,
                 PolicyStatus.of(troubled, Optional.of("out of sorts")));
     }

@@ -1,0 +1,58 @@
+package weave.tools.kubernetes;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Streaming JSON helpers: fields that the caller does not read are skipped, never stored. */
+final class JsonFields {
+    private JsonFields() {}
+
+    /** Reads a field. The parser is at its value, and may be left there or at the value's end. */
+    @FunctionalInterface
+    interface FieldReader {
+        void read(String name) throws IOException;
+    }
+
+    /** Calls {@code reader} for each field of the current object; does nothing for other values. */
+    static void forEachField(JsonParser in, FieldReader reader) throws IOException {
+        if (in.currentToken() == JsonToken.START_OBJECT) {
+            while (in.nextToken() == JsonToken.FIELD_NAME) {
+                String name = in.currentName();
+                in.nextToken();
+                reader.read(name);
+                in.skipChildren();
+            }
+        }
+    }
+
+    /** Calls {@code reader} for each element of the array at the current token. */
+    static void forEachElement(JsonParser in, ElementReader reader) throws IOException {
+        if (in.currentToken() == JsonToken.START_ARRAY) {
+            while (in.nextToken() != JsonToken.END_ARRAY) {
+                reader.read();
+                in.skipChildren();
+            }
+        }
+    }
+
+    /** Reads an element. The parser is at its start, and may be left there or at its end. */
+    @FunctionalInterface
+    interface ElementReader {
+        void read() throws IOException;
+    }
+
+    /** The text of one field of the object at the current token. */
+    static Optional<String> text(JsonParser in, String wanted) throws IOException {
+        String[] found = new String[1];
+        forEachField(
+                in,
+                name -> {
+                    if (name.equals(wanted)) {
+                        found[0] = in.getValueAsString();
+                    }
+                });
+        return Optional.ofNullable(found[0]);
+    }
+}

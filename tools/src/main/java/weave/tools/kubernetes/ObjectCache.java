@@ -1,0 +1,106 @@
+package weave.tools.kubernetes;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Caches all objects of one kind by namespace and name, and a view of them that is rebuilt on first
+ * use after a change. Thread-safe.
+ */
+final class ObjectCache<T, V> implements ObjectWatch.Store<T> {
+    private final Predicate<T> isVisible;
+    private final Function<Stream<T>, V> viewBuilder;
+    private final Runnable changed;
+    private Map<String, Map<String, T>> objects = new HashMap<>();
+    private int size;
+    private boolean isSynced;
+    private V view;
+
+    /**
+     * @param isVisible whether an object is in the view; changes to others are not reported
+     * @param viewBuilder builds the immutable view
+     * @param changed called when the view has become stale; must not block
+     */
+    ObjectCache(Predicate<T> isVisible, Function<Stream<T>, V> viewBuilder, Runnable changed) {
+        this.isVisible = isVisible;
+        this.viewBuilder = viewBuilder;
+        this.changed = changed;
+    }
+
+    @Override
+    public synchronized void replace(List<ObjectWatch.Item<T>> all) {
+        Map<String, Map<String, T>> before = objects;
+        objects = new HashMap<>();
+        size = 0;
+        all.forEach(this::put);
+        if (!isSynced || !objects.equals(before)) {
+            isSynced = true;
+            invalidate();
+        }
+    }
+
+    @Override
+    public synchronized void update(ObjectWatch.Item<T> item) {
+        T before = put(item);
+        T after = item.object().orElse(null);
+        if (!Objects.equals(before, after)
+                && (before != null && isVisible.test(before)
+                        || after != null && isVisible.test(after))) {
+            invalidate();
+        }
+    }
+
+    /** Returns the previous object, or {@code null}. */
+    private T put(ObjectWatch.Item<T> item) {
+        if (item.object().isEmpty()) {
+            Map<String, T> byName = objects.getOrDefault(item.namespace(), new HashMap<>());
+            T before = byName.remove(item.name());
+            if (byName.isEmpty()) {
+                objects.remove(item.namespace());
+            }
+            size -= before == null ? 0 : 1;
+            return before;
+        }
+        T before =
+                objects.computeIfAbsent(item.namespace(), _ -> new HashMap<>())
+                        .put(item.name(), item.object().get());
+        size += before == null ? 1 : 0;
+        return before;
+    }
+
+    private void invalidate() {
+        view = null;
+        changed.run();
+    }
+
+    synchronized Optional<T> find(String namespace, String name) {
+        return Optional.ofNullable(objects.getOrDefault(namespace, Map.of()).get(name));
+    }
+
+    /** Whether the initial list has been received. */
+    synchronized boolean isSynced() {
+        return isSynced;
+    }
+
+    synchronized V view() {
+        if (view == null) {
+            view =
+                    viewBuilder.apply(
+                            objects.values().stream()
+                                    .flatMap(byName -> byName.values().stream())
+                                    .filter(isVisible));
+        }
+        return view;
+    }
+
+    @Override
+    public synchronized int size() {
+        return size;
+    }
+}

@@ -1,0 +1,72 @@
+package weave.tools.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+
+/** An object as the API server of Kubernetes 1.34 has written it, with changes. */
+record ApiObjectFixture(ObjectNode json) {
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final JsonNode WRITTEN = written();
+
+    private static JsonNode written() {
+        try (InputStream in = ApiObjectFixture.class.getResourceAsStream("objects.json")) {
+            return JSON.readTree(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static ApiObjectFixture of(String kind, String name) {
+        return new ApiObjectFixture(WRITTEN.path(kind).deepCopy())
+                .with("/metadata/name", '"' + name + '"');
+    }
+
+    /** A running pod of the namespace {@code shop}. */
+    static ApiObjectFixture pod(String name, String address) {
+        return of("pod", name)
+                .with("/status/podIP", '"' + address + '"')
+                .with("/status/podIPs", "[{\"ip\":\"" + address + "\"}]");
+    }
+
+    static ApiObjectFixture namespace(String name) {
+        return of("namespace", name)
+                .with("/metadata/labels", "{\"kubernetes.io/metadata.name\":\"" + name + "\"}");
+    }
+
+    /** A policy of the namespace {@code shop}. */
+    static ApiObjectFixture policy(String name, String spec) {
+        return of("networkpolicy", name).with("/spec", spec);
+    }
+
+    /** A service of the namespace {@code shop}, with the ports {@code www} and {@code dns}. */
+    static ApiObjectFixture service(String name) {
+        return of("service", name);
+    }
+
+    /** The slice of the service {@code web} in which one pod answers. */
+    static ApiObjectFixture slice(String name) {
+        return of("endpointslice", name);
+    }
+
+    /** The same with another field. */
+    ApiObjectFixture with(String place, String value) {
+        int last = place.lastIndexOf('/');
+        ObjectNode changed = json.deepCopy();
+        try {
+            ((ObjectNode) changed.at(place.substring(0, last)))
+                    .set(place.substring(last + 1), JSON.readTree(value));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new ApiObjectFixture(changed);
+    }
+
+    @Override
+    public String toString() {
+        return json.toString();
+    }
+}

@@ -1,0 +1,78 @@
+package weave.tools.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import weave.gossip.ipam.Cidr;
+import weave.tools.daemon.findings.Finding;
+
+class ClusterConfigCheckTest {
+    private static List<Finding> look(PlayedApi.Player cluster, String range) throws IOException {
+        try (PlayedApi api = PlayedApi.start(cluster)) {
+            return new ClusterConfigCheck(new ApiClient(api.access()), Cidr.parseIpv4(range), false)
+                    .run();
+        }
+    }
+
+    @Test
+    void shouldFindNothingWhereThereIsNothingOrWeMayNotLook() throws IOException {
+        assertEquals(List.of(), look(new PlayedCluster(), "10.32.0.0/12"));
+        assertEquals(List.of(), look((_, answer) -> answer.whole(403, "{}"), "10.32.0.0/12"));
+    }
+
+    @Test
+    void shouldCountPoliciesByOneOfThem() throws IOException {
+        PlayedCluster cluster = new PlayedCluster();
+        cluster.put(
+                "/apis/networking.k8s.io/v1/networkpolicies",
+                "{\"metadata\":{\"remainingItemCount\":41},\"items\":[{}]}");
+
+        assertEquals(
+                List.of(
+                        Finding.warn(
+                                "PoliciesNotEnforced",
+                                "networkpolicies",
+                                "network policies are not enforced; the cluster has 42",
+                                "start weaved with --expect-npc")),
+                look(cluster, "10.32.0.0/12"));
+    }
+
+    @Test
+    void shouldSayNothingOfPoliciesWhenTheyAreEnforced() throws IOException {
+        PlayedCluster cluster = new PlayedCluster();
+        cluster.put("/apis/networking.k8s.io/v1/networkpolicies", "{\"items\":[{}]}");
+        try (PlayedApi api = PlayedApi.start(cluster)) {
+            Cidr range = Cidr.parseIpv4("10.32.0.0/12");
+            assertEquals(
+                    List.of(),
+                    new ClusterConfigCheck(new ApiClient(api.access()), range, true).run());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.32.0.0/12,10.96.0.0/12,",
+        "'fd00::/48,10.0.0.0/8',fd01::/108,",
+        "10.244.0.0/16,10.96.0.0/12,PodRangeDiffers",
+        "10.32.0.0/16,10.96.0.0/12,PodRangeDiffers",
+        "10.32.0.0/12,10.40.0.0/16,ServiceRangeOverlaps"
+    })
+    void shouldCompareRangesWithThoseOfKubeadm(String pods, String services, String reason)
+            throws IOException {
+        PlayedCluster cluster = new PlayedCluster();
+        String networking = "podSubnet: " + pods + "\\n  serviceSubnet: " + services;
+        cluster.put(
+                "/api/v1/namespaces/kube-system/configmaps/kubeadm-config",
+                "{\"data\":{\"ClusterConfiguration\":\"apiServer: {}\\nnetworking:\\n  "
+                        + networking
+                        + "\"}}");
+
+        assertEquals(
+                reason == null ? List.of() : List.of(reason),
+                look(cluster, "10.32.0.0/12").stream().map(Finding::reason).toList());
+    }
+}
