@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -48,7 +50,8 @@ class DockerJoinIT {
             assertEquals(7, proxied(host, RUN + " busy sh -c", "exit 7").exit());
             Result absent = proxied(host, RUN + " busy nosuch");
             assertEquals(127, absent.exit());
-            assertEquals("weave: nosuch: not found in $PATH\n", absent.stderr());
+            assertEquals(
+                    "exec: \"nosuch\": executable file not found in $PATH\n", absent.stderr());
 
             proxied(host, "run -d --name=app -eWEAVE_CIDR=10.2.0.9/16 busy sleep 99").orFail();
             String address = "{{.NetworkSettings.IPAddress}}/{{.NetworkSettings.IPPrefixLen}}";
@@ -61,6 +64,37 @@ class DockerJoinIT {
                     "addr:10.2.0.8\n",
                     proxied(host, RUN + "10.2.0.8/16 copy sh -c", TELL).orFail());
             assertEquals("", proxied(host, RUN + "none copy sh -c", TELL).stdout());
+        }
+    }
+
+    @Test
+    void shouldKeepTheUsersFilesWhenTheyAreAtTheWaitProgramsMountPoint() throws Exception {
+        Host host = lab.host("one");
+        Path data = Files.createDirectories(host.folder().resolve("data"));
+        Files.writeString(data.resolve("file"), "mine\n");
+        try (Docker docker = new Docker(host)) {
+            start(host, docker, "--proxy");
+            proxied(host, "create --name=plain busy sleep 99").orFail();
+            proxied(host, "create --name=data -v " + data + ":/w busy sleep 99").orFail();
+            // The command does not name /w, so only the mount can move the wait program.
+            String read = TELL + "; busybox cat /[w]/file";
+            for (String mount :
+                    List.of(
+                            "-v " + data + ":/w:ro",
+                            "--mount=type=bind,src=" + data + "/file,dst=/w/file",
+                            "--volumes-from=data --volumes-from=plain")) {
+                String run = RUN + "10.2.0.1/16 " + mount + " busy sh -c";
+                assertEquals("addr:10.2.0.1\nmine\n", proxied(host, run, read).orFail(), mount);
+            }
+            String write = "cd /[w] && echo new >new && busybox ls";
+            for (String mount : List.of("--tmpfs=/w", "-w /w", "-v /w --volumes-from=plain")) {
+                String run = RUN + " " + mount + " busy sh -c";
+                assertEquals("new\n", proxied(host, run, write).orFail(), mount);
+            }
+            proxied(host, "commit data copy").orFail();
+            assertEquals(
+                    "[]\n",
+                    docker.docker("inspect", "-f", "{{.Config.Entrypoint}}", "copy").orFail());
         }
     }
 
@@ -154,6 +188,15 @@ class DockerJoinIT {
                     "its first packet is answered",
                     Host.SOON,
                     () -> proxied(two, ping).exit() == 0);
+
+            // A qualified host name means no search domain, and short names must still resolve.
+            first.docker("network", "create", "own").orFail();
+            for (String options : List.of("--name=a", "-h b.example.com", "--name=c --net=own")) {
+                String run = "run --rm " + options + " busy sh -c";
+                String script = "busybox ping -c 1 -W 5 web && busybox cat /etc/resolv.conf";
+                String output = proxied(one, run, script).orFail();
+                assertFalse(output.contains("search weave.local"), output);
+            }
 
             // Nobody starts it again but Docker.
             String address = one.weave("dns-lookup", "web").orFail();

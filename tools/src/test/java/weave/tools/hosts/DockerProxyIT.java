@@ -18,8 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.tools.docker.DockerClient;
-import weave.tools.docker.proxy.Changes;
 import weave.tools.docker.proxy.DockerProxy;
+import weave.tools.docker.proxy.Interceptor;
 import weave.tools.support.http.HttpAddress;
 
 /** Docker's own client gets the same from a real Docker with the proxy and without. */
@@ -28,7 +28,7 @@ class DockerProxyIT {
     @RegisterExtension final Lab lab = new Lab();
 
     /** Changes nothing. */
-    private static final class Nothing implements Changes {
+    private static final class Nothing implements Interceptor {
         @Override
         public ObjectNode creating(String name, ObjectNode configuration) {
             return configuration;

@@ -71,19 +71,20 @@ class WaitProgramIT {
         Path orphan = Files.writeString(lab.folder().resolve("orphan"), "#!/no/interpreter\n");
         for (Path file : List.of(text, orphan)) {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
-            assertRefused(126, file + ": cannot be run here", file.toString());
         }
-        assertRefused(126, "/tmp: permission denied", "/tmp");
-        assertRefused(127, "nosuch: not found in $PATH", "nosuch");
-        assertRefused(127, "/no/such: no such file", "/no/such");
-        assertRefused(126, "No command specified");
+        assertRefused(126, "exec " + text + ": exec format error", text.toString());
+        assertRefused(126, "exec " + orphan + ": no such file or directory", orphan.toString());
+        assertRefused(126, "exec: \"/tmp\": permission denied", "/tmp");
+        assertRefused(127, "exec: \"nosuch\": executable file not found in $PATH", "nosuch");
+        assertRefused(
+                127, "exec: \"/no/such\": stat /no/such: no such file or directory", "/no/such");
+        assertRefused(126, "weave: No command specified");
     }
 
     private void assertRefused(int status, String reason, String... command) {
         Result refused = run(command);
         assertEquals(status, refused.exit(), refused.stderr());
-        assertTrue(refused.stderr().startsWith("weave: " + reason), refused.stderr());
-        assertEquals(1, refused.stderr().lines().count(), refused.stderr());
+        assertEquals(reason + "\n", refused.stderr());
     }
 
     private void plugIn() {

@@ -18,12 +18,12 @@ final class ContainerWatch implements AutoCloseable {
     private static final String UNTIL_THEN = "no container is attached until Docker answers: ";
 
     private final DockerClient docker;
-    private final Joiner joiner;
+    private final AutoAttacher joiner;
     private final Thread thread =
             Thread.ofVirtual().name("weaved-joining").unstarted(this::followAll);
     private volatile String trouble;
 
-    ContainerWatch(DockerClient docker, Joiner joiner) {
+    ContainerWatch(DockerClient docker, AutoAttacher joiner) {
         this.docker = docker;
         this.joiner = joiner;
     }

@@ -2,61 +2,62 @@ package weave.tools.docker.autoattach;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.stream.Stream;
 import weave.tools.host.FileTrouble;
 import weave.tools.host.HostException;
 
 /**
- * The program that waits in containers until they are attached, and then becomes their own: {@code
- * wait.c}. It lies in a folder of its own that containers see as {@code /w}, beside the daemon's
- * state: there it stays when the daemon is replaced, as those containers need it at every start.
+ * The entrypoint that waits until a container is attached and then executes its command: {@code
+ * wait.c}. It is installed next to the daemon's state, so that it survives upgrades: containers
+ * need it at every start.
  */
 final class WaitProgram {
-    private static final String TARGET = "/w";
-    private static final String PROGRAM = TARGET + "/w";
+    /** Weave Net's location, which scripts expect. */
+    static final String MOUNT_POINT = "/w";
 
-    /** Has it give up after a while. */
-    private static final String FOR_LATER_PROGRAMS = "-s";
+    /** For containers that use {@link #MOUNT_POINT} themselves. */
+    static final String FALLBACK_MOUNT_POINT = "/.weavewait";
 
-    private final Path folder;
+    private static final String NAME = "w";
+    private static final String WITH_TIMEOUT = "-s";
 
-    private WaitProgram(Path folder) {
-        this.folder = folder;
-    }
+    private WaitProgram() {}
 
     /**
-     * Puts it where containers find it.
+     * Copies the program to a directory that containers can mount.
      *
-     * @param program as the distribution has it
-     * @param folder which is its own
-     * @throws HostException if that cannot be; the message is one line
+     * @param program in the distribution
+     * @param folder contains nothing else
+     * @return the real path of {@code folder}
+     * @throws HostException if that fails; the message is one line
      */
-    static WaitProgram install(Path program, Path folder) {
+    static Path install(Path program, Path folder) {
         if (!Files.exists(program)) {
             throw new HostException(
                     "no proxy for Docker: this distribution was built without "
                             + program
-                            + ": install the package, or build it where gcc is");
+                            + ": install the package, or build with gcc installed");
         }
         try {
-            Path installed = folder.resolve("w");
+            Path installed = folder.resolve(NAME);
             if (Files.isExecutable(installed) && Files.mismatch(program, installed) < 0) {
-                return new WaitProgram(folder.toRealPath()); // the disk may be full or read-only
+                return folder.toRealPath(); // the disk may be full or read-only
             }
             Files.createDirectories(folder);
-            // Whoever a container's program runs as.
+            // Containers may run as any user.
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-            Path next = folder.resolve("w.new");
+            Path next = folder.resolve(NAME + ".new");
             Files.copy(program, next, StandardCopyOption.REPLACE_EXISTING);
             Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x"));
-            // Containers may be waiting with the present one.
+            // Waiting containers may be executing the old file.
             Files.move(next, installed, StandardCopyOption.ATOMIC_MOVE);
-            return new WaitProgram(folder.toRealPath());
+            return folder.toRealPath();
         } catch (IOException e) {
             throw new HostException(
                     "no proxy for Docker: cannot write " + folder + ": " + FileTrouble.reason(e),
@@ -64,47 +65,33 @@ final class WaitProgram {
         }
     }
 
-    /** Whether an entrypoint begins with it. */
+    /** The mount point from which an entrypoint runs the program; empty if it does not. */
+    static Optional<String> mountPointIn(JsonNode entrypoint) {
+        return Stream.of(MOUNT_POINT, FALLBACK_MOUNT_POINT)
+                .filter(mountPoint -> entrypoint.path(0).asText().equals(mountPoint + "/" + NAME))
+                .findFirst();
+    }
+
     static boolean isIn(JsonNode entrypoint) {
-        return entrypoint.path(0).asText().equals(PROGRAM);
+        return mountPointIn(entrypoint).isPresent();
     }
 
-    /** An entrypoint that waits, and then does what the given one does. */
-    static ArrayNode before(ArrayNode entrypoint) {
-        return words(PROGRAM).addAll(without(entrypoint));
+    /** An entrypoint that waits, and then runs the given one. */
+    static ArrayNode before(ArrayNode entrypoint, String mountPoint) {
+        return entrypoint.deepCopy().insert(0, mountPoint + "/" + NAME);
     }
 
-    /** The same for a program that is run in a container later. */
-    static ArrayNode beforeLater(ArrayNode command) {
-        return words(PROGRAM, FOR_LATER_PROGRAMS).addAll(command);
+    /** The same for {@code docker exec}, where the wait has a timeout. */
+    static ArrayNode beforeExec(ArrayNode command, String mountPoint) {
+        return before(command, mountPoint).insert(1, WITH_TIMEOUT);
     }
 
-    /** An entrypoint that does not wait. */
+    /** The entrypoint without the program. */
     static ArrayNode without(ArrayNode entrypoint) {
         ArrayNode rest = entrypoint.deepCopy();
         if (isIn(entrypoint)) {
             rest.remove(0);
         }
         return rest;
-    }
-
-    private static ArrayNode words(String... words) {
-        ArrayNode array = JsonNodeFactory.instance.arrayNode();
-        for (String word : words) {
-            array.add(word);
-        }
-        return array;
-    }
-
-    /**
-     * As a bind mount of Docker's; where the host has SELinux, containers may run what is in it.
-     */
-    String mount() {
-        return folder + ":" + TARGET + ":ro,z";
-    }
-
-    /** Whether a bind mount is where this one goes. */
-    static boolean isMount(String bind) {
-        return bind.endsWith(":" + TARGET) || bind.contains(":" + TARGET + ":");
     }
 }

@@ -1,5 +1,5 @@
 /**
- * COLD. Containers of Docker that are attached without being asked for: which of them wish so, and
- * how their programs are held back until their interface is there.
+ * COLD. Attaches Docker containers automatically when they start: those created through the proxy,
+ * whose command is delayed until their interface exists, and those with {@code WEAVE_CIDR}.
  */
 package weave.tools.docker.autoattach;

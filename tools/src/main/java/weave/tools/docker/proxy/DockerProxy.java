@@ -16,7 +16,7 @@ import weave.tools.support.http.HttpAddress;
 
 /**
  * The Docker API proxy. It forwards requests and responses byte for byte, except for the calls that
- * {@link Changes} handles.
+ * {@link Interceptor} handles.
  */
 public final class DockerProxy implements AutoCloseable {
     /** Each also has a connection to Docker. An attached terminal uses one or two. */
@@ -31,7 +31,7 @@ public final class DockerProxy implements AutoCloseable {
 
     private final HttpAddress docker;
     private final Admission.Source tcp;
-    private final Changes changes;
+    private final Interceptor interceptor;
     private final List<ProxyListener> listeners = new ArrayList<>();
     private final Set<ProxyConnection> open = ConcurrentHashMap.newKeySet();
     private final Semaphore slots = new Semaphore(CLIENTS_MAX);
@@ -39,10 +39,10 @@ public final class DockerProxy implements AutoCloseable {
     private final Thread watch =
             Thread.ofVirtual().name("weave-proxy-watch").unstarted(this::watch);
 
-    private DockerProxy(HttpAddress docker, Admission.Source tcp, Changes changes) {
+    private DockerProxy(HttpAddress docker, Admission.Source tcp, Interceptor interceptor) {
         this.docker = docker;
         this.tcp = tcp;
-        this.changes = changes;
+        this.interceptor = interceptor;
     }
 
     /**
@@ -56,16 +56,19 @@ public final class DockerProxy implements AutoCloseable {
             List<HttpAddress> addresses,
             HttpAddress docker,
             Optional<ClientTls> tls,
-            Changes changes)
+            Interceptor interceptor)
             throws IOException {
-        return listen(addresses, docker, () -> Admission.fixed(tls), changes);
+        return listen(addresses, docker, () -> Admission.fixed(tls), interceptor);
     }
 
     /** The same, with terms that are decided for each TCP client. */
     public static DockerProxy listen(
-            List<HttpAddress> addresses, HttpAddress docker, Admission.Source tcp, Changes changes)
+            List<HttpAddress> addresses,
+            HttpAddress docker,
+            Admission.Source tcp,
+            Interceptor interceptor)
             throws IOException {
-        DockerProxy proxy = new DockerProxy(docker, tcp, changes);
+        DockerProxy proxy = new DockerProxy(docker, tcp, interceptor);
         try {
             for (HttpAddress address : addresses) {
                 proxy.listeners.add(ProxyListener.open(address, docker));
@@ -154,7 +157,7 @@ public final class DockerProxy implements AutoCloseable {
         isFull.set(false);
         try (DuplexStream stream = stream(client, admission.tls())) {
             ProxyConnection connection =
-                    new ProxyConnection(stream, docker, changes, admission.isCurrent());
+                    new ProxyConnection(stream, docker, interceptor, admission.isCurrent());
             open.add(connection);
             try {
                 connection.run();

@@ -7,7 +7,6 @@ import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import weave.tools.daemon.config.Arguments;
@@ -15,15 +14,12 @@ import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.UsageException;
 import weave.tools.support.http.HttpAddress;
 
-/** What each of the flags about the proxy in front of Docker accepts. */
+/** Validates the Docker proxy's flags. */
 final class ProxyArguments {
     private static final String UNIX = "unix://";
     private static final String TCP = "tcp://";
     private static final String HOST_DEFAULT = "127.0.0.1";
     private static final int PORT_DEFAULT = 12_375;
-
-    /** Go's other form of {@code $1}. */
-    private static final Pattern GO_GROUP = Pattern.compile("\\$\\{([0-9]+)}");
 
     private ProxyArguments() {}
 
@@ -36,11 +32,6 @@ final class ProxyArguments {
             return Optional.empty();
         }
         List<String> given = Arguments.split(options.addresses);
-        String match = Arguments.isEmpty(options.hostnameMatch) ? "(.*)" : options.hostnameMatch;
-        String replacement =
-                options.hostnameReplacement == null
-                        ? "$1"
-                        : GO_GROUP.matcher(options.hostnameReplacement).replaceAll("\\$$1");
         return Optional.of(
                 new ProxySettings(
                         given.isEmpty()
@@ -55,13 +46,12 @@ final class ProxyArguments {
                         !options.withoutDns,
                         Optional.ofNullable(options.hostnameLabel)
                                 .filter(label -> !label.isBlank()),
-                        pattern(match, replacement),
-                        replacement));
+                        hostnameRewrite(options)));
     }
 
     /**
-     * Who asks Docker by an address of this host finds the proxy there, too, as he did with Weave
-     * Net: there Docker lets in whoever reaches it.
+     * As in Weave Net, the proxy listens on TCP if {@code DOCKER_HOST} is an address of this host,
+     * because Docker's API is already exposed there.
      */
     private static HttpAddress byDefault(Environment environment) {
         String docker = environment.variable("DOCKER_HOST");
@@ -82,7 +72,7 @@ final class ProxyArguments {
         }
     }
 
-    /** As Docker has it: a scheme, and a port that may be left out. */
+    /** Docker's format: a scheme, and an optional port. */
     private static HttpAddress address(String given) {
         String address = given.startsWith(UNIX) ? given.substring(UNIX.length()) : given;
         if (given.startsWith(TCP) || !address.startsWith("/")) {
@@ -101,23 +91,21 @@ final class ProxyArguments {
         return hasPort ? host : host + ":" + PORT_DEFAULT;
     }
 
-    private static Pattern pattern(String match, String replacement) {
-        Pattern pattern;
+    private static HostnameRewrite hostnameRewrite(ProxyOptions options) {
+        String match = Arguments.isEmpty(options.hostnameMatch) ? "(.*)" : options.hostnameMatch;
+        String replacement =
+                options.hostnameReplacement == null ? "$1" : options.hostnameReplacement;
         try {
-            pattern = Pattern.compile(match);
+            return new HostnameRewrite(match, replacement);
         } catch (PatternSyntaxException e) {
             throw Arguments.wrong(
                     "--hostname-match", match, "a regular expression: " + e.getDescription());
-        }
-        try {
-            // With an alternative that is always found: only then is the replacement looked at.
-            Pattern.compile(match + "|").matcher("").replaceAll(replacement);
-            return pattern;
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+        } catch (IllegalArgumentException e) {
             throw Arguments.wrong(
                     "--hostname-replacement",
                     replacement,
-                    "text with $1 for the first group of --hostname-match");
+                    "text with $1 or ${name} for groups of --hostname-match, which "
+                            + e.getMessage());
         }
     }
 
@@ -129,7 +117,7 @@ final class ProxyArguments {
                             .anyMatch(file -> !Arguments.isEmpty(file));
             if (hasFile) {
                 throw new UsageException(
-                        "--tlscacert, --tlscert and --tlskey go with --tls or --tlsverify");
+                        "--tlscacert, --tlscert and --tlskey require --tls or --tlsverify");
             }
             return options.noDetectTls ? ProxySettings.Tls.OFF : ProxySettings.Tls.DETECTED;
         }
@@ -144,7 +132,7 @@ final class ProxyArguments {
 
     private static Path file(String flag, String given) {
         if (Arguments.isEmpty(given) || given.indexOf('\0') >= 0) {
-            throw Arguments.wrong(flag, "", "a file of PEM, for --tls or --tlsverify");
+            throw Arguments.wrong(flag, "", "a PEM file, required by --tls or --tlsverify");
         }
         return Path.of(given);
     }

@@ -42,7 +42,7 @@ final class ProxyConnection {
 
     private final DuplexStream client;
     private final HttpAddress address;
-    private final Changes changes;
+    private final Interceptor interceptor;
     private final BooleanSupplier isAdmitted;
     private final CountDownLatch requestsEnded = new CountDownLatch(1);
     private final MessageReader requests;
@@ -54,11 +54,15 @@ final class ProxyConnection {
      * @param address where Docker listens
      * @param isAdmitted whether the terms on which the client was accepted still hold
      */
-    ProxyConnection(DuplexStream client, HttpAddress address, Changes changes, BooleanSupplier isAdmitted) {
+    ProxyConnection(
+            DuplexStream client,
+            HttpAddress address,
+            Interceptor interceptor,
+            BooleanSupplier isAdmitted) {
         this.isAdmitted = isAdmitted;
         this.client = client;
         this.address = address;
-        this.changes = changes;
+        this.interceptor = interceptor;
         this.requests = new MessageReader(client);
     }
 
@@ -184,11 +188,12 @@ final class ProxyConnection {
     private byte[] changed(byte[] text, ApiCall call) throws InvalidMessageException {
         return switch (call.kind()) {
             case CREATE ->
-                    JsonBodies.change(text, json -> changes.creating(call.container(), json));
+                    JsonBodies.change(text, json -> interceptor.creating(call.container(), json));
             case COMMIT ->
                     JsonBodies.changeOrCreate(
-                            text, json -> changes.committing(call.container(), json));
-            default -> JsonBodies.change(text, json -> changes.executing(call.container(), json));
+                            text, json -> interceptor.committing(call.container(), json));
+            default ->
+                    JsonBodies.change(text, json -> interceptor.executing(call.container(), json));
         };
     }
 
@@ -278,7 +283,7 @@ final class ProxyConnection {
             throws IOException {
         byte[] rest = from.readBody(body, JsonBodies.LENGTH_MAX).raw();
         try {
-            changes.started(container);
+            interceptor.started(container);
         } catch (RuntimeException e) {
             send(client, ErrorResponse.of(Response.INTERNAL_SERVER_ERROR, reason(e), true));
             return;
@@ -291,7 +296,7 @@ final class ProxyConnection {
         byte[] text = received.content();
         byte[] changed;
         try {
-            changed = JsonBodies.change(text, changes::inspected);
+            changed = JsonBodies.change(text, interceptor::inspected);
         } catch (RuntimeException e) {
             LOG.log(Level.WARNING, "proxy: docker inspect output is not rewritten: " + reason(e));
             changed = text;
@@ -305,7 +310,7 @@ final class ProxyConnection {
 
     /** One line for the client. Unexpected exceptions are also logged. */
     private static String reason(RuntimeException e) {
-        if (e instanceof ChangeException) {
+        if (e instanceof InterceptorException) {
             return "weave: " + e.getMessage();
         }
         LOG.log(Level.ERROR, "proxy: a call to Docker failed", e);

@@ -8,9 +8,9 @@ import weave.tools.daemon.report.FindingLines;
 import weave.tools.daemon.report.ReportSection;
 
 /**
- * The proxy in front of Docker.
+ * The Docker proxy's section of the report.
  *
- * @param addresses where it listens, as {@code DOCKER_HOST} has it
+ * @param addresses the listening addresses, in the format of {@code DOCKER_HOST}
  */
 @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
 public record ProxyReport(List<String> addresses) implements ReportSection {

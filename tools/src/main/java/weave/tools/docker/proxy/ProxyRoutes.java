@@ -7,16 +7,14 @@ import java.util.stream.Collectors;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 
-/** The route that tells Docker's clients where to ask. */
-public final class ProxyRoutes {
+/** {@code GET /proxyaddrs}, from which {@code weave env} learns the proxy's addresses. */
+final class ProxyRoutes {
     private ProxyRoutes() {}
 
     /**
-     * Adds it.
-     *
-     * @param addresses as {@code DOCKER_HOST} has them
+     * @param addresses in the format of {@code DOCKER_HOST}
      */
-    public static void addTo(Routes routes, Supplier<List<String>> addresses) {
+    static void addTo(Routes routes, Supplier<List<String>> addresses) {
         routes.add(
                 "GET",
                 "/proxyaddrs",

@@ -14,13 +14,13 @@ import weave.tools.host.HostException;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.support.http.Routes;
 
-/** The proxy in front of Docker. */
+/** Runs the Docker API proxy. */
 public final class ProxyService implements Service {
     private static final Logger LOG = System.getLogger("weaved");
 
     private final ProxySettings settings;
     private final HttpAddress docker;
-    private final Changes changes;
+    private final Interceptor interceptor;
     private final List<HttpAddress.Tcp> tcp;
 
     /** Empty if the flags decide about TLS, or there is no TCP address. */
@@ -30,12 +30,12 @@ public final class ProxyService implements Service {
     private volatile String trouble;
 
     /**
-     * @param changes rewrites the requests that are not simply forwarded
+     * @param interceptor rewrites the requests that are not simply forwarded
      */
-    public ProxyService(ProxySettings settings, HttpAddress docker, Changes changes) {
+    public ProxyService(ProxySettings settings, HttpAddress docker, Interceptor interceptor) {
         this.settings = settings;
         this.docker = docker;
-        this.changes = changes;
+        this.interceptor = interceptor;
         this.tcp =
                 settings.addresses().stream()
                         .filter(HttpAddress.Tcp.class::isInstance)
@@ -58,8 +58,8 @@ public final class ProxyService implements Service {
     }
 
     /**
-     * {@code weave launch} asks for it wherever there is Docker: where nobody has chosen an
-     * address, the daemon does without it.
+     * {@code weave launch} enables the proxy wherever Docker is installed, so failing to listen on
+     * the default address is not fatal.
      */
     @Override
     public void begin() {
@@ -67,8 +67,8 @@ public final class ProxyService implements Service {
             proxy =
                     dockerd.isPresent()
                             ? DockerProxy.listen(
-                                    settings.addresses(), docker, dockerd.get(), changes)
-                            : DockerProxy.listen(settings.addresses(), docker, tls(), changes);
+                                    settings.addresses(), docker, dockerd.get(), interceptor)
+                            : DockerProxy.listen(settings.addresses(), docker, tls(), interceptor);
         } catch (IOException refused) {
             if (!settings.listensByDefault()) {
                 throw new HostException("--proxy: " + refused.getMessage(), refused);
@@ -79,7 +79,7 @@ public final class ProxyService implements Service {
         }
         LOG.log(
                 Level.INFO,
-                "Listening for Docker's clients at " + String.join(", ", proxy.addresses()));
+                "Listening for Docker clients at " + String.join(", ", proxy.addresses()));
         unauthenticated().forEach(one -> LOG.log(Level.WARNING, "proxy: " + one.message()));
     }
 

@@ -3,23 +3,20 @@ package weave.tools.docker.proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import weave.tools.support.http.HttpAddress;
 
 /**
- * How the proxy in front of Docker works.
+ * The validated settings of the Docker proxy.
  *
- * @param addresses where it listens, never empty
+ * @param addresses to listen on, never empty
  * @param isAddressGiven whether the operator has chosen them with {@code -H}
  * @param attachesByDefault whether containers without WEAVE_CIDR are attached, too
- * @param rewritesHosts whether {@code /etc/hosts} of a container has its address on the switch
- * @param hasMulticastRoute whether containers send multicast to the switch
- * @param rewritesInspect whether Docker's clients see the address on the switch
- * @param usesDns whether containers ask this daemon for names
- * @param hostnameLabel the label that a container's host name is taken from
- * @param hostnameMatch what is looked for in a container's name
- * @param hostnameReplacement what becomes of it, with {@code $1} for the first group; it fits the
- *     groups of {@code hostnameMatch}
+ * @param rewritesHosts whether a container's {@code /etc/hosts} gets its weave address
+ * @param hasMulticastRoute whether containers' multicast is routed to the weave network
+ * @param rewritesInspect whether {@code docker inspect} shows the weave address and MAC
+ * @param usesDns whether containers use this daemon as their DNS server
+ * @param hostnameLabel the label that replaces a container's name as the source of its host name
+ * @param hostnameRewrite turns that name or label into the host name
  */
 public record ProxySettings(
         List<HttpAddress> addresses,
@@ -31,21 +28,20 @@ public record ProxySettings(
         boolean rewritesInspect,
         boolean usesDns,
         Optional<String> hostnameLabel,
-        Pattern hostnameMatch,
-        String hostnameReplacement) {
-    /** As Docker's clients of Weave Net know it. */
+        HostnameRewrite hostnameRewrite) {
+    /** The same as Weave Net's. */
     static final HttpAddress ADDRESS_DEFAULT =
             new HttpAddress.Unix(Path.of("/var/run/weave/weave.sock"));
 
-    /** Whether nobody has chosen where it listens. */
+    /** Whether the proxy listens on the default address only. */
     public boolean listensByDefault() {
         return addresses.equals(List.of(ADDRESS_DEFAULT));
     }
 
     /**
-     * Whether clients that come over TCP speak TLS.
+     * TLS settings for TCP clients.
      *
-     * @param isDetected whether the rest is dockerd's to say
+     * @param isDetected whether dockerd's settings apply instead of the other components
      * @param verifiesClients whether they need a certificate signed by {@code authority}
      * @param authority {@code null} if clients are not verified
      * @param certificate {@code null} without TLS
@@ -58,7 +54,7 @@ public record ProxySettings(
             Path authority,
             Path certificate,
             Path key) {
-        /** Clients speak in clear. */
+        /** Plain TCP. */
         public static final Tls OFF = new Tls(false, false, false, null, null, null);
 
         static final Tls DETECTED = new Tls(true, false, false, null, null, null);

@@ -19,8 +19,8 @@ class WaitProgramTest {
     void shouldReplaceTheProgramWithoutTouchingTheOneThatRuns() throws Exception {
         Path program = Files.writeString(folder.resolve("program"), "old");
         Path installed = folder.resolve("wait/w");
-        String mount = WaitProgram.install(program, folder.resolve("wait")).mount();
-        assertEquals(folder.toRealPath().resolve("wait") + ":/w:ro,z", mount);
+        Path directory = WaitProgram.install(program, folder.resolve("wait"));
+        assertEquals(folder.toRealPath().resolve("wait"), directory);
         Object running = Files.getAttribute(installed, "unix:ino");
         Files.writeString(program, "new");
         WaitProgram.install(program, folder.resolve("wait"));

@@ -124,7 +124,7 @@ class DockerProxyTest {
                                 List.of(LOOPBACK),
                                 docker.address(),
                                 Optional.of(tls),
-                                new TestChanges(false))) {
+                                new RecordingInterceptor(false))) {
             HttpAddress address =
                     HttpAddress.parse(proxy.addresses().getFirst().substring("tcp://".length()));
             try (Talk client = new Talk(own.connect(address))) {
@@ -200,7 +200,8 @@ class DockerProxyTest {
 
     private static DockerProxy listen(FakeDocker docker, Admission.Source tcp)
             throws IOException {
-        return DockerProxy.listen(List.of(LOOPBACK), docker.address(), tcp, new TestChanges(false));
+        return DockerProxy.listen(
+                List.of(LOOPBACK), docker.address(), tcp, new RecordingInterceptor(false));
     }
 
     private static HttpAddress tcp(DockerProxy proxy) {
@@ -219,7 +220,10 @@ class DockerProxyTest {
     private static DockerProxy listen(FakeDocker docker, HttpAddress... addresses)
             throws IOException {
         return DockerProxy.listen(
-                List.of(addresses), docker.address(), Optional.empty(), new TestChanges(false));
+                List.of(addresses),
+                docker.address(),
+                Optional.empty(),
+                new RecordingInterceptor(false));
     }
 
     private static void refused(String reason, FakeDocker docker, HttpAddress... addresses) {

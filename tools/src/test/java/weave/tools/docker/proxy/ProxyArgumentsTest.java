@@ -109,7 +109,7 @@ class ProxyArgumentsTest {
     }
 
     private static String renamed(ProxySettings settings, String name) {
-        return settings.hostnameMatch().matcher(name).replaceFirst(settings.hostnameReplacement());
+        return settings.hostnameRewrite().apply(name);
     }
 
     private static List<String> addresses(String... arguments) {

@@ -272,7 +272,7 @@ class TransportTest {
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))),
                 docker.address(),
                 tls,
-                new TestChanges(false));
+                new RecordingInterceptor(false));
     }
 
     private static HttpAddress unix(DockerProxy proxy) {

@@ -13,20 +13,28 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.tools.docker.DockerClient;
+import weave.tools.docker.proxy.HostnameRewrite;
 import weave.tools.docker.proxy.ProxySettings;
 import weave.tools.support.http.HttpAddress;
 
-/** What Docker is asked for, with images that a server of the test's own tells of. */
-class CreationTest {
+/** Rewrites create requests against a fake Docker API. */
+class CreateRewriterTest {
+    private static final String PROXIED =
+            "{'Config':{'Entrypoint':['/w/w']},'Mounts':[{'Source':'/old','Destination':'/w'}]}";
+    private static final String DATA =
+            "{'Mounts':[{'Name':'v','Source':'/volumes/v','Destination':'/w','RW':true}]}";
+
     @TempDir Path folder;
     private HttpServer server;
     private String image = "";
@@ -44,6 +52,8 @@ class CreationTest {
                                 case "/images/a/b:1/json" -> image;
                                 case "/networks/mesh" -> "{'Driver':'weavemesh'}";
                                 case "/networks/own" -> "{'Driver':'bridge'}";
+                                case "/containers/proxied/json" -> PROXIED;
+                                case "/containers/data/json" -> DATA;
                                 default -> "";
                             };
                     byte[] answer = told.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
@@ -90,10 +100,100 @@ class CreationTest {
                 request(
                         known.formatted(
                                         "'/a:/b','" + folder.resolve("wait") + ":/w:ro,z'",
-                                        ",'Dns':['172.17.0.1'],'DnsSearch':['weave.local.']")
+                                        ",'Dns':['172.17.0.1'],'DnsSearch':['.']")
                                 + ",'Hostname':'web','Domainname':'weave.local'"
                                 + ",'Entrypoint':['/w/w'],'Cmd':['serve']"),
-                changed(known.formatted("'/a:/b','/before:/w:ro'", "")));
+                changed(known.formatted("'/a:/b','" + folder.resolve("wait") + ":/w:ro'", "")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'HostConfig':{'Binds':['/a:/w']}",
+                "'HostConfig':{'Binds':['v:/w/:ro']}",
+                "'HostConfig':{'Binds':['/a://x/.././w/é']}",
+                "'HostConfig':{'Mounts':[{'Type':'volume','Target':'/w/b'}]}",
+                "'HostConfig':{'Tmpfs':{'/w':''}}",
+                "'HostConfig':{'Devices':[{'PathInContainer':'/w/null'}]}",
+                "'HostConfig':{'VolumesFrom':['proxied','data:ro']}",
+                "'Volumes':{'/w':{}}",
+                "'WorkingDir':'/w'",
+                "'Env':['PATH=/bin:/w/bin']",
+                "'Cmd':['sh','-c','cd /w; make']"
+            })
+    void shouldMountElsewhereWhenTheContainerUsesTheUsualMountPoint(String field) throws Exception {
+        image = "{'Config':{'Cmd':['serve']}}";
+        ObjectNode changed = changed("," + field);
+        assertEquals("/.weavewait/w", changed.at("/Entrypoint/0").asText());
+        List<String> expected = binds(request("," + field));
+        expected.add(folder.resolve("wait") + ":/.weavewait:ro,z");
+        assertEquals(expected, binds(changed));
+
+        if (!field.startsWith("'HostConfig'")) {
+            image = "{'Config':{'Entrypoint':['/w/w','serve']," + field + "}}";
+            assertEquals("[\"/.weavewait/w\",\"serve\"]", changed("").get("Entrypoint").toString());
+        }
+    }
+
+    @Test
+    void shouldKeepTheUsualMountPointWhenPathsOnlyResembleIt() throws Exception {
+        image = "{'Config':{'Cmd':['/www/w'],'WorkingDir':'/work','Volumes':{'/a/w':{}}}}";
+        String rest = ",'HostConfig':{'Binds':['/w:/wide'],'VolumesFrom':['proxied','absent']}";
+        assertEquals(
+                List.of("/w:/wide", folder.resolve("wait") + ":/w:ro,z"), binds(changed(rest)));
+    }
+
+    @Test
+    void shouldReplaceTheOldMountWhenAContainerIsRecreated() throws Exception {
+        image = "{'Config':{'Cmd':['serve']}}";
+        String usual = ",'Entrypoint':['/w/w','a'],'HostConfig':{'Binds':['/old:/w:ro,z']}";
+        assertEquals(List.of(folder.resolve("wait") + ":/w:ro,z"), binds(changed(usual)));
+
+        ObjectNode first = changed(",'HostConfig':{'Binds':['/a:/w:ro']}");
+        ObjectNode second = first.deepCopy();
+        creation(settings(Optional.empty(), "(.*)", "$1")).rewrite("web", second);
+        assertEquals(first, second);
+    }
+
+    @Test
+    void shouldKeepTheUsersVolumeWhenAnInheritedWaitMountWouldHideIt() throws Exception {
+        image = "{'Config':{'Cmd':['serve'],'Volumes':{'/w':{}}}}";
+        String from = ",'HostConfig':{'VolumesFrom':[%s]}";
+        assertEquals("v:/w:ro", binds(changed(from.formatted("'data:ro','proxied'"))).getFirst());
+        assertEquals(
+                tree("{'Type':'volume','Target':'/w'}"),
+                changed(from.formatted("'proxied'")).at("/HostConfig/Mounts/0"));
+    }
+
+    @Test
+    void shouldRejectWhenBothMountPointsAreUsed() {
+        image = "{'Config':{'Cmd':['serve']}}";
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> changed(",'Volumes':{'/w':{},'/.weavewait':{}}"));
+    }
+
+    private static List<String> binds(ObjectNode request) {
+        List<String> binds = new ArrayList<>();
+        request.at("/HostConfig/Binds").forEach(bind -> binds.add(bind.asText()));
+        return binds;
+    }
+
+    @Test
+    void shouldSearchOurDomainOnlyWhenTheHostNameIsUnqualified() throws Exception {
+        image = "{'Config':{'Cmd':['serve']}}";
+        assertEquals(".", search("web", ""));
+        assertEquals(".", search("", ",'Hostname':'a.weave.local'"));
+        assertEquals(".", search("", ",'Hostname':'a','Domainname':'example.com'"));
+        assertEquals("weave.local.", search("", ""));
+        assertEquals("weave.local.", search("web", ",'Hostname':'a'"));
+        assertEquals("own", search("web", ",'HostConfig':{'DnsSearch':['own']}"));
+    }
+
+    private String search(String name, String rest) throws IOException {
+        ObjectNode request = request(rest);
+        creation(settings(Optional.empty(), "(.*)", "$1")).rewrite(name, request);
+        return request.at("/HostConfig/DnsSearch/0").asText();
     }
 
     @Test
@@ -159,7 +259,7 @@ class CreationTest {
             String name, String label, Optional<String> from, String match, String replacement)
             throws IOException {
         ObjectNode request = request(",'Labels':{'app':'" + label + "'}");
-        creation(settings(from, match, replacement)).change(name, request);
+        creation(settings(from, match, replacement)).rewrite(name, request);
         return request.path("Hostname").asText();
     }
 
@@ -169,20 +269,21 @@ class CreationTest {
 
     private ObjectNode changed(String rest) throws IOException {
         ObjectNode request = request(rest);
-        creation(settings(Optional.empty(), "(.*)", "$1")).change("web", request);
+        creation(settings(Optional.empty(), "(.*)", "$1")).rewrite("web", request);
         return request;
     }
 
-    private Creation creation(ProxySettings settings) throws IOException {
+    private CreateRewriter creation(ProxySettings settings) throws IOException {
         Path program = Files.writeString(folder.resolve("program"), "x");
         HttpAddress address =
                 DockerClient.parse("tcp://127.0.0.1:" + server.getAddress().getPort());
-        return new Creation(
+        DockerClient docker = new DockerClient(address);
+        return new CreateRewriter(
                 settings,
-                new DockerClient(address),
-                WaitProgram.install(program, folder.resolve("wait")),
-                new HostName(settings, Optional.of("weave.local")),
-                () -> Optional.of(new Creation.NameServer("172.17.0.1", "weave.local.")),
+                docker,
+                new WaitMount(docker, WaitProgram.install(program, folder.resolve("wait"))),
+                Optional.of("weave.local."),
+                () -> Optional.of("172.17.0.1"),
                 Set.of("weavemesh"));
     }
 
@@ -197,8 +298,7 @@ class CreationTest {
                 false,
                 true,
                 label,
-                Pattern.compile(match),
-                replacement);
+                new HostnameRewrite(match, replacement));
     }
 
     /** With other quotes than JSON has. */

@@ -23,11 +23,11 @@ import weave.tools.support.http.MessageReader;
 
 /** The few calls that are not just passed on. */
 @Timeout(60)
-class ChangesTest {
+class InterceptorTest {
     /** What Docker heard, head and body of each request. */
     private final List<String> asked = new CopyOnWriteArrayList<>();
 
-    private final TestChanges changes = new TestChanges(false);
+    private final RecordingInterceptor changes = new RecordingInterceptor(false);
     private String answer = "HTTP/1.1 201 Created\r\nContent-Length: 2\r\n\r\n{}";
 
     @TempDir Path folder;
@@ -269,7 +269,7 @@ class ChangesTest {
     }
 
     private void talk(boolean isQuiet, Client client) throws Exception {
-        Changes chosen = isQuiet ? new TestChanges(true) : changes;
+        Interceptor chosen = isQuiet ? new RecordingInterceptor(true) : changes;
         try (FakeDocker docker = new FakeDocker(folder.resolve("docker.sock"), this::serve);
                 DockerProxy _ =
                         DockerProxy.listen(

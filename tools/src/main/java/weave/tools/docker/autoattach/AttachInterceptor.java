@@ -11,48 +11,52 @@ import java.util.List;
 import java.util.Optional;
 import weave.gossip.ipam.Cidr;
 import weave.tools.docker.DockerClient;
-import weave.tools.docker.proxy.ChangeException;
-import weave.tools.docker.proxy.Changes;
+import weave.tools.docker.proxy.Interceptor;
+import weave.tools.docker.proxy.InterceptorException;
 import weave.tools.workload.AttachException;
 
-/** What the proxy in front of Docker changes, so that containers begin on the switch. */
-final class ProxyChanges implements Changes {
+/** Intercepts Docker API calls so that containers are attached before their command runs. */
+final class AttachInterceptor implements Interceptor {
     private static final Logger LOG = System.getLogger("weaved.docker");
 
     private final DockerClient docker;
-    private final Creation creation;
-    private final Joiner joiner;
+    private final CreateRewriter rewriter;
+    private final AutoAttacher attacher;
     private final boolean rewritesInspect;
 
-    ProxyChanges(DockerClient docker, Creation creation, Joiner joiner, boolean rewritesInspect) {
+    AttachInterceptor(
+            DockerClient docker,
+            CreateRewriter rewriter,
+            AutoAttacher attacher,
+            boolean rewritesInspect) {
         this.docker = docker;
-        this.creation = creation;
-        this.joiner = joiner;
+        this.rewriter = rewriter;
+        this.attacher = attacher;
         this.rewritesInspect = rewritesInspect;
     }
 
     @Override
     public ObjectNode creating(String name, ObjectNode configuration) {
         try {
-            creation.change(name, configuration);
+            rewriter.rewrite(name, configuration);
             return configuration;
         } catch (IllegalArgumentException | IOException refused) {
             throw refusal("", refused);
         }
     }
 
-    /** One that cannot be attached is ended: its program would wait for ever. */
+    /** Kills a container that cannot be attached, because it would wait forever. */
     @Override
     public void started(String container) {
-        Optional<Candidate> found;
+        Optional<InspectedContainer> found;
         try {
-            found = joiner.find(container).filter(Candidate::isWaiting);
-        } catch (IOException unanswered) {
-            throw refusal("cannot attach container " + container + ": ", unanswered);
+            found = attacher.find(container).filter(InspectedContainer::isWaiting);
+        } catch (IOException e) {
+            throw refusal("cannot attach container " + container + ": ", e);
         }
         if (found.isPresent()) {
             try {
-                joiner.attach(found.get());
+                attacher.attach(found.get());
             } catch (AttachException | IllegalArgumentException refused) {
                 kill(found.get());
                 throw refusal("cannot attach container " + container + ": ", refused);
@@ -60,19 +64,19 @@ final class ProxyChanges implements Changes {
         }
     }
 
-    private void kill(Candidate container) {
+    private void kill(InspectedContainer container) {
         try {
             docker.ask("POST", "/containers/" + container.id() + "/kill", null);
         } catch (IOException gone) {
             LOG.log(
                     Level.DEBUG,
-                    "container {0} is not killed: {1}",
+                    "cannot kill container {0}: {1}",
                     container.name(),
                     gone.getMessage());
         }
     }
 
-    /** An image does not wait: it may be run anywhere. */
+    /** Removes the wait program from the image, which may be run without the proxy. */
     @Override
     public ObjectNode committing(String container, ObjectNode configuration) {
         try {
@@ -86,8 +90,8 @@ final class ProxyChanges implements Changes {
                 configuration.set("Entrypoint", WaitProgram.without(entrypoint));
             }
             return configuration;
-        } catch (IOException unanswered) {
-            throw refusal("", unanswered);
+        } catch (IOException e) {
+            throw refusal("", e);
         }
     }
 
@@ -96,7 +100,7 @@ final class ProxyChanges implements Changes {
     public ObjectNode inspected(ObjectNode container) {
         List<Cidr> addresses =
                 rewritesInspect
-                        ? joiner.addresses(container.path("Id").asText()).stream()
+                        ? attacher.addresses(container.path("Id").asText()).stream()
                                 .filter(Cidr::isIpv4)
                                 .toList()
                         : List.of();
@@ -111,22 +115,22 @@ final class ProxyChanges implements Changes {
     @Override
     public ObjectNode executing(String container, ObjectNode configuration) {
         try {
-            boolean isEarly =
-                    joiner.find(container)
-                            .filter(Candidate::isWaiting)
-                            .filter(found -> found.pid() > 0 && !joiner.isAttached(found))
-                            .isPresent();
+            Optional<String> mountPoint =
+                    attacher.find(container)
+                            .filter(InspectedContainer::isWaiting)
+                            .filter(found -> found.pid() > 0 && !attacher.isAttached(found))
+                            .flatMap(InspectedContainer::waitMountPoint);
             JsonNode command = configuration.path("Cmd");
-            if (isEarly && command instanceof ArrayNode words && !words.isEmpty()) {
-                configuration.set("Cmd", WaitProgram.beforeLater(words));
+            if (mountPoint.isPresent() && command instanceof ArrayNode words && !words.isEmpty()) {
+                configuration.set("Cmd", WaitProgram.beforeExec(words, mountPoint.get()));
             }
             return configuration;
-        } catch (IOException unanswered) {
-            throw refusal("", unanswered);
+        } catch (IOException e) {
+            throw refusal("", e);
         }
     }
 
-    private static ChangeException refusal(String what, Exception reason) {
-        return new ChangeException(what + Joiner.reason(reason), reason);
+    private static InterceptorException refusal(String what, Exception reason) {
+        return new InterceptorException(what + AutoAttacher.reason(reason), reason);
     }
 }

@@ -13,26 +13,26 @@ import org.junit.jupiter.api.Test;
 import weave.gossip.ipam.Cidr;
 import weave.tools.workload.AddressRequest;
 
-class WishTest {
+class WeaveCidrTest {
     @Test
     void shouldReadWhatAttachTakes() {
-        assertEquals(new Wish(false, List.of()), Wish.parse("none"));
-        assertEquals(Wish.ANY, Wish.parse(""));
+        assertEquals(new WeaveCidr(false, List.of()), WeaveCidr.parse("none"));
+        assertEquals(WeaveCidr.DEFAULT, WeaveCidr.parse(""));
         assertEquals(
-                new Wish(
+                new WeaveCidr(
                         true,
                         List.of(
                                 new AddressRequest.InDefaultSubnet(),
                                 new AddressRequest.InSubnet(Cidr.parse("10.2.1.0/24")),
                                 new AddressRequest.Given(Cidr.parse("10.2.1.5/24")))),
-                Wish.parse(" net:default net:10.2.1.0/24, ip:10.2.1.5/24"));
+                WeaveCidr.parse(" net:default net:10.2.1.0/24, ip:10.2.1.5/24"));
     }
 
     @Test
     void shouldSayInOneLineWhatIsNoWish() {
         for (String nonsense : List.of("10.2.1.5", "none 10.2.1.5/24", "net:10.0.0.0/31", "a\nb")) {
             String message =
-                    assertThrows(IllegalArgumentException.class, () -> Wish.parse(nonsense))
+                    assertThrows(IllegalArgumentException.class, () -> WeaveCidr.parse(nonsense))
                             .getMessage();
             assertTrue(message.startsWith("WEAVE_CIDR: "), message);
         }
@@ -43,10 +43,10 @@ class WishTest {
         JsonNode bare = tree("{\"Env\":null,\"Labels\":null}");
         JsonNode label = tree("{\"Env\":[\"WEAVE_CIDR\"],\"Labels\":{\"WEAVE_CIDR\":\"b\"}}");
         JsonNode both = tree("{\"Env\":[\"WEAVE_CIDR=\"],\"Labels\":{\"WEAVE_CIDR\":\"c\"}}");
-        assertEquals(Optional.empty(), Wish.textIn(bare));
-        assertEquals(Optional.of("b"), Wish.textIn(bare, label));
-        assertEquals(Optional.of(""), Wish.textIn(both));
-        assertEquals(Optional.of(""), Wish.textIn(label, both));
+        assertEquals(Optional.empty(), WeaveCidr.textIn(bare));
+        assertEquals(Optional.of("b"), WeaveCidr.textIn(bare, label));
+        assertEquals(Optional.of(""), WeaveCidr.textIn(both));
+        assertEquals(Optional.of(""), WeaveCidr.textIn(label, both));
     }
 
     private static JsonNode tree(String json) throws JsonProcessingException {

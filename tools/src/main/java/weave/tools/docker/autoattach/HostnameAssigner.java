@@ -5,38 +5,36 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import weave.tools.docker.proxy.ProxySettings;
 
-/** Gives containers a host name by which others find them, unless they have one. */
-final class HostName {
-    /** The kernel's limit for name and domain together, and DNS's for a label. */
+/** Derives a host name from the name or a label of a container that has none. */
+final class HostnameAssigner {
+    /** The kernel's limit for host name and domain together. */
     private static final int WHOLE_LENGTH_MAX = 64;
 
+    /** The DNS limit for a label. */
     private static final int LENGTH_MAX = 63;
 
     private final ProxySettings settings;
-    private final Optional<String> domain;
+    private final String domain;
 
     /**
-     * @param domain of the names here, without a dot at its end; empty if there are none
+     * @param domain the DNS domain with its trailing dot; empty if DNS is disabled
      */
-    HostName(ProxySettings settings, Optional<String> domain) {
+    HostnameAssigner(ProxySettings settings, Optional<String> domain) {
         this.settings = settings;
-        this.domain = domain;
+        this.domain = domain.orElse("").replaceFirst("\\.$", "");
     }
 
     /**
-     * @param name of the container; empty if Docker is to choose one
+     * @param name of the container; empty if Docker will generate one
      */
     void addTo(ObjectNode request, String name) {
-        boolean isOfHost = request.path("HostConfig").path("UTSMode").asText().equals("host");
-        if (isOfHost || !request.path("Hostname").asText("").isEmpty()) {
+        boolean sharesHostUts = request.path("HostConfig").path("UTSMode").asText().equals("host");
+        if (sharesHostUts || !request.path("Hostname").asText("").isEmpty()) {
             return;
         }
-        String derived =
-                settings.hostnameMatch()
-                        .matcher(source(request, name))
-                        .replaceAll(settings.hostnameReplacement());
+        String derived = settings.hostnameRewrite().apply(source(request, name));
         String own = request.path("Domainname").asText("");
-        String whole = own.isEmpty() ? domain.orElse("") : own;
+        String whole = own.isEmpty() ? domain : own;
         int room = Math.min(LENGTH_MAX, WHOLE_LENGTH_MAX - whole.length() - 1);
         String hostname =
                 derived.substring(0, Math.clamp(room, 0, derived.length()))
@@ -45,6 +43,13 @@ final class HostName {
             request.put("Hostname", hostname);
             request.put("Domainname", whole);
         }
+    }
+
+    /** Whether a create request gives the container a host name with a domain. */
+    static boolean isQualified(JsonNode request) {
+        String hostname = request.path("Hostname").asText("");
+        return hostname.contains(".")
+                || (!hostname.isEmpty() && !request.path("Domainname").asText("").isEmpty());
     }
 
     private String source(ObjectNode request, String name) {

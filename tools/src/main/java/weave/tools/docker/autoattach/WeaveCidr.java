@@ -9,26 +9,26 @@ import weave.tools.workload.AddressRequest;
 import weave.tools.workload.AttachException;
 
 /**
- * What a container wishes by {@code WEAVE_CIDR}, in its environment or as a label.
+ * The value of a container's {@code WEAVE_CIDR} environment variable or label.
  *
- * @param isAttached whether it is to be on the switch at all
- * @param addresses none means one of the default subnet
+ * @param isAttached false for {@code none}
+ * @param addresses empty for one address from the default subnet
  */
-record Wish(boolean isAttached, List<AddressRequest> addresses) {
-    /** Of a container that says nothing, but is to be attached. */
-    static final Wish ANY = new Wish(true, List.of());
+record WeaveCidr(boolean isAttached, List<AddressRequest> addresses) {
+    /** For a container that is attached without specifying addresses. */
+    static final WeaveCidr DEFAULT = new WeaveCidr(true, List.of());
 
     private static final String NAME = "WEAVE_CIDR";
 
     /**
-     * Reads one.
+     * Parses a value.
      *
-     * @param text {@code none}, or what {@code weave attach} takes, separated by blanks or commas
-     * @throws IllegalArgumentException if it is anything else; the message is one line
+     * @param text {@code none}, or arguments of {@code weave attach} separated by spaces or commas
+     * @throws IllegalArgumentException if it is malformed; the message is one line
      */
-    static Wish parse(String text) {
+    static WeaveCidr parse(String text) {
         if (text.strip().equals("none")) {
-            return new Wish(false, List.of());
+            return new WeaveCidr(false, List.of());
         }
         try {
             List<AddressRequest> addresses =
@@ -37,22 +37,22 @@ record Wish(boolean isAttached, List<AddressRequest> addresses) {
                             .map(AddressRequest::parse)
                             .toList();
             AddressRequest.checkAll(addresses);
-            return new Wish(true, addresses);
+            return new WeaveCidr(true, addresses);
         } catch (IllegalArgumentException | AttachException e) {
             throw new IllegalArgumentException(NAME + ": " + e.getMessage(), e);
         }
     }
 
     /**
-     * The text, where Docker keeps it.
+     * Finds the value. The environment takes precedence over labels.
      *
-     * @param configurations of a container, and of its image if that is apart; the first one counts
+     * @param configurations the container's and optionally the image's, in order of precedence
      * @return empty if there is none
      */
     static Optional<String> textIn(JsonNode... configurations) {
         return Stream.concat(
-                        Arrays.stream(configurations).map(Wish::inEnvironment),
-                        Arrays.stream(configurations).map(Wish::inLabels))
+                        Arrays.stream(configurations).map(WeaveCidr::inEnvironment),
+                        Arrays.stream(configurations).map(WeaveCidr::inLabels))
                 .flatMap(Optional::stream)
                 .findFirst();
     }

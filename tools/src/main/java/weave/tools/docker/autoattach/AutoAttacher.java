@@ -16,12 +16,12 @@ import weave.tools.docker.DockerClient;
 import weave.tools.workload.AttachException;
 import weave.tools.workload.Attacher;
 
-/** Attaches those containers that wish so, each time they are started. Any number of threads. */
-final class Joiner implements AutoCloseable {
+/** Attaches eligible containers each time they start. Thread-safe. */
+final class AutoAttacher implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved.docker");
 
-    /** Longer than other peers take to answer; whoever starts a container waits as long. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    /** Longer than peers take to respond. The client that starts a container waits this long. */
+    private static final Duration ALLOCATION_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
@@ -33,58 +33,57 @@ final class Joiner implements AutoCloseable {
     private final boolean byLabel;
     private final ExecutorService attempts = Executors.newVirtualThreadPerTaskExecutor();
 
-    /** By their ids. */
+    /** By container ID. */
     private final Map<String, Run> runs = new ConcurrentHashMap<>();
 
-    /** What was done for a container since it was started, by one thread at a time. */
+    /** A container's state since its last start; also the lock for attaching it. */
     private static final class Run {
         private long attachedPid;
     }
 
     /**
-     * @param multicastRoute whether multicast that containers send goes to the switch
-     * @param rewriteHosts whether containers find their own names at their addresses here
-     * @param byLabel whether {@code WEAVE_CIDR} is enough, for containers that do not wait
+     * @param multicastRoute whether containers' multicast is routed to the weave network
+     * @param rewriteHosts whether {@code /etc/hosts} maps a container's name to its weave address
+     * @param byLabel whether {@code WEAVE_CIDR} suffices, without the wait program
      */
-    Joiner(
+    AutoAttacher(
             DockerClient docker,
             Attacher attacher,
             boolean multicastRoute,
             boolean rewriteHosts,
             boolean byLabel) {
         this.docker = docker;
-        this.attacher = attacher.within(PATIENCE);
+        this.attacher = attacher.within(ALLOCATION_TIMEOUT);
         this.multicastRoute = multicastRoute;
         this.rewriteHosts = rewriteHosts;
         this.byLabel = byLabel;
     }
 
-    /** Somebody runs: he is attached if he wishes so, sooner or later. */
+    /** Attaches a running container in the background if it is eligible, with retries. */
     void started(String id) {
         try {
-            attempts.execute(() -> keepTrying(id));
+            attempts.execute(() -> attachWithRetries(id));
         } catch (RejectedExecutionException _) {
-            // The daemon ends; the next one looks who runs.
+            // Shutting down; the next daemon lists the running containers.
         }
     }
 
-    /** Somebody does not run any more. */
     void ended(String id) {
         runs.remove(id);
     }
 
-    private void keepTrying(String id) {
-        String trouble = "";
+    private void attachWithRetries(String id) {
+        String lastError = "";
         Duration pause = FIRST_PAUSE;
         try {
             while (true) {
-                Optional<String> refusal = tryOnce(id);
-                if (refusal.isEmpty()) {
+                Optional<String> error = tryOnce(id);
+                if (error.isEmpty()) {
                     return;
                 }
-                if (!refusal.get().equals(trouble)) {
-                    trouble = refusal.get();
-                    LOG.log(Level.WARNING, trouble + "; it is tried again");
+                if (!error.get().equals(lastError)) {
+                    lastError = error.get();
+                    LOG.log(Level.WARNING, lastError + "; retrying");
                 }
                 Thread.sleep(pause);
                 pause = pause.multipliedBy(2);
@@ -97,18 +96,18 @@ final class Joiner implements AutoCloseable {
         }
     }
 
-    /** Returns why somebody who wishes so is not attached. */
+    /** Returns the error if the attempt should be retried. */
     private Optional<String> tryOnce(String id) throws InterruptedException {
         String name = id;
         try {
-            Optional<Candidate> found = find(id);
+            Optional<InspectedContainer> found = find(id);
             if (found.isPresent()) {
                 name = found.get().name();
                 attach(found.get());
             }
             return Optional.empty();
-        } catch (IllegalArgumentException nonsense) {
-            LOG.log(Level.WARNING, "container " + name + " is not attached: " + reason(nonsense));
+        } catch (IllegalArgumentException invalid) {
+            LOG.log(Level.WARNING, "container " + name + " is not attached: " + reason(invalid));
             return Optional.empty();
         } catch (IOException | AttachException refused) {
             if (Thread.interrupted()) {
@@ -119,29 +118,30 @@ final class Joiner implements AutoCloseable {
     }
 
     /**
-     * Finds a container.
+     * Inspects a container.
      *
-     * @param idOrName as anybody calls it
+     * @param idOrName an ID, an ID prefix or a name
      * @return empty if there is none
-     * @throws IOException if Docker does not answer; the message is one line
+     * @throws IOException if Docker does not respond; the message is one line
      */
-    Optional<Candidate> find(String idOrName) throws IOException {
-        return docker.inspect(idOrName).map(Candidate::of);
+    Optional<InspectedContainer> find(String idOrName) throws IOException {
+        return docker.inspect(idOrName).map(InspectedContainer::of);
     }
 
     /**
-     * Attaches a container if it runs, wishes so, and is not attached yet.
+     * Attaches a container if it is running, eligible and not attached yet.
      *
-     * @throws AttachException if it cannot be; the message is one line
-     * @throws IllegalArgumentException if its wish is nonsense; the message is one line
+     * @throws AttachException if that fails; the message is one line
+     * @throws IllegalArgumentException if {@code WEAVE_CIDR} is malformed; the message is one line
      */
-    void attach(Candidate container) {
-        boolean isConcerned = container.isWaiting() || byLabel && container.wish().isPresent();
-        if (container.pid() == 0 || !container.isApart() || !isConcerned) {
+    void attach(InspectedContainer container) {
+        boolean isEligible =
+                container.isWaiting() || (byLabel && container.weaveCidr().isPresent());
+        if (container.pid() == 0 || !container.hasOwnNetwork() || !isEligible) {
             return;
         }
-        Wish wish = container.wish().map(Wish::parse).orElse(Wish.ANY);
-        if (!wish.isAttached()) {
+        WeaveCidr cidr = container.weaveCidr().map(WeaveCidr::parse).orElse(WeaveCidr.DEFAULT);
+        if (!cidr.isAttached()) {
             return;
         }
         Run run = runs.computeIfAbsent(container.id(), _ -> new Run());
@@ -152,18 +152,18 @@ final class Joiner implements AutoCloseable {
             }
             try {
                 List<Cidr> addresses =
-                        attacher.attach(container.id(), wish.addresses(), optionsFor(container));
+                        attacher.attach(container.id(), cidr.addresses(), optionsFor(container));
                 run.attachedPid = container.pid();
                 LOG.log(Level.INFO, "container {0} has {1}", container.name(), addresses);
             } catch (AttachException refused) {
-                if (isStillThere(container)) {
+                if (isStillRunning(container)) {
                     throw refused;
                 }
             }
         }
     }
 
-    private Attacher.Options optionsFor(Candidate container) {
+    private Attacher.Options optionsFor(InspectedContainer container) {
         return new Attacher.Options(
                 multicastRoute,
                 rewriteHosts && container.hasHostsFile(),
@@ -172,8 +172,8 @@ final class Joiner implements AutoCloseable {
                 Optional.empty());
     }
 
-    /** One that has ended meanwhile need not be attached. */
-    private boolean isStillThere(Candidate container) {
+    /** A failure does not matter if the container has exited meanwhile. */
+    private boolean isStillRunning(InspectedContainer container) {
         try {
             return find(container.id()).filter(now -> now.pid() == container.pid()).isPresent();
         } catch (IOException unknown) {
@@ -181,8 +181,8 @@ final class Joiner implements AutoCloseable {
         }
     }
 
-    /** Whether a container that runs is on the switch, by whomever it was attached. */
-    boolean isAttached(Candidate container) {
+    /** Whether a running container is attached, by any means. */
+    boolean isAttached(InspectedContainer container) {
         try {
             return attacher.isAttached(container.id());
         } catch (AttachException gone) {
@@ -199,7 +199,7 @@ final class Joiner implements AutoCloseable {
         return String.valueOf(failure.getMessage()).replaceAll("\\s*[\r\n]+\\s*", " ");
     }
 
-    /** Attaches nobody any more. */
+    /** Cancels pending attempts. */
     @Override
     public void close() {
         attempts.shutdownNow();

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Marks what it gets, refuses what is marked so, and keeps a list. */
-final class TestChanges implements Changes {
+final class RecordingInterceptor implements Interceptor {
     final List<String> calls = new CopyOnWriteArrayList<>();
     private final boolean isQuiet;
 
     /**
      * @param isQuiet whether nothing is changed
      */
-    TestChanges(boolean isQuiet) {
+    RecordingInterceptor(boolean isQuiet) {
         this.isQuiet = isQuiet;
     }
 
@@ -26,7 +26,7 @@ final class TestChanges implements Changes {
     public void started(String container) {
         calls.add("started " + container);
         if (container.equals("bad")) {
-            throw new ChangeException("cannot attach bad");
+            throw new InterceptorException("cannot attach bad");
         }
     }
 
@@ -50,7 +50,7 @@ final class TestChanges implements Changes {
 
     private ObjectNode changed(ObjectNode object) {
         if (object.has("refuse")) {
-            throw new ChangeException("not\nthis");
+            throw new InterceptorException("not\nthis");
         }
         if (object.has("fail")) {
             throw new IllegalStateException("a mistake");
