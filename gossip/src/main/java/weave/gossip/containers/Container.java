@@ -7,7 +7,9 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import weave.core.peer.PeerName;
+import weave.gossip.ipam.Cidr;
 import weave.gossip.shared.SharedEntry;
 
 /**
@@ -47,6 +49,9 @@ record Container(String ident, PeerName origin, List<Fact> facts, long version, 
         labels.forEach(
                 (key, value) -> facts.add(new Fact(Fact.LABEL, sendable(key), sendable(value))));
         entry.addresses().forEach(address -> facts.add(new Fact(Fact.ADDRESS, "", address)));
+        for (Entry.Binding one : entry.bindings()) {
+            facts.add(new Fact(Fact.BINDING, PeerName.format(one.mac()), one.address().toString()));
+        }
         return new Container(sendable(entry.ident()), self, facts, 0, 0);
     }
 
@@ -84,6 +89,7 @@ record Container(String ident, PeerName origin, List<Fact> facts, long version, 
         String name = "";
         Map<String, String> labels = new HashMap<>();
         List<String> addresses = new ArrayList<>();
+        List<Entry.Binding> bindings = new ArrayList<>();
         for (Fact fact : facts) {
             switch (fact.kind()) {
                 case Fact.NAMESPACE -> namespace = fact.value();
@@ -94,12 +100,22 @@ record Container(String ident, PeerName origin, List<Fact> facts, long version, 
                         addresses.add(fact.value());
                     }
                 }
+                case Fact.BINDING -> binding(fact).ifPresent(bindings::add);
                 default -> {
                     // A later version's.
                 }
             }
         }
-        return new Entry(ident, namespace, name, labels, addresses);
+        return new Entry(ident, namespace, name, labels, addresses, bindings);
+    }
+
+    private static Optional<Entry.Binding> binding(Fact fact) {
+        try {
+            long mac = PeerName.parse(fact.key()).value();
+            return Optional.of(new Entry.Binding(mac, Cidr.parse(fact.value())));
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
     }
 
     private static boolean isAddress(String text) {

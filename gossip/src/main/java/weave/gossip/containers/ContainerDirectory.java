@@ -22,6 +22,9 @@ public final class ContainerDirectory {
     /** Peers of Weave Net do not know the channel, and pass it on. */
     public static final String CHANNEL = "weaved-containers";
 
+    /** The channel of a second directory, for Kubernetes pods. */
+    public static final String PODS_CHANNEL = "weaved-pods";
+
     private final ControlLoop loop;
     private final LongSupplier clock;
     private final ContainerTable table;
@@ -52,7 +55,12 @@ public final class ContainerDirectory {
 
     /** Joins a mesh that is about to start; to be called once. */
     public void join(MeshRouter mesh) {
-        join(mesh::registerChannel);
+        join(mesh, CHANNEL);
+    }
+
+    /** The same on the given channel. */
+    public void join(MeshRouter mesh, String channelName) {
+        join((_, served) -> mesh.registerChannel(channelName, served));
         mesh.onPeersRemoved(table::forgetPeers);
     }
 

@@ -21,8 +21,15 @@ import weave.tools.workload.Liveness;
 public final class DnsRoutes {
     private final Nameserver names;
     private final Liveness liveness;
+    private final Listener listener;
 
-    private DnsRoutes(Nameserver names, Liveness liveness) {
+    /** Receives each name that a user has added. */
+    interface Listener {
+        void added(String container, String hostname, RecordData data);
+    }
+
+    private DnsRoutes(Nameserver names, Liveness liveness, Listener listener) {
+        this.listener = listener;
         this.names = names;
         this.liveness = liveness;
     }
@@ -32,9 +39,13 @@ public final class DnsRoutes {
      *
      * @param address where questions are answered, {@code address:port}; empty if nowhere
      */
-    public static void addTo(
-            Routes routes, Nameserver names, Optional<String> address, Liveness liveness) {
-        DnsRoutes dns = new DnsRoutes(names, liveness);
+    static void addTo(
+            Routes routes,
+            Nameserver names,
+            Optional<String> address,
+            Liveness liveness,
+            Listener listener) {
+        DnsRoutes dns = new DnsRoutes(names, liveness, listener);
         routes.add("GET", "/domain", _ -> answered(names.domain()))
                 .add("GET", "/name", dns::list)
                 .add("DELETE", "/name", dns::remove)
@@ -75,6 +86,7 @@ public final class DnsRoutes {
                             + hostname
                             + "\": want a name of labels of 1 to 63 letters, 253 in all");
         }
+        listener.added(container, hostname, data);
         // An end that was before is not heard of any more.
         return isContainer
                 ? liveness.hasEnded(container).thenCompose(ended -> checked(container, ended))

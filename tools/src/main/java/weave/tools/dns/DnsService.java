@@ -9,6 +9,7 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import weave.gossip.dns.FileNameStore;
 import weave.gossip.dns.Nameserver;
 import weave.gossip.dns.server.DnsServer;
@@ -21,15 +22,13 @@ import weave.tools.daemon.Service;
 import weave.tools.daemon.StartTrouble;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.report.Report;
-import weave.tools.docker.DockerClient;
 import weave.tools.host.ContainerNetworks;
 import weave.tools.host.DockerBridge;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
-import weave.tools.workload.ContainerListener;
-import weave.tools.workload.ContainerNames;
 import weave.tools.workload.Liveness;
 import weave.tools.workload.NameRegistry;
+import weave.tools.workload.WorkloadRegistry;
 
 /** The names of a node, and its DNS server. */
 public final class DnsService implements Service {
@@ -44,7 +43,7 @@ public final class DnsService implements Service {
     private final String dockerBridge;
     private final List<String> gateways;
     private final NameRegistry registry;
-    private final ContainerNames ofContainers;
+    private final WorkloadNames workloadNames;
 
     /** Empty before it begins, and if its address is taken. */
     private volatile Optional<DnsServer> server = Optional.empty();
@@ -64,7 +63,8 @@ public final class DnsService implements Service {
             NettyControlLoop loop,
             StateStore store,
             Liveness liveness,
-            Optional<DockerClient> docker) {
+            WorkloadRegistry workloads,
+            UnaryOperator<String> hostnameRule) {
         this.names =
                 new Nameserver(
                         mesh.name(),
@@ -84,7 +84,9 @@ public final class DnsService implements Service {
         this.dockerBridge = node.dockerBridge();
         this.gateways = List.of(node.dockerBridge(), node.bridge());
         this.registry = new NameserverRegistry(loop, names);
-        this.ofContainers = new ContainerNames(registry, docker.orElse(null));
+        this.workloadNames =
+                new WorkloadNames(mesh.name(), names, loop, store, workloads, hostnameRule);
+        workloads.addListener(workloadNames);
     }
 
     @Override
@@ -157,7 +159,7 @@ public final class DnsService implements Service {
 
     @Override
     public void addRoutes(Routes routes) {
-        DnsRoutes.addTo(routes, names, address(), liveness);
+        DnsRoutes.addTo(routes, names, address(), liveness, workloadNames::addedByUser);
         if (server.isPresent() && config.address().getAddress().isAnyLocalAddress()) {
             DnsGatewayRoutes.addTo(routes, gateways);
         }
@@ -175,11 +177,6 @@ public final class DnsService implements Service {
                 server.map(dns -> dns.upstream().stream().map(UpstreamServers::text).toList())
                         .orElse(List.of());
         return report.with(DnsReport.of(names, address().orElse(""), upstream));
-    }
-
-    @Override
-    public Optional<ContainerListener> containers() {
-        return Optional.of(ofContainers);
     }
 
     @Override

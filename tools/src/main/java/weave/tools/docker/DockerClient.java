@@ -9,12 +9,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.HttpAddress;
+import weave.tools.workload.RuntimeContainer;
+import weave.tools.workload.RuntimeContainer.Endpoint;
 
 /**
  * Asks Docker, or Podman's service, which answers like it. Each path begins with the newest version
@@ -34,12 +41,16 @@ public final class DockerClient {
 
     /** Podman's words stand beside Docker's: {@code died} until 4.0, {@code remove} in all. */
     private static final String EVENTS =
-            "{\"type\":[\"container\"],"
-                    + "\"event\":[\"start\",\"die\",\"died\",\"destroy\",\"remove\"]}";
+            "{\"type\":[\"container\",\"network\"],"
+                    + "\"event\":[\"start\",\"die\",\"died\",\"destroy\",\"remove\",\"rename\","
+                    + "\"create\",\"connect\",\"disconnect\"]}";
 
     private final HttpAddress address;
     private final BareHttp http;
     private final ObjectMapper json = new ObjectMapper();
+
+    /** Whether each network is internal, by its id; Docker never changes that. */
+    private final Map<String, Boolean> internalNetworks = new ConcurrentHashMap<>();
 
     public DockerClient(HttpAddress address) {
         this.address = address;
@@ -66,9 +77,28 @@ public final class DockerClient {
      * @return empty if there is none
      * @throws IOException if Docker does not answer; the message is one line
      */
-    public Optional<DockerContainer> container(String idOrName) throws IOException {
+    public Optional<RuntimeContainer> container(String idOrName) throws IOException {
         Optional<JsonNode> found = inspect(idOrName);
-        return found.isPresent() ? Optional.of(container(found.get())) : Optional.empty();
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        Set<String> internal = new HashSet<>();
+        for (JsonNode endpoint : ContainerParser.networks(found.get())) {
+            String network = endpoint.path("NetworkID").asText();
+            if (!network.isEmpty() && isInternal(network)) {
+                internal.add(network);
+            }
+        }
+        return Optional.of(ContainerParser.parse(found.get(), internal));
+    }
+
+    private boolean isInternal(String network) throws IOException {
+        Boolean known = internalNetworks.get(network);
+        if (known == null) {
+            known = network(network).map(one -> one.path("Internal").asBoolean()).orElse(false);
+            internalNetworks.put(network, known);
+        }
+        return known;
     }
 
     /** The same as all that Docker tells. */
@@ -118,16 +148,42 @@ public final class DockerClient {
      * @throws IOException if Docker does not answer; the message is one line
      */
     public Map<String, Boolean> running() throws IOException {
-        BareHttp.Reply reply = get("/containers/json?all=true");
-        if (!reply.isSuccess()) {
-            throw new IOException("Docker: " + message(reply.body()));
-        }
         Map<String, Boolean> running = new HashMap<>();
-        for (JsonNode container : parsed(reply.body())) {
-            boolean isStopped = STOPPED.contains(container.path("State").asText());
-            running.put(container.path("Id").asText(), !isStopped);
-        }
+        list().forEach(one -> running.put(one.id, one.isRunning));
         return running;
+    }
+
+    /**
+     * A container in Docker's list.
+     *
+     * @param names its own, and those by which it is linked, each with a leading slash
+     * @param endpoints the ids of its network endpoints, which are new after each start
+     */
+    record Summary(String id, boolean isRunning, Set<String> names, Set<String> endpoints) {
+        /** Whether a running container has not changed since it was inspected. */
+        boolean matches(RuntimeContainer known) {
+            Set<String> inspected =
+                    known.endpoints().stream().map(Endpoint::id).collect(Collectors.toSet());
+            return isRunning && names.contains("/" + known.name()) && endpoints.equals(inspected);
+        }
+    }
+
+    List<Summary> list() throws IOException {
+        List<Summary> all = new ArrayList<>();
+        JsonNode listed = ask("GET", "/containers/json?all=true", null);
+        if (!listed.isArray()) {
+            throw new IOException("the server at " + address + " sent no list of containers");
+        }
+        for (JsonNode one : listed) {
+            Set<String> names = new HashSet<>();
+            one.path("Names").forEach(name -> names.add(name.asText()));
+            Set<String> endpoints = new HashSet<>();
+            ContainerParser.networks(one)
+                    .forEach(network -> endpoints.add(network.path("EndpointID").asText()));
+            boolean isStopped = STOPPED.contains(one.path("State").asText());
+            all.add(new Summary(one.path("Id").asText(), !isStopped, names, endpoints));
+        }
+        return all;
     }
 
     private BareHttp.Reply get(String path) throws IOException {
@@ -169,6 +225,12 @@ public final class DockerClient {
 
         /** It is removed. */
         void destroyed(String id);
+
+        /** It was renamed, or connected to or disconnected from a network. */
+        default void changed(String id) {}
+
+        /** A network was created or removed. */
+        default void networksChanged() {}
     }
 
     /**
@@ -195,10 +257,20 @@ public final class DockerClient {
             return;
         }
         String id = event.path("Actor").path("ID").asText();
-        switch (event.path("Action").asText()) {
+        String container = event.path("Actor").path("Attributes").path("container").asText();
+        boolean isOfNetwork = event.path("Type").asText().equals("network");
+        switch ((isOfNetwork ? "network " : "") + event.path("Action").asText()) {
             case "start" -> events.started(id);
             case "die", "died" -> events.died(id);
             case "destroy", "remove" -> events.destroyed(id);
+            case "rename" -> events.changed(id);
+            // Podman names the container as the actor.
+            case "network connect", "network disconnect" ->
+                    events.changed(container.isEmpty() ? id : container);
+            case "network create", "network destroy", "network remove" -> {
+                internalNetworks.remove(id);
+                events.networksChanged();
+            }
             default -> {}
         }
     }
@@ -225,25 +297,8 @@ public final class DockerClient {
      *
      * @throws IOException if that is none; the message is one line
      */
-    public static DockerContainer container(JsonNode tree) throws IOException {
-        String id = tree.path("Id").asText();
-        if (id.isEmpty()) {
-            throw new IOException("Docker answered without a container's id");
-        }
-        String hosts = tree.path("HostsPath").asText();
-        Map<String, String> labels = new HashMap<>();
-        tree.path("Config")
-                .path("Labels")
-                .properties()
-                .forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
-        return new DockerContainer(
-                id,
-                tree.path("Name").asText().replaceFirst("^/", ""),
-                tree.path("State").path("Pid").asLong(),
-                tree.path("Config").path("Hostname").asText(),
-                tree.path("Config").path("Domainname").asText(),
-                hosts.isEmpty() ? null : Path.of(hosts),
-                labels);
+    public static RuntimeContainer container(JsonNode tree) throws IOException {
+        return ContainerParser.parse(tree, Set.of());
     }
 
     @Override

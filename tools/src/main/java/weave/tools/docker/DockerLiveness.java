@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import weave.tools.workload.Liveness;
+import weave.tools.workload.RuntimeContainer;
 
 /** Docker knows who runs; if it does not answer, nobody has ended. */
 public final class DockerLiveness implements Liveness {
@@ -29,7 +30,7 @@ public final class DockerLiveness implements Liveness {
 
     private boolean ask(String containerId) {
         try {
-            return !docker.container(containerId).map(DockerContainer::isRunning).orElse(false);
+            return !docker.container(containerId).map(RuntimeContainer::isRunning).orElse(false);
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "{0}: {1}", docker, e.getMessage());
             return false;

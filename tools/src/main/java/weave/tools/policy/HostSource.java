@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.core.policy.Workload;
 import weave.tools.docker.DockerClient;
-import weave.tools.docker.DockerContainer;
 import weave.tools.workload.Identity;
+import weave.tools.workload.RuntimeContainer;
 
 /** Knows the containers of this host: by what Docker tells of them, else by their names alone. */
 public final class HostSource implements PolicySource {
@@ -50,7 +50,7 @@ public final class HostSource implements PolicySource {
                                     tenant.who().substring(slash + 1)));
         }
         try {
-            Optional<DockerContainer> container = ofDocker(tenant);
+            Optional<RuntimeContainer> container = ofDocker(tenant);
             if (container.isPresent()) {
                 return Optional.of(
                         new Workload(
@@ -71,7 +71,7 @@ public final class HostSource implements PolicySource {
                         tenant.who().isEmpty() ? shown(tenant.ident()) : tenant.who()));
     }
 
-    private Optional<DockerContainer> ofDocker(Tenant tenant) throws IOException {
+    private Optional<RuntimeContainer> ofDocker(Tenant tenant) throws IOException {
         boolean isAsked =
                 tenant.docker().isEmpty()
                         && docker.isPresent()

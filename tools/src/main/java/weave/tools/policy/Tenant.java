@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import weave.core.policy.AddressPrefix;
-import weave.tools.docker.DockerContainer;
+import weave.tools.workload.RuntimeContainer;
 
 /**
  * Somebody on this host who has a port of the switch.
@@ -21,7 +21,7 @@ public record Tenant(
         String ident,
         String who,
         List<AddressPrefix> addresses,
-        Optional<DockerContainer> docker) {
+        Optional<RuntimeContainer> docker) {
     /** One of whom Docker has not been asked. */
     public Tenant(int port, String ident, String who, List<AddressPrefix> addresses) {
         this(port, ident, who, addresses, Optional.empty());

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import weave.core.dataplane.Dataplane;
 import weave.gossip.containers.ContainerDirectory;
 import weave.gossip.ipam.Cidr;
@@ -26,6 +27,7 @@ import weave.tools.dns.DnsOptions;
 import weave.tools.dns.DnsService;
 import weave.tools.docker.DockerClient;
 import weave.tools.docker.DockerLiveness;
+import weave.tools.docker.DockerMonitor;
 import weave.tools.docker.autoattach.AutoAttachOptions;
 import weave.tools.docker.autoattach.AutoAttachService;
 import weave.tools.docker.plugin.PluginOptions;
@@ -56,9 +58,11 @@ import weave.tools.support.http.HttpAddress;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.AttachService;
 import weave.tools.workload.BridgeInventory;
+import weave.tools.workload.ContainerListener;
 import weave.tools.workload.DirectoryService;
 import weave.tools.workload.Liveness;
 import weave.tools.workload.NameRegistry;
+import weave.tools.workload.WorkloadRegistry;
 
 /**
  * Creates the services of the features, one statement for each. Fields hold only what exists before
@@ -79,6 +83,9 @@ final class NodeServices {
     private final Optional<DnsConfig> dnsSettings;
     private final Optional<String> domain;
     private final Optional<DockerClient> docker;
+    private final Optional<DockerMonitor> monitor;
+    private final WorkloadRegistry workloads;
+    private final ContainerListener legacyListener;
     private final Liveness liveness;
     private final PodNames pods = new PodNames();
 
@@ -110,6 +117,9 @@ final class NodeServices {
                 host.datapath()
                         .filter(_ -> !(node.docker() instanceof HttpAddress.Off))
                         .map(_ -> new DockerClient(node.docker()));
+        monitor = docker.map(DockerMonitor::new);
+        workloads = new WorkloadRegistry(mesh.name(), node.bridge(), monitor);
+        legacyListener = ContainerListener.adapt(workloads, services.containers());
         liveness =
                 docker.<Liveness>map(client -> new DockerLiveness(client, loop))
                         .orElse(Liveness.unknown());
@@ -137,6 +147,7 @@ final class NodeServices {
         services.add("plugin", () -> target.flatMap(local -> plugin(local, pool, names)));
         var autoAttach = services.add("docker", () -> attach.flatMap(to -> autoAttach(to, dns)));
         services.add("proxy", () -> autoAttach.flatMap(this::proxy));
+        services.add("docker events", () -> monitor);
         services.add("peers", () -> Optional.of(new PeersService(mesh, store)));
         services.require("kubernetes", () -> kubernetes(ipam, findings));
         services.add("probes", () -> attach.map(this::probes));
@@ -183,11 +194,20 @@ final class NodeServices {
 
     private Optional<DnsService> dns() {
         return dnsSettings.map(settings ->
-                new DnsService(settings, node, range, mesh, loop, store, liveness, docker));
+                new DnsService(
+                        settings,
+                        node,
+                        range,
+                        mesh,
+                        loop,
+                        store,
+                        liveness,
+                        workloads,
+                        UnaryOperator.identity()));
     }
 
     private Optional<DirectoryService> directory() {
-        return Optional.of(DirectoryService.join(mesh, loop, docker));
+        return Optional.of(DirectoryService.join(mesh, loop, workloads));
     }
 
     private Optional<PolicyService> policy(Optional<ContainerDirectory> directory) {
@@ -231,10 +251,10 @@ final class NodeServices {
                         host.watch(),
                         showsCallers,
                         store,
-                        docker,
+                        monitor,
                         pool,
                         names,
-                        services.containers()));
+                        workloads));
     }
 
     private CniService cni(LocalSwitch target, AttachService attach, AddressPool pool) {
@@ -246,7 +266,7 @@ final class NodeServices {
                 attach.exposures(),
                 pool,
                 pods,
-                services.containers());
+                legacyListener);
     }
 
     private Optional<PluginService> plugin(
@@ -263,7 +283,7 @@ final class NodeServices {
                                 docker,
                                 pool,
                                 names,
-                                services.containers()));
+                                new ContainerListener() {}));
     }
 
     private Optional<AutoAttachService> autoAttach(AttachService attach, Optional<DnsService> dns) {

@@ -1,6 +1,7 @@
 package weave.tools.workload;
 
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,24 @@ public final class AddressesInUse {
                     .forEach((inode, ways) -> all.addAll(in(AttachedContainers.open(ways, inode))));
         }
         return all;
+    }
+
+    /**
+     * The addresses from which a container's process can send to the host.
+     *
+     * @return none if the process has ended, or is in the host's namespace
+     */
+    public static List<InetAddress> ofProcess(long pid) {
+        try {
+            Namespace namespace = Namespace.ofPath(Path.of("/proc/" + pid + "/ns/net"));
+            if (namespace.isOwn()) {
+                namespace.close();
+                return List.of();
+            }
+            return in(namespace).stream().filter(one -> !one.isLoopbackAddress()).toList();
+        } catch (LinuxException gone) {
+            return List.of();
+        }
     }
 
     private static List<InetAddress> in(Namespace namespace) {

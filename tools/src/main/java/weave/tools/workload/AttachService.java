@@ -11,7 +11,6 @@ import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
-import weave.tools.docker.DockerClient;
 import weave.tools.host.BridgeType;
 import weave.tools.host.BridgeWatch;
 import weave.tools.host.LocalSwitch;
@@ -28,18 +27,16 @@ public final class AttachService implements Service {
 
     private final String bridge;
     private final BridgeType type;
-    private final DockerClient docker;
     private final Firewall firewall;
-    private final Attendance attendance;
+    private final AttachmentTracker tracker;
     private final Attacher attacher;
     private final Roster roster;
     private final Exposures exposures;
     private final Optional<BridgeWatch> bridgeWatch;
-    private Optional<HostWatch> watch = Optional.empty();
+    private final HostWatch watch;
 
     /**
      * @param showsCallers whether exposed addresses keep the source address of external clients
-     * @param listener receives container events
      */
     public AttachService(
             NodeConfig config,
@@ -47,20 +44,19 @@ public final class AttachService implements Service {
             Optional<BridgeWatch> bridgeWatch,
             boolean showsCallers,
             StateStore store,
-            Optional<DockerClient> docker,
+            Optional<? extends ContainerRuntime> runtime,
             AddressPool pool,
             NameRegistry names,
-            ContainerListener listener) {
+            WorkloadRegistry registry) {
         this.bridge = config.bridge();
         this.type = target.type();
         this.bridgeWatch = bridgeWatch;
-        this.docker = docker.orElse(null);
         this.firewall = firewall(config);
         if (showsCallers) {
             firewall.showCallersTo(() -> pool.own().stream().map(Cidr::toString).toList());
         }
-        ContainerFinder finder = new ContainerFinder(this.docker);
-        this.attendance = new Attendance(store, pool, listener);
+        ContainerFinder finder = new ContainerFinder(runtime.orElse(null));
+        this.tracker = new AttachmentTracker(store, pool, registry);
         this.attacher =
                 new Attacher(
                         bridge,
@@ -68,11 +64,18 @@ public final class AttachService implements Service {
                         config.mtu(),
                         finder,
                         pool,
-                        attendance,
+                        tracker,
                         names,
-                        listener);
+                        registry);
         this.roster = new Roster(bridge, finder);
         this.exposures = new Exposures(bridge, store, pool, firewall, names);
+        RuntimeReconciler reconciler = new RuntimeReconciler(registry, tracker);
+        this.watch =
+                new HostWatch(
+                        exposures,
+                        attacher,
+                        registry,
+                        () -> runtime.ifPresent(one -> one.subscribe(reconciler)));
     }
 
     @Override
@@ -83,9 +86,8 @@ public final class AttachService implements Service {
     /** Begins with what the last run left; the bridge is there. */
     @Override
     public void begin() {
-        HostWatch begun = HostWatch.start(exposures, attacher, attendance, docker);
-        watch = Optional.of(begun);
-        begun.awaitNoted(NOTING_MAX);
+        watch.start();
+        watch.awaitNoted(NOTING_MAX);
     }
 
     /** The rules that go with a configuration. */
@@ -132,7 +134,7 @@ public final class AttachService implements Service {
                 new HostReport(
                         bridge,
                         type.text(),
-                        attendance.present(),
+                        tracker.present(),
                         exposures.list().stream().map(AttachService::report).toList(),
                         firewall.description()));
     }
@@ -174,7 +176,7 @@ public final class AttachService implements Service {
     /** Leaves everything as it is. */
     @Override
     public void close() {
-        watch.ifPresent(HostWatch::close);
+        watch.close();
     }
 
     private static int controlPort(HttpAddress address) {

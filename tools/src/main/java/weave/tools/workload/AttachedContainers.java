@@ -110,7 +110,7 @@ final class AttachedContainers {
     }
 
     /** Who is at the other ends of ports. */
-    private static List<Attached> behind(Set<Integer> ports) {
+    static List<Attached> behind(Set<Integer> ports) {
         List<Attached> found = new ArrayList<>();
         try (Namespace host = Namespace.current()) {
             Map<Long, List<Entrance>> entrances = ports.isEmpty() ? Map.of() : entrances(host);
@@ -212,7 +212,7 @@ final class AttachedContainers {
         entrances.computeIfAbsent(Identity.inodeOf(way.path), _ -> new ArrayList<>()).add(way);
     }
 
-    private static List<Path> entries(Path folder, String glob) {
+    static List<Path> entries(Path folder, String glob) {
         List<Path> entries = new ArrayList<>();
         if (Files.isDirectory(folder)) {
             try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder, glob)) {

@@ -11,11 +11,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
+import weave.kernel.link.Link;
 import weave.linux.LinuxException;
 import weave.tools.host.SwitchPorts;
 import weave.tools.workload.AttachException.Kind;
 import weave.tools.workload.AttachedContainers.Attached;
+import weave.tools.workload.Workload.Interface;
+import weave.tools.workload.Workload.Source;
 
 /** Attaches containers to the bridge and detaches them. Any number of threads may ask. */
 public final class Attacher {
@@ -26,9 +30,9 @@ public final class Attacher {
     private final int mtu;
     private final ContainerFinder finder;
     private final AddressPool pool;
-    private final Attendance attendance;
+    private final AttachmentTracker tracker;
     private final NameRegistry names;
-    private final ContainerListener listener;
+    private final WorkloadRegistry registry;
 
     /** One interface is made at a time; addresses are waited for outside. */
     private final ReentrantLock plumbing;
@@ -38,25 +42,25 @@ public final class Attacher {
      * @param switchPorts how they do
      * @param mtu of their interfaces, in bytes
      * @param names which names containers may be given
-     * @param listener hears who is attached and who is not any more
+     * @param registry receives the attached interfaces
      */
-    public Attacher(
+    Attacher(
             String bridge,
             SwitchPorts switchPorts,
             int mtu,
             ContainerFinder finder,
             AddressPool pool,
-            Attendance attendance,
+            AttachmentTracker tracker,
             NameRegistry names,
-            ContainerListener listener) {
+            WorkloadRegistry registry) {
         this.bridge = bridge;
         this.host = new HostEnds(bridge, switchPorts);
         this.mtu = mtu;
         this.finder = finder;
         this.pool = pool;
-        this.attendance = attendance;
+        this.tracker = tracker;
         this.names = names;
-        this.listener = listener;
+        this.registry = registry;
         this.plumbing = new ReentrantLock();
     }
 
@@ -66,9 +70,9 @@ public final class Attacher {
         this.mtu = other.mtu;
         this.finder = other.finder;
         this.pool = pool;
-        this.attendance = other.attendance;
+        this.tracker = other.tracker;
         this.names = other.names;
-        this.listener = other.listener;
+        this.registry = other.registry;
         this.plumbing = other.plumbing;
     }
 
@@ -105,20 +109,20 @@ public final class Attacher {
      * @throws AttachException if that cannot be; everything is then as before
      */
     public List<Cidr> attach(String asked, List<AddressRequest> requests, Options options) {
-        options.name.ifPresent(name -> ContainerNames.check(names, name));
+        options.name.ifPresent(names::check);
         AddressRequest.checkAll(requests);
         try (Container container = finder.find(asked)) {
             if (options.concernHostsFile()) {
                 HostsFile.check(container);
             }
             ContainerPlug plug = new ContainerPlug(container, host, mtu);
-            Attendance.Place place = attendance.place(container, plug.portIfThere());
+            AttachmentTracker.Place place = tracker.place(container, plug.portIfThere());
             List<Cidr> before = pool.all(place.keeper());
             List<Cidr> granted = granted(place.keeper(), requests, before);
             plumbing.lock();
             try {
                 plugIn(container, plug, granted, options);
-                attendance.attached(place, container, plug.port(), granted);
+                tracker.attached(place, container, plug.port(), granted);
             } catch (LinuxException | AttachException refused) {
                 giveBack(place.keeper(), granted, before);
                 throw refused instanceof LinuxException kernel
@@ -127,18 +131,21 @@ public final class Attacher {
             } finally {
                 plumbing.unlock();
             }
-            listener.attached(
-                    new ContainerListener.Arrival(
-                            place.ident(),
-                            plug.port(),
-                            "",
-                            Optional.ofNullable(container.docker()),
-                            granted,
-                            options.ownName,
-                            options.name));
+            Link link = plug.link();
+            registry.attached(
+                    place.ident(),
+                    "",
+                    attachment(link.peerIndex(), link.mac(), granted, options.ownName));
+            options.name.ifPresent(name ->
+                    granted.forEach(cidr -> names.add(place.ident(), name, cidr.address())));
             plug.markReady();
             return granted;
         }
+    }
+
+    private static Interface attachment(int port, long mac, List<Cidr> addresses, boolean isNamed) {
+        return new Interface(
+                Source.ATTACH, port, mac, addresses, isNamed ? addresses : List.of(), Set.of());
     }
 
     private void plugIn(
@@ -180,24 +187,30 @@ public final class Attacher {
     private List<Cidr> detach(
             Container container, ContainerPlug plug, List<AddressRequest> requests) {
         int port = plug.portIfThere().orElse(0);
-        Attendance.Place place = attendance.place(container, plug.portIfThere());
+        AttachmentTracker.Place place = tracker.place(container, plug.portIfThere());
         List<Cidr> present = plug.addresses();
         List<Cidr> unwanted = unwanted(place.keeper(), requests, present);
-        Set<String> concerned = new TreeSet<>(attendance.behind(port).keySet());
+        Set<String> concerned = new TreeSet<>(tracker.behind(port).keySet());
         concerned.add(place.ident());
-        Set<Cidr> given = attendance.given(place, port);
-        List<Cidr> free = attendance.giveUp(place, port, unwanted);
+        Set<Cidr> given = tracker.given(place, port);
+        List<Cidr> free = tracker.giveUp(place, port, unwanted);
         if (plug.detach(free)) {
-            attendance.detached(port);
+            tracker.detached(port);
         }
-        concerned.forEach(ident -> listener.detached(ident, free));
+        concerned.forEach(ident -> release(ident, free));
         List<Cidr> shared = unwanted.stream().filter(given::contains).toList();
-        listener.detached(place.ident(), shared);
+        release(place.ident(), shared);
         free.forEach(cidr -> pool.free(place.keeper(), cidr.address()));
         return unwanted.stream()
                 .filter(present::contains)
                 .filter(cidr -> free.contains(cidr) || shared.contains(cidr))
                 .toList();
+    }
+
+    /** A name may also point to an address that another container of the namespace was given. */
+    private void release(String ident, List<Cidr> addresses) {
+        registry.detached(ident, addresses);
+        names.remove(ident, addresses.stream().map(Cidr::address).toList());
     }
 
     /**
@@ -215,7 +228,7 @@ public final class Attacher {
 
     /** The addresses that an attached container was given, in their order; none for others. */
     public List<Cidr> addresses(String ident) {
-        return attendance.addresses(ident);
+        return tracker.addresses(ident);
     }
 
     /**
@@ -231,7 +244,7 @@ public final class Attacher {
 
     /** After a start: puts those back whose bridge was deleted while no daemon ran. */
     public void restore() {
-        Set<String> recorded = attendance.recorded();
+        Set<String> recorded = tracker.recorded();
         List<Integer> loosePorts =
                 recorded.isEmpty()
                         ? List.of()
@@ -246,46 +259,34 @@ public final class Attacher {
     public void reclaim() {
         AttachedContainers containers = new AttachedContainers(bridge);
         List<Attached> present = containers.listOwn();
-        attendance.begin(present);
+        tracker.begin(present);
         for (Attached attached : present) {
-            String keeper = attendance.keeper(attached.port());
+            String keeper = tracker.keeper(attached.port());
             attached.addresses().forEach(cidr -> pool.adopt(keeper, cidr));
-            attendance
-                    .behind(attached.port())
-                    .forEach((ident, addresses) -> meet(ident, attached.port(), addresses));
+            tracker.behind(attached.port())
+                    .forEach((ident, addresses) -> report(ident, attached, addresses));
         }
         for (Attached attached : containers.listOfDocker()) {
-            List<Cidr> unknown = new ArrayList<>();
             for (Cidr cidr : attached.addresses()) {
                 String ident = AddressPool.DOCKER + cidr.addressText();
-                if (pool.all(ident).isEmpty()) {
-                    unknown.add(cidr);
-                    ident = attached.ident();
-                }
-                pool.adopt(ident, cidr);
-            }
-            if (!unknown.isEmpty()) {
-                meet(attached.ident(), attached.port(), unknown);
+                pool.adopt(pool.all(ident).isEmpty() ? attached.ident() : ident, cidr);
             }
         }
     }
 
-    private void meet(String ident, int port, Collection<Cidr> addresses) {
-        listener.attached(
-                new ContainerListener.Arrival(
-                        ident,
-                        port,
-                        "",
-                        Optional.empty(),
-                        List.copyOf(addresses),
-                        true,
-                        Optional.empty()));
+    private void report(String ident, Attached attached, Collection<Cidr> addresses) {
+        registry.attached(
+                ident,
+                "",
+                attachment(attached.port(), attached.mac(), List.copyOf(addresses), true));
     }
 
     /** Looks who has ended, and puts those back on the bridge whose bridge was deleted. */
     public void look() {
-        attendance.look();
-        plugInAgain(attendance.ports());
+        tracker.look();
+        Stream<Integer> others =
+                registry.snapshot().localInterfaces().stream().map(Interface::port);
+        plugInAgain(Stream.concat(tracker.ports().stream(), others).distinct().toList());
     }
 
     private void plugInAgain(List<Integer> indexes) {

@@ -1,7 +1,6 @@
 package weave.tools.workload;
 
 import weave.kernel.link.Namespace;
-import weave.tools.docker.DockerContainer;
 
 /**
  * A container that was found. Its namespace stays open until it is closed.
@@ -11,7 +10,7 @@ import weave.tools.docker.DockerContainer;
  * @param pid of a process in it, or 0 if none is known
  * @param docker what Docker tells of it, or {@code null}
  */
-record Container(String ident, String asked, long pid, Namespace namespace, DockerContainer docker)
+record Container(String ident, String asked, long pid, Namespace namespace, RuntimeContainer docker)
         implements AutoCloseable {
     private static final int LINK_ID_LENGTH_MAX = 7;
 

@@ -7,8 +7,6 @@ import java.nio.file.Path;
 import weave.kernel.link.Namespace;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
-import weave.tools.docker.DockerClient;
-import weave.tools.docker.DockerContainer;
 import weave.tools.workload.AttachException.Kind;
 
 /**
@@ -18,12 +16,12 @@ import weave.tools.workload.AttachException.Kind;
 public final class ContainerFinder {
     static final Path NAMED = Path.of("/run/netns");
 
-    private final DockerClient docker;
+    private final ContainerRuntime docker;
 
     /**
      * @param docker {@code null} if there is none to ask
      */
-    public ContainerFinder(DockerClient docker) {
+    public ContainerFinder(ContainerRuntime docker) {
         this.docker = docker;
     }
 
@@ -95,7 +93,7 @@ public final class ContainerFinder {
                     Kind.NOT_FOUND,
                     "no process and no network namespace is called \"" + asked + "\"");
         }
-        DockerContainer container;
+        RuntimeContainer container;
         try {
             container =
                     docker.container(asked)

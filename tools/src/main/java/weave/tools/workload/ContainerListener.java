@@ -3,7 +3,6 @@ package weave.tools.workload;
 import java.util.List;
 import java.util.Optional;
 import weave.gossip.ipam.Cidr;
-import weave.tools.docker.DockerContainer;
 
 /**
  * Hears who comes to the switch and who leaves it; {@code ident} is the id under which a
@@ -24,7 +23,7 @@ public interface ContainerListener {
             String ident,
             int port,
             String who,
-            Optional<DockerContainer> docker,
+            Optional<RuntimeContainer> docker,
             List<Cidr> addresses,
             boolean ownName,
             Optional<String> name) {}
@@ -40,4 +39,64 @@ public interface ContainerListener {
 
     /** Somebody has ended, and may be started again. */
     default void ended(String ident) {}
+
+    /** Passes the registry's changes to a listener, and returns one that reports CNI ports. */
+    static ContainerListener adapt(WorkloadRegistry registry, ContainerListener services) {
+        registry.addListener(
+                new WorkloadListener() {
+                    @Override
+                    public void localChanged(Optional<Workload> before, Optional<Workload> after) {
+                        forward(before, after, services);
+                    }
+                });
+        return new ContainerListener() {
+            @Override
+            public void attached(Arrival one) {
+                registry.attached(
+                        one.ident,
+                        one.who,
+                        new Workload.Interface(Workload.Source.CNI, one.port, 0, one.addresses));
+            }
+
+            @Override
+            public void ended(String ident) {
+                registry.ended(ident);
+            }
+        };
+    }
+
+    private static void forward(
+            Optional<Workload> before, Optional<Workload> after, ContainerListener services) {
+        Workload one = after.or(() -> before).orElseThrow();
+        List<Cidr> kept = reported(after).stream().flatMap(i -> i.addresses().stream()).toList();
+        List<Cidr> lost =
+                reported(before).stream()
+                        .flatMap(own -> own.addresses().stream())
+                        .filter(cidr -> !kept.contains(cidr))
+                        .toList();
+        if (kept.isEmpty() && !lost.isEmpty()) {
+            services.ended(one.id());
+        } else if (!lost.isEmpty()) {
+            services.detached(one.id(), lost);
+        }
+        String who = one.container().isEmpty() && !one.name().isEmpty() ? one.displayName() : "";
+        for (Workload.Interface own : reported(after)) {
+            services.attached(
+                    new Arrival(
+                            one.id(),
+                            own.port(),
+                            who,
+                            one.container(),
+                            own.addresses(),
+                            false,
+                            Optional.empty()));
+        }
+    }
+
+    private static List<Workload.Interface> reported(Optional<Workload> workload) {
+        return workload.stream()
+                .flatMap(one -> one.interfaces().stream())
+                .filter(own -> own.source() != Workload.Source.DISCOVERED)
+                .toList();
+    }
 }

@@ -94,10 +94,15 @@ final class ContainerPlug {
 
     /** The index of the port on the switch. */
     int port() {
-        return portIfThere().orElseThrow(() -> new LinuxException("find " + NAME, Errno.ENODEV));
+        return link().peerIndex();
     }
 
-    /** The same; empty as long as the container is not plugged in. */
+    /** The container's end. */
+    Link link() {
+        return member.find().orElseThrow(() -> new LinuxException("find " + NAME, Errno.ENODEV));
+    }
+
+    /** The index of the port; empty as long as the container is not plugged in. */
     OptionalInt portIfThere() {
         return member.find().stream().mapToInt(Link::peerIndex).findFirst();
     }

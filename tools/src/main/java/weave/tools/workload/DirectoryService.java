@@ -1,87 +1,88 @@
 package weave.tools.workload;
 
 import io.netty.util.NetUtil;
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
+import weave.core.peer.PeerName;
 import weave.gossip.containers.ContainerDirectory;
 import weave.gossip.containers.Entry;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.mesh.ControlLoop;
 import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.Service;
-import weave.tools.docker.DockerClient;
-import weave.tools.docker.DockerContainer;
+import weave.tools.workload.Workload.Interface;
+import weave.tools.workload.Workload.Source;
 
 /**
- * Tells everybody of the containers of this host, with what Docker calls them, and knows those of
- * the others. Those of container runtimes are left out: of pods, the API server tells everybody.
+ * Connects the registry to the mesh: announces the local workloads, and reports those of the peers.
+ * Pods have a channel of their own, because a peer that predates it would use an announced pod,
+ * which has no labels, in network policies in place of the API server's record.
  */
-public final class DirectoryService implements Service, ContainerListener {
-    private static final Logger LOG = System.getLogger("weaved.containers");
+public final class DirectoryService implements Service, WorkloadListener {
     private static final long MILLIS_PER_SECOND = 1_000;
-    private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final Pattern OF_RUNTIMES = Pattern.compile("cni(-ipam)?:.*");
 
-    private final ContainerDirectory directory;
+    /** Copying the directory takes time, so a larger one is copied less often. */
+    private static final long DELAY_PER_ENTRY_NANOS = 2_000;
+
+    private final PeerName self;
     private final ControlLoop loop;
-    private final Optional<DockerClient> docker;
-    private final Executor slowWork;
+    private final WorkloadRegistry registry;
+    private final ContainerDirectory containers;
+    private final ContainerDirectory pods;
 
-    /** Who is here, by their idents. */
-    private final Map<String, Present> present = new HashMap<>();
+    /** Where each local workload is announced, by its id. */
+    private final Map<String, ContainerDirectory> announced = new HashMap<>();
 
-    /** Of whom Docker has yet to tell, since it did not answer. */
-    private final Set<String> unanswered = new HashSet<>();
+    private long entryCount;
+    private boolean isCopyScheduled;
+    private volatile boolean isClosed;
 
-    private boolean isClosed;
-
-    /** A container of this host, and what Docker told of it. */
-    private static final class Present {
-        private final Set<Cidr> addresses = new LinkedHashSet<>();
-        private Optional<DockerContainer> docker = Optional.empty();
-    }
-
-    /**
-     * @param slowWork runs what may wait for Docker
-     */
     DirectoryService(
-            ContainerDirectory directory,
+            PeerName self,
             ControlLoop loop,
-            Optional<DockerClient> docker,
-            Executor slowWork) {
-        this.directory = directory;
+            WorkloadRegistry registry,
+            ContainerDirectory containers,
+            ContainerDirectory pods) {
+        this.self = self;
         this.loop = loop;
-        this.docker = docker;
-        this.slowWork = slowWork;
+        this.registry = registry;
+        this.containers = containers;
+        this.pods = pods;
     }
 
-    /** Joins the directory of a mesh that is about to start. */
+    /** Joins a mesh that is about to start. */
     public static DirectoryService join(
-            MeshRouter mesh, ControlLoop loop, Optional<DockerClient> docker) {
-        ContainerDirectory directory =
-                new ContainerDirectory(
-                        mesh.name(),
-                        loop,
-                        peer -> mesh.peers().find(peer).isPresent(),
-                        () -> System.currentTimeMillis() / MILLIS_PER_SECOND);
-        directory.join(mesh);
-        return new DirectoryService(directory, loop, docker, Thread::startVirtualThread);
+            MeshRouter mesh, ControlLoop loop, WorkloadRegistry registry) {
+        PeerName self = mesh.name();
+        ContainerDirectory containers = directory(self, loop, mesh);
+        ContainerDirectory pods = directory(self, loop, mesh);
+        containers.join(mesh);
+        pods.join(mesh, ContainerDirectory.PODS_CHANNEL);
+        return new DirectoryService(self, loop, registry, containers, pods).listening();
     }
 
-    /** Everybody's containers; to be used on the control loop. */
+    private static ContainerDirectory directory(PeerName self, ControlLoop loop, MeshRouter mesh) {
+        return new ContainerDirectory(
+                self,
+                loop,
+                peer -> mesh.peers().find(peer).isPresent(),
+                () -> System.currentTimeMillis() / MILLIS_PER_SECOND);
+    }
+
+    DirectoryService listening() {
+        containers.onChange(this::scheduleCopy);
+        pods.onChange(this::scheduleCopy);
+        registry.addListener(this);
+        return this;
+    }
+
+    /** The containers of all hosts; to be used on the control loop. */
     public ContainerDirectory directory() {
-        return directory;
+        return containers;
     }
 
     @Override
@@ -90,110 +91,91 @@ public final class DirectoryService implements Service, ContainerListener {
     }
 
     @Override
-    public Optional<ContainerListener> containers() {
-        return Optional.of(this);
-    }
-
-    @Override
-    public void attached(Arrival arrival) {
-        String ident = arrival.ident();
-        if (OF_RUNTIMES.matcher(ident).matches()) {
+    public void localChanged(Optional<Workload> before, Optional<Workload> after) {
+        if (isClosed) {
             return;
         }
-        boolean isKnown;
-        synchronized (this) {
-            Present here = present.computeIfAbsent(ident, _ -> new Present());
-            here.addresses.addAll(arrival.addresses());
-            isKnown = here.docker.isPresent();
+        String id = after.or(() -> before).orElseThrow().id();
+        loop.execute(() -> announce(id));
+    }
+
+    private void announce(String id) {
+        Optional<Workload> now =
+                registry.snapshot().local(id).filter(one -> !one.addresses().isEmpty());
+        ContainerDirectory current = now.map(one -> one.isPod() ? pods : containers).orElse(null);
+        ContainerDirectory earlier = announced.remove(id);
+        if (earlier != null && !earlier.equals(current)) {
+            earlier.withdraw(id);
         }
-        if (arrival.docker().isPresent() || isKnown) {
-            tell(ident, arrival.docker());
-        } else {
-            tell(ident, ask(ident));
+        if (current != null) {
+            announced.put(id, current);
+            current.announce(entry(now.orElseThrow()));
         }
+    }
+
+    private static Entry entry(Workload workload) {
+        List<Entry.Binding> bindings = new ArrayList<>();
+        for (Interface own : workload.interfaces()) {
+            own.addresses().forEach(cidr -> bindings.add(new Entry.Binding(own.mac(), cidr)));
+        }
+        return new Entry(
+                workload.id(),
+                workload.namespace(),
+                workload.name(),
+                workload.labels(),
+                workload.addresses().stream()
+                        .map(cidr -> NetUtil.toAddressString(cidr.address()))
+                        .toList(),
+                bindings);
+    }
+
+    private void scheduleCopy() {
+        if (!isCopyScheduled) {
+            isCopyScheduled = true;
+            loop.schedule(entryCount * DELAY_PER_ENTRY_NANOS, this::copy);
+        }
+    }
+
+    private void copy() {
+        isCopyScheduled = false;
+        List<Map.Entry<PeerName, List<Entry>>> hosts = new ArrayList<>();
+        hosts.addAll(containers.byHost().entrySet());
+        hosts.addAll(pods.byHost().entrySet());
+        hosts.removeIf(host -> host.getKey().equals(self));
+        entryCount = hosts.stream().mapToLong(host -> host.getValue().size()).sum();
+        registry.setGossiped(() ->
+                hosts.stream()
+                        .flatMap(host ->
+                                host.getValue().stream().map(one -> workload(host.getKey(), one)))
+                        .toList());
+    }
+
+    /** Older peers announce addresses without MACs and prefix lengths. */
+    private static Workload workload(PeerName host, Entry entry) {
+        Map<Long, List<Cidr>> byMac = new LinkedHashMap<>();
+        for (String text : entry.addresses()) {
+            Cidr address = Cidr.ofOne(NetUtil.createInetAddressFromIpAddressString(text));
+            Entry.Binding binding =
+                    entry.bindings().stream()
+                            .filter(one -> one.address().address().equals(address.address()))
+                            .findFirst()
+                            .orElse(new Entry.Binding(0, address));
+            byMac.computeIfAbsent(binding.mac(), _ -> new ArrayList<>()).add(binding.address());
+        }
+        List<Interface> interfaces = new ArrayList<>();
+        byMac.forEach((mac, cidrs) -> interfaces.add(new Interface(Source.GOSSIP, 0, mac, cidrs)));
+        return new Workload(
+                entry.ident(),
+                Optional.of(host),
+                entry.namespace(),
+                entry.name(),
+                entry.labels(),
+                interfaces,
+                Optional.empty());
     }
 
     @Override
-    public synchronized void detached(String ident, List<Cidr> addresses) {
-        Present here = present.get(ident);
-        if (here != null && here.addresses.removeAll(addresses)) {
-            tell(ident, Optional.empty());
-        }
-    }
-
-    @Override
-    public synchronized void ended(String ident) {
-        if (present.remove(ident) != null) {
-            execute(() -> directory.withdraw(ident));
-        }
-    }
-
-    /**
-     * Tells everybody how things are with a container, unless it has ended meanwhile.
-     *
-     * @param news what Docker says of it now; empty if nothing new
-     */
-    private synchronized void tell(String ident, Optional<DockerContainer> news) {
-        Present here = present.get(ident);
-        if (here == null) {
-            return;
-        }
-        here.docker = news.or(() -> here.docker);
-        if (here.addresses.isEmpty()) {
-            ended(ident);
-            return;
-        }
-        Entry entry =
-                new Entry(
-                        ident,
-                        "",
-                        here.docker.map(DockerContainer::name).orElse(""),
-                        here.docker.map(DockerContainer::labels).orElse(Map.of()),
-                        here.addresses.stream()
-                                .map(cidr -> NetUtil.toAddressString(cidr.address()))
-                                .toList());
-        execute(() -> directory.announce(entry));
-    }
-
-    private void execute(Runnable task) {
-        if (!isClosed) {
-            loop.execute(task);
-        }
-    }
-
-    /** Asks Docker who somebody is. If it does not answer, it is asked again in a while. */
-    private Optional<DockerContainer> ask(String ident) {
-        if (docker.isEmpty() || !Identity.isContainerId(ident)) {
-            return Optional.empty();
-        }
-        try {
-            return docker.get().container(ident);
-        } catch (IOException e) {
-            LOG.log(Level.DEBUG, "{0} has no labels yet: {1}", ident, e.getMessage());
-            askAgainSoon(ident);
-            return Optional.empty();
-        }
-    }
-
-    private synchronized void askAgainSoon(String ident) {
-        boolean isFirst = unanswered.isEmpty();
-        unanswered.add(ident);
-        if (isFirst && !isClosed) {
-            loop.schedule(ASK_AGAIN_NANOS, () -> slowWork.execute(this::askAgain));
-        }
-    }
-
-    private void askAgain() {
-        List<String> idents;
-        synchronized (this) {
-            idents = unanswered.stream().filter(present::containsKey).toList();
-            unanswered.clear();
-        }
-        idents.forEach(ident -> tell(ident, ask(ident)));
-    }
-
-    @Override
-    public synchronized void close() {
+    public void close() {
         isClosed = true;
     }
 }

@@ -105,7 +105,7 @@ public final class Exposures {
      */
     public List<Cidr> expose(
             List<AddressRequest> requests, boolean masquerade, Optional<String> name) {
-        name.ifPresent(given -> ContainerNames.check(names, given));
+        name.ifPresent(names::check);
         AddressRequest.checkAll(requests);
         new HostNetworks(bridge).check(requests);
         List<AddressRequest> all =

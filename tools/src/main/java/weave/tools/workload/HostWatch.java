@@ -4,36 +4,40 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import weave.linux.LinuxException;
-import weave.tools.docker.DockerClient;
 
 /**
  * Begins with what the last run left on the host, and then looks every few seconds whether it is
- * still there: the host's own addresses, and the rules of the packet filter.
+ * still there: the host's own addresses, the iptables rules, and the ports of workloads.
  */
-public final class HostWatch implements AutoCloseable {
+final class HostWatch implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved.host");
 
-    /**
-     * Well below the twelve seconds within which users expect flushed rules to be back. Where there
-     * is no Docker, or none any more, it is looked for as often.
-     */
+    /** Well below the twelve seconds within which users expect flushed rules to be back. */
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private final Exposures exposures;
     private final Attacher attacher;
-    private final Optional<DockerWatch> docker;
+    private final WorkloadRegistry registry;
+    private final Runnable followRuntime;
     private final CountDownLatch restored = new CountDownLatch(1);
     private final CountDownLatch noted = new CountDownLatch(1);
     private final List<Thread> threads;
 
-    private HostWatch(Exposures exposures, Attacher attacher, Optional<DockerWatch> docker) {
+    /**
+     * @param followRuntime called once the attachments of the last run are known
+     */
+    HostWatch(
+            Exposures exposures,
+            Attacher attacher,
+            WorkloadRegistry registry,
+            Runnable followRuntime) {
         this.exposures = exposures;
         this.attacher = attacher;
-        this.docker = docker;
+        this.registry = registry;
+        this.followRuntime = followRuntime;
         this.threads =
                 List.of(
                         Thread.ofVirtual().name("weaved-host-watch").unstarted(this::watch),
@@ -41,28 +45,18 @@ public final class HostWatch implements AutoCloseable {
                         Thread.ofVirtual().name("weaved-exposures").unstarted(this::reexpose));
     }
 
-    /**
-     * Begins.
-     *
-     * @param docker {@code null} if there is none to ask
-     */
-    public static HostWatch start(
-            Exposures exposures, Attacher attacher, Attendance attendance, DockerClient docker) {
-        Optional<DockerWatch> events =
-                Optional.ofNullable(docker).map(client -> new DockerWatch(client, attendance));
-        HostWatch watch = new HostWatch(exposures, attacher, events);
-        watch.threads.forEach(Thread::start);
-        return watch;
+    void start() {
+        threads.forEach(Thread::start);
     }
 
     /**
      * Waits until the running containers are known under their idents. Their addresses are safe
      * before that: the allocator starts with the host's inventory.
      */
-    public void awaitNoted(Duration atMost) {
+    void awaitNoted(Duration atMost) {
         try {
             if (!noted.await(atMost.toNanos(), TimeUnit.NANOSECONDS)) {
-                LOG.log(Level.WARNING, "containers that run are still being taken note of");
+                LOG.log(Level.WARNING, "still identifying the running containers; continuing");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -98,15 +92,16 @@ public final class HostWatch implements AutoCloseable {
         }
     }
 
-    /** Takes note of who is there. Then hears of who is no more. */
+    /** Has a thread of its own, because identifying a container may wait for Docker. */
     private void attend() {
         guarded(attacher::restore);
         guarded(exposures::reclaim);
         guarded(attacher::reclaim);
         noted.countDown();
+        followRuntime.run();
         try {
-            while (docker.isPresent()) {
-                guarded(docker.get()::follow);
+            while (true) {
+                guarded(registry::scanPorts);
                 sleepUntilNext();
             }
         } catch (InterruptedException end) {

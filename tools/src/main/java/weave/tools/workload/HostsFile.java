@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.text.PlainText;
-import weave.tools.docker.DockerContainer;
 import weave.tools.workload.AttachException.Kind;
 
 /**
@@ -39,7 +38,7 @@ final class HostsFile {
      * @param added further names
      * @throws AttachException if the file cannot be written
      */
-    static void rewrite(DockerContainer container, List<Cidr> addresses, List<HostEntry> added) {
+    static void rewrite(RuntimeContainer container, List<Cidr> addresses, List<HostEntry> added) {
         Path file = container.hostsFile();
         try {
             List<String> present = PlainText.ofFile(Files.readAllBytes(file)).lines().toList();
@@ -54,7 +53,7 @@ final class HostsFile {
 
     static List<String> rewritten(
             List<String> present,
-            DockerContainer container,
+            RuntimeContainer container,
             List<Cidr> addresses,
             List<HostEntry> added) {
         List<String> own =

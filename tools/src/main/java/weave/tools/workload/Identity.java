@@ -5,8 +5,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +46,13 @@ public final class Identity {
                 .map(Identity::containerIn)
                 .filter(container -> !container.isEmpty())
                 .distinct();
+    }
+
+    /** The ids of the containers, of any runtime, that have a process on this host. */
+    public static Set<String> runningContainers() {
+        List<Path> processes = AttachedContainers.entries(Path.of("/proc"), "[0-9]*");
+        return containers(processes.stream().map(one -> one.resolve("cgroup")).toList())
+                .collect(Collectors.toSet());
     }
 
     /** That of a namespace itself, whoever is in it. */

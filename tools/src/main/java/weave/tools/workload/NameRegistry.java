@@ -12,6 +12,19 @@ public interface NameRegistry {
     /** Why this cannot be a name here, in one line; empty if it can. */
     Optional<String> objection(String name);
 
+    /**
+     * Checks the value of {@code -h}.
+     *
+     * @throws AttachException if it cannot be a name here
+     */
+    default void check(String name) {
+        Optional<String> reason = objection(name);
+        if (reason.isPresent()) {
+            throw new AttachException(
+                    AttachException.Kind.MISUSE, "-h: \"" + name + "\": " + reason.get());
+        }
+    }
+
     /** Gives an address a name. One that is no name of ours is passed over. */
     void add(String ident, String name, InetAddress address);
 

@@ -15,13 +15,13 @@ import weave.tools.workload.AttachedContainers.Attached;
  */
 final class Readmission {
     private final Collection<Attached> seen;
-    private final AttendanceRecord last;
+    private final AttachmentRecord last;
     private final AddressPool pool;
 
     /** Under whom the pool has addresses, of those who were attached. */
     private final Map<Cidr, String> owners = new HashMap<>();
 
-    Readmission(Collection<Attached> seen, AttendanceRecord last, AddressPool pool) {
+    Readmission(Collection<Attached> seen, AttachmentRecord last, AddressPool pool) {
         this.seen = seen;
         this.last = last;
         this.pool = pool;

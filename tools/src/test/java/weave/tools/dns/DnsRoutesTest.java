@@ -42,7 +42,7 @@ class DnsRoutesTest {
 
     private Routes routes(Optional<String> address, Liveness liveness) {
         Routes made = new Routes();
-        DnsRoutes.addTo(made, names, address, liveness);
+        DnsRoutes.addTo(made, names, address, liveness, (_, _, _) -> {});
         return made;
     }
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import weave.tools.support.http.HttpAddress;
+import weave.tools.workload.RuntimeContainer;
 
 /** The client against a server that says what it is told to. */
 class DockerClientTest {
@@ -61,7 +62,7 @@ class DockerClientTest {
                 """;
         assertEquals(
                 Optional.of(
-                        new DockerContainer(
+                        new RuntimeContainer(
                                 "f00d",
                                 "web",
                                 1234,
@@ -78,7 +79,7 @@ class DockerClientTest {
     @Test
     void shouldTellAContainerThatDoesNotRun() throws IOException {
         body = "{\"Id\":\"f00d\",\"State\":{\"Pid\":0},\"HostsPath\":\"\"}";
-        DockerContainer container = client().container("f00d").orElseThrow();
+        RuntimeContainer container = client().container("f00d").orElseThrow();
         assertFalse(container.isRunning());
         assertEquals(null, container.hostsFile());
         assertEquals(Map.of(), container.labels());

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import weave.core.policy.Workload;
 import weave.tools.docker.DockerClient;
-import weave.tools.docker.DockerContainer;
 import weave.tools.support.http.HttpAddress;
+import weave.tools.workload.RuntimeContainer;
 
 class HostSourceTest {
     private static final String ID = "0123456789abcdef".repeat(4);
@@ -70,7 +70,7 @@ class HostSourceTest {
         HostSource source = new HostSource(docker, false);
         assertEquals(called("default", "web", LABELS), source.identify(tenant(ID, "")));
         int before = questions;
-        DockerContainer told = new DockerContainer(ID, "db", 1, "h", "", null, Map.of("a", "b"));
+        RuntimeContainer told = new RuntimeContainer(ID, "db", 1, "h", "", null, Map.of("a", "b"));
         assertEquals(
                 called("default", "db", Map.of("a", "b")),
                 source.identify(

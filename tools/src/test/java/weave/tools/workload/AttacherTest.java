@@ -19,12 +19,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.store.StateStore;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.tools.docker.DockerClient;
+import weave.tools.docker.DockerMonitor;
 import weave.tools.host.SwitchPorts;
 import weave.tools.support.http.HttpAddress;
 
@@ -41,7 +43,7 @@ class AttacherTest {
     private NetworkNamespace host;
     private NetworkNamespace box;
     private HttpServer docker;
-    private Attendance attendance;
+    private AttachmentTracker attendance;
     private Attacher attacher;
 
     @BeforeEach
@@ -56,12 +58,12 @@ class AttacherTest {
                 Duration.ofSeconds(10),
                 () -> box.ip("netns pids " + box.name()).contains("" + pid));
         docker = host.call(() -> telling(pid));
-        DockerClient client = new DockerClient(new HttpAddress.Tcp(docker.getAddress()));
+        DockerMonitor client =
+                new DockerMonitor(new DockerClient(new HttpAddress.Tcp(docker.getAddress())));
+        WorkloadRegistry registry =
+                new WorkloadRegistry(new PeerName(1), "weave", Optional.of(client));
         attendance =
-                new Attendance(
-                        StateStore.open(folder + "/w"),
-                        AddressPool.none(),
-                        new ContainerListener() {});
+                new AttachmentTracker(StateStore.open(folder + "/w"), AddressPool.none(), registry);
         attacher =
                 new Attacher(
                         "weave",
@@ -71,7 +73,7 @@ class AttacherTest {
                         AddressPool.none(),
                         attendance,
                         NameRegistry.none(),
-                        new ContainerListener() {});
+                        registry);
     }
 
     @AfterEach

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.gossip.ipam.Cidr;
-import weave.tools.docker.DockerContainer;
 
 class HostsFileTest {
     private static final List<Cidr> ADDRESSES =
@@ -58,7 +57,7 @@ class HostsFileTest {
     @Test
     void shouldAddNamesAndReplaceTheirAddressesLater() {
         List<String> own = List.of("127.0.0.1\tlocalhost", "172.17.0.2\ta1");
-        DockerContainer container = container("a1", "");
+        RuntimeContainer container = container("a1", "");
         List<String> first =
                 HostsFile.rewritten(own, container, List.of(), entries("db:10.2.0.5 www:10.2.0.6"));
         assertEquals(
@@ -99,8 +98,8 @@ class HostsFileTest {
         return Stream.of(texts.split(" ")).map(HostEntry::parse).toList();
     }
 
-    private static DockerContainer container(String hostname, String domainname) {
-        return new DockerContainer(
+    private static RuntimeContainer container(String hostname, String domainname) {
+        return new RuntimeContainer(
                 "f00", "a1", 1, hostname, domainname, Path.of("/hosts"), Map.of());
     }
 }

@@ -12,11 +12,11 @@ import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.tools.docker.DockerClient;
-import weave.tools.docker.DockerContainer;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.ContainerListener;
 import weave.tools.workload.NameRegistry;
 import weave.tools.workload.PluggedIn;
+import weave.tools.workload.RuntimeContainer;
 
 /**
  * Finds out who has joined a network, which Docker tells its drivers nowhere: it is asked once it
@@ -145,7 +145,7 @@ public final class Newcomers implements AutoCloseable {
         if (found.isEmpty() || port == 0) {
             return false;
         }
-        DockerContainer known = DockerClient.container(told.get());
+        RuntimeContainer known = DockerClient.container(told.get());
         forgetEarlierLife(container);
         synchronized (resident) {
             if (!resident.hasLeft) {

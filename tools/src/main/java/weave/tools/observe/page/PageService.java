@@ -23,12 +23,12 @@ import weave.gossip.mesh.NettyControlLoop;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.FindingReport;
-import weave.tools.docker.DockerContainer;
 import weave.tools.support.Version;
 import weave.tools.support.http.Routes;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.ContainerListener;
 import weave.tools.workload.Exposed;
+import weave.tools.workload.RuntimeContainer;
 
 /** The live page: gathers what the daemon's parts know. */
 public final class PageService implements Service, ContainerListener {
@@ -181,7 +181,7 @@ public final class PageService implements Service, ContainerListener {
             one.addresses.addAll(arrival.addresses());
             String who =
                     arrival.who().isEmpty()
-                            ? arrival.docker().map(DockerContainer::name).orElse("")
+                            ? arrival.docker().map(RuntimeContainer::name).orElse("")
                             : arrival.who();
             one.who = who.isEmpty() ? one.who : who;
         }

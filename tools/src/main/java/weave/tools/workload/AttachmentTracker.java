@@ -22,19 +22,19 @@ import weave.linux.LinuxException;
 import weave.tools.workload.AttachedContainers.Attached;
 
 /**
- * Who is attached, to notice who has ended: with the last container of a namespace goes its
- * interface, and with that the port on the bridge. Those are kept in the state who have addresses
- * of the pool, so that an end while no daemon runs is noticed, too.
+ * Tracks which containers hold the addresses of each namespace that {@code weave attach} connected,
+ * and reports their end to the pool and the registry. A port disappears with the last container of
+ * its namespace. The attachments are stored, so that an end is also noticed after a restart.
  *
  * <p>Addresses belong to a namespace. The pool has all of them under one ident, the keeper's: that
  * is the first container in it. When it ends and others go on, the next one becomes the keeper.
  */
-public final class Attendance {
+final class AttachmentTracker {
     private static final Logger LOG = System.getLogger("weaved.host");
 
     private final StateStore store;
     private final AddressPool pool;
-    private final ContainerListener listener;
+    private final WorkloadRegistry registry;
 
     /** The ids of the containers that have processes in a namespace, by its inode. */
     private final LongFunction<List<String>> containersIn;
@@ -45,18 +45,18 @@ public final class Attendance {
     /** Who they are, for those who must not wait. */
     private volatile List<String> present = List.of();
 
-    public Attendance(StateStore store, AddressPool pool, ContainerListener listener) {
-        this(store, pool, listener, AttachedContainers::inNamespace);
+    AttachmentTracker(StateStore store, AddressPool pool, WorkloadRegistry registry) {
+        this(store, pool, registry, AttachedContainers::inNamespace);
     }
 
-    Attendance(
+    AttachmentTracker(
             StateStore store,
             AddressPool pool,
-            ContainerListener listener,
+            WorkloadRegistry registry,
             LongFunction<List<String>> containersIn) {
         this.store = store;
         this.pool = pool;
-        this.listener = listener;
+        this.registry = registry;
         this.containersIn = containersIn;
     }
 
@@ -69,7 +69,7 @@ public final class Attendance {
     record Place(String ident, String keeper) {}
 
     /** Who is attached, in order; any thread may ask. */
-    public List<String> present() {
+    List<String> present() {
         return present;
     }
 
@@ -159,7 +159,7 @@ public final class Attendance {
 
     /** Who was attached when the last run ended. */
     synchronized Set<String> recorded() {
-        return AttendanceRecord.read(store).idents();
+        return AttachmentRecord.read(store).idents();
     }
 
     /**
@@ -167,7 +167,7 @@ public final class Attendance {
      * in use in a namespace is filed under its keeper from now on.
      */
     synchronized void begin(Collection<Attached> seen) {
-        AttendanceRecord last = AttendanceRecord.read(store);
+        AttachmentRecord last = AttachmentRecord.read(store);
         Readmission readmission = new Readmission(seen, last, pool);
         for (Attached attached : seen) {
             // Whoever was attached since the start is known better.
@@ -258,7 +258,7 @@ public final class Attendance {
             if (!isKnown && ports.stream().noneMatch(port -> isIn(ident, port))) {
                 // The kernel takes its time to remove a namespace, and the port with it.
                 destroyed(ident);
-            } else if (ports.stream().anyMatch(Attendance::isThere)) {
+            } else if (ports.stream().anyMatch(AttachmentTracker::isThere)) {
                 ports.forEach(port -> leaveToOthers(ident, port));
             } else if (isKnown) {
                 ended(ident);
@@ -277,7 +277,7 @@ public final class Attendance {
         PluggedNamespace namespace = namespaces.get(port);
         if (!namespace.isIn(ident, containersIn)
                 && !namespace.others(ident, containersIn).isEmpty()) {
-            listener.ended(ident);
+            registry.ended(ident);
             leave(ident, port);
         }
     }
@@ -291,7 +291,7 @@ public final class Attendance {
                 return false;
             }
         }
-        listener.ended(ident);
+        registry.ended(ident);
         ports.forEach(port -> leave(ident, port));
         return true;
     }
@@ -329,7 +329,7 @@ public final class Attendance {
         PluggedNamespace namespace = namespaces.remove(port);
         HostEnds.remove(port);
         for (String ident : namespace.shown()) {
-            listener.ended(ident);
+            registry.ended(ident);
             LOG.log(Level.INFO, Identity.shown(ident) + " is gone");
         }
         if (portsOf(namespace.keeper()).isEmpty()) {
@@ -359,11 +359,11 @@ public final class Attendance {
                         .sorted()
                         .toList();
         try {
-            AttendanceRecord.write(store, namespaces.values());
+            AttachmentRecord.write(store, namespaces.values());
         } catch (ClosedByInterruptException _) {
             // The daemon ends; the next one looks who is there.
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "cannot write down who is attached: " + e.getMessage());
+            LOG.log(Level.WARNING, "cannot store the list of attached containers: " + e.getMessage());
         }
     }
 }

@@ -9,21 +9,23 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.store.StateStore;
 import weave.kernel.link.Namespace;
 import weave.tools.support.log.CapturedLog;
 import weave.tools.workload.AttachedContainers.Attached;
-import weave.tools.workload.Attendance.Place;
+import weave.tools.workload.AttachmentTracker.Place;
 
 /** Two containers in one network namespace, and what becomes of its addresses. */
-class AttendanceTest {
+class AttachmentTrackerTest {
     private static final String APP = "a".repeat(64);
     private static final String SIDE = "5".repeat(64);
     private static final Cidr FIRST = Cidr.parse("10.32.0.1/12");
@@ -37,7 +39,7 @@ class AttendanceTest {
     private final List<String> running = new ArrayList<>(List.of(APP, SIDE));
     private final PoolInMemory pool = new PoolInMemory();
     private StateStore store;
-    private Attendance attendance;
+    private AttachmentTracker attendance;
 
     @BeforeEach
     void open() throws IOException {
@@ -194,8 +196,10 @@ class AttendanceTest {
         assertEquals(List.of(), attendance.present());
     }
 
-    private Attendance attendance() {
-        return new Attendance(store, pool, new ContainerListener() {}, _ -> List.copyOf(running));
+    private AttachmentTracker attendance() {
+        WorkloadRegistry registry =
+                new WorkloadRegistry(new PeerName(1), "weave", Optional.empty());
+        return new AttachmentTracker(store, pool, registry, _ -> List.copyOf(running));
     }
 
     private Place attach(String ident, Cidr... addresses) {

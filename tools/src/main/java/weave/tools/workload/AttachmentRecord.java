@@ -28,12 +28,12 @@ import weave.gossip.store.StateStore;
  * @param idents all who were attached, or under whom addresses are filed
  * @param given the addresses of those of whom they are known
  */
-record AttendanceRecord(Set<String> idents, Map<String, Set<Cidr>> given) {
+record AttachmentRecord(Set<String> idents, Map<String, Set<Cidr>> given) {
     private static final String ALONE = "attached";
     private static final String NAMESPACES = "namespaces";
     private static final String SEPARATOR = "\t";
 
-    static AttendanceRecord read(StateStore store) {
+    static AttachmentRecord read(StateStore store) {
         Set<String> idents = new LinkedHashSet<>(lines(store, ALONE));
         Map<String, Set<Cidr>> given = new TreeMap<>();
         for (String line : lines(store, NAMESPACES)) {
@@ -43,7 +43,7 @@ record AttendanceRecord(Set<String> idents, Map<String, Set<Cidr>> given) {
                 given.put(parts.get(1), addresses(parts.subList(2, parts.size())));
             }
         }
-        return new AttendanceRecord(idents, given);
+        return new AttachmentRecord(idents, given);
     }
 
     static void write(StateStore store, Collection<PluggedNamespace> namespaces)

@@ -1,0 +1,348 @@
+package weave.tools.docker;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import weave.tools.daemon.Service;
+import weave.tools.docker.DockerClient.Summary;
+import weave.tools.workload.AddressesInUse;
+import weave.tools.workload.ContainerRuntime;
+import weave.tools.workload.RuntimeContainer;
+
+/**
+ * The daemon's one subscription to Docker's events. It compares Docker's list of containers with
+ * what it has reported: after connecting, for a new subscriber, and periodically. Events only make
+ * the reports prompt.
+ *
+ * <p>Docker does not answer an inspection while it starts that container, so each container has a
+ * queue of its own.
+ */
+public final class DockerMonitor implements ContainerRuntime, Service {
+    private static final Logger LOG = System.getLogger("weaved.docker");
+    private static final Duration COMPARISON_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+    /** The interval of the daemon's other periodic work, so that an idle host wakes only once. */
+    private static final Duration IDLE_RETRY_INTERVAL = Duration.ofSeconds(5);
+
+    private static final int CONCURRENT_INSPECTIONS_MAX = 8;
+
+    private final DockerClient client;
+    private final Duration interval;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+    /** The listeners that need a full comparison. */
+    private final Set<Listener> unsynchronized = ConcurrentHashMap.newKeySet();
+
+    /** The running containers as they were last reported. */
+    private final Map<String, RuntimeContainer> running = new ConcurrentHashMap<>();
+
+    /** The last task in each container's queue. */
+    private final Map<String, CompletableFuture<Void>> queues = new ConcurrentHashMap<>();
+
+    private final ExecutorService workers =
+            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("weaved-docker").factory());
+    private final Thread events =
+            Thread.ofVirtual().name("weaved-docker-events").unstarted(this::followEvents);
+    private final Thread comparisons =
+            Thread.ofVirtual().name("weaved-docker-compare").unstarted(this::compareRepeatedly);
+    private final Semaphore comparisonRequests = new Semaphore(0);
+    private final AtomicBoolean haveNetworksChanged = new AtomicBoolean();
+    private volatile boolean isConnected;
+    private volatile boolean isClosed;
+    private volatile String outage;
+
+    public DockerMonitor(DockerClient client) {
+        this(client, COMPARISON_INTERVAL);
+    }
+
+    DockerMonitor(DockerClient client, Duration interval) {
+        this.client = client;
+        this.interval = interval;
+    }
+
+    public DockerClient client() {
+        return client;
+    }
+
+    /** Why Docker is not being followed, in one line; empty if it is, or has not been tried. */
+    public Optional<String> outage() {
+        return Optional.ofNullable(outage);
+    }
+
+    /** Docker does not list a container's address on {@code docker_gwbridge}; the kernel does. */
+    @Override
+    public Optional<RuntimeContainer> container(String idOrName) throws IOException {
+        return client.container(idOrName)
+                .map(found -> found.withAddresses(AddressesInUse.ofProcess(found.pid())));
+    }
+
+    @Override
+    public void subscribe(Listener listener) {
+        unsynchronized.add(listener);
+        listeners.add(listener);
+        comparisonRequests.release();
+    }
+
+    @Override
+    public String toString() {
+        return client.toString();
+    }
+
+    @Override
+    public String name() {
+        return "docker events";
+    }
+
+    @Override
+    public void begin() {
+        comparisons.start();
+        events.start();
+    }
+
+    private void followEvents() {
+        try {
+            while (!isClosed) {
+                try {
+                    client.follow(new EventHandler());
+                } catch (IOException e) {
+                    LOG.log(Level.DEBUG, "{0}: {1}", client, e.getMessage());
+                    outage = isClosed ? null : String.valueOf(e.getMessage());
+                } catch (RuntimeException bug) {
+                    logBug(bug);
+                }
+                isConnected = false;
+                // Subscribers besides the registry have containers that wait for them.
+                boolean isAwaited = listeners.size() > 1;
+                long pause = (isAwaited ? RETRY_INTERVAL : IDLE_RETRY_INTERVAL).toNanos();
+                Thread.sleep(Duration.ofNanos(pause - Math.floorMod(System.nanoTime(), pause)));
+            }
+        } catch (InterruptedException end) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private final class EventHandler implements DockerClient.Events {
+        @Override
+        public void begun() {
+            unsynchronized.addAll(listeners);
+            isConnected = true;
+            outage = null;
+            comparisonRequests.release();
+        }
+
+        @Override
+        public void started(String id) {
+            enqueue(id, () -> publish(listeners, listener -> listener.started(id)));
+            changed(id);
+        }
+
+        @Override
+        public void changed(String id) {
+            enqueue(
+                    id,
+                    () -> {
+                        try {
+                            container(id)
+                                    .filter(RuntimeContainer::isRunning)
+                                    .ifPresent(DockerMonitor.this::publishState);
+                        } catch (IOException e) {
+                            LOG.log(Level.DEBUG, "cannot inspect {0}: {1}", id, e.getMessage());
+                            comparisonRequests.release();
+                        }
+                    });
+        }
+
+        @Override
+        public void died(String id) {
+            enqueue(id, () -> publishEnd(id, false));
+        }
+
+        @Override
+        public void destroyed(String id) {
+            enqueue(id, () -> publishEnd(id, true));
+        }
+
+        @Override
+        public void networksChanged() {
+            haveNetworksChanged.set(true);
+            comparisonRequests.release();
+        }
+    }
+
+    private void compareRepeatedly() {
+        try {
+            Duration retry = RETRY_INTERVAL;
+            Duration pause = interval;
+            while (!isClosed) {
+                boolean _ = comparisonRequests.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
+                comparisonRequests.drainPermits();
+                boolean isComplete = !isConnected || tryToCompare();
+                pause = isComplete || retry.compareTo(interval) > 0 ? interval : retry;
+                retry = isComplete ? RETRY_INTERVAL : pause.multipliedBy(2);
+            }
+        } catch (InterruptedException end) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns false if the comparison has to be repeated soon. */
+    private boolean tryToCompare() throws InterruptedException {
+        List<Listener> all = List.copyOf(listeners);
+        List<Listener> fresh = all.stream().filter(unsynchronized::remove).toList();
+        try {
+            if (haveNetworksChanged.getAndSet(false)) {
+                publish(all, Listener::networksChanged);
+            }
+            boolean isComplete = compare(fresh);
+            if (isConnected) {
+                outage = null;
+            }
+            publish(all, listener -> listener.reconciled(fresh.contains(listener)));
+            return isComplete;
+        } catch (IOException e) {
+            String reason = "cannot list Docker's containers: " + e.getMessage();
+            if (isConnected && !isClosed && !reason.equals(outage)) {
+                LOG.log(Level.WARNING, reason + "; retrying");
+                outage = reason;
+            }
+        } catch (ExecutionException | RuntimeException bug) {
+            logBug(bug);
+        }
+        unsynchronized.addAll(fresh);
+        return false;
+    }
+
+    /** Returns whether every container that had to be inspected was. */
+    private boolean compare(List<Listener> fresh)
+            throws IOException, InterruptedException, ExecutionException {
+        Set<String> ids = new HashSet<>(running.keySet());
+        Map<String, Summary> listed = new HashMap<>();
+        Map<String, Boolean> states = new HashMap<>();
+        for (Summary summary : client.list()) {
+            listed.put(summary.id(), summary);
+            states.put(summary.id(), summary.isRunning());
+            if (summary.isRunning()) {
+                ids.add(summary.id());
+            }
+        }
+        publish(fresh, listener -> listener.listed(states));
+        AtomicBoolean isComplete = new AtomicBoolean(true);
+        List<CompletableFuture<Void>> tasks = new ArrayList<>();
+        for (String id : ids) {
+            if (tasks.size() >= CONCURRENT_INSPECTIONS_MAX) {
+                tasks.removeFirst().get();
+            }
+            tasks.add(enqueue(id, () -> compareOne(id, listed.get(id), fresh, isComplete)));
+        }
+        for (CompletableFuture<Void> task : tasks) {
+            task.get();
+        }
+        return isComplete.get();
+    }
+
+    /**
+     * The list may be older than the last event, so only an inspection changes anything.
+     *
+     * @param listed {@code null} if Docker did not list the container
+     */
+    private void compareOne(
+            String id, Summary listed, List<Listener> fresh, AtomicBoolean isComplete) {
+        RuntimeContainer known = running.get(id);
+        if (fresh.isEmpty() && known != null && listed != null && listed.matches(known)) {
+            publishState(known);
+            return;
+        }
+        Optional<RuntimeContainer> found;
+        try {
+            found = container(id);
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "cannot inspect {0}: {1}", id, e.getMessage());
+            // Forgotten, it is inspected and reported as started in the next comparison.
+            running.remove(id);
+            isComplete.set(false);
+            return;
+        }
+        long pid = found.map(RuntimeContainer::pid).orElse(0L);
+        boolean isSameRun = known != null && known.pid() == pid;
+        if (known != null && !isSameRun) {
+            publishEnd(id, found.isEmpty());
+        }
+        if (pid > 0) {
+            publish(isSameRun ? fresh : listeners, listener -> listener.started(id));
+            publishState(found.orElseThrow());
+        }
+    }
+
+    private void publishState(RuntimeContainer container) {
+        running.put(container.id(), container);
+        publish(listeners, listener -> listener.updated(container));
+    }
+
+    private void publishEnd(String id, boolean isRemoved) {
+        running.remove(id);
+        publish(listeners, isRemoved ? one -> one.destroyed(id) : one -> one.died(id));
+    }
+
+    private CompletableFuture<Void> enqueue(String id, Runnable task) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> earlier = queues.put(id, done);
+        workers.execute(() -> {
+            try {
+                if (earlier != null) {
+                    earlier.join();
+                }
+                task.run();
+            } catch (RuntimeException bug) {
+                logBug(bug);
+            } finally {
+                queues.remove(id, done);
+                done.complete(null);
+            }
+        });
+        return done;
+    }
+
+    private void publish(Collection<Listener> receivers, Consumer<Listener> event) {
+        for (Listener listener : receivers) {
+            try {
+                if (!isClosed) {
+                    event.accept(listener);
+                }
+            } catch (RuntimeException bug) {
+                logBug(bug);
+            }
+        }
+    }
+
+    private void logBug(Exception bug) {
+        LOG.log(isClosed ? Level.DEBUG : Level.ERROR, "following Docker failed", bug);
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        events.interrupt();
+        comparisons.interrupt();
+        workers.shutdownNow();
+    }
+}

@@ -1,0 +1,67 @@
+package weave.tools.workload;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import weave.kernel.link.Link;
+import weave.kernel.link.Links;
+import weave.tools.workload.AttachedContainers.Attached;
+import weave.tools.workload.Workload.Interface;
+import weave.tools.workload.Workload.Source;
+
+/**
+ * Reconciles the registry with the kernel: removes the interfaces whose ports are gone, and adds
+ * the ports that no service has reported.
+ *
+ * <p>The addresses of a known interface are not read again: a container that may configure its
+ * interface could otherwise take another's identity in network policies.
+ */
+final class PortScanner {
+    private static final int SCANS_BETWEEN_ATTEMPTS_MAX = 16;
+
+    /** For how many scans each port has been without a workload or without addresses. */
+    private final Map<Integer, Long> unreported = new HashMap<>();
+
+    synchronized void scan(String bridge, WorkloadRegistry registry) {
+        // Read first: a port that is reported during the scan may be missing from the links.
+        List<Interface> known = registry.snapshot().localInterfaces();
+        Map<Integer, Link> all = new HashMap<>();
+        int master;
+        try (Links links = new Links()) {
+            master = links.byName(bridge).map(Link::index).orElse(-1);
+            links.all().forEach(link -> all.put(link.index(), link));
+        }
+        Set<Integer> identified = new HashSet<>();
+        for (Interface one : known) {
+            if (!all.containsKey(one.port())) {
+                registry.portRemoved(one.port());
+            } else if (!one.isUnconfigured()) {
+                identified.add(one.port());
+            }
+        }
+        List<Integer> unknown =
+                all.values().stream()
+                        .filter(link -> link.masterIndex() == master && link.peerNamespaceId() >= 0)
+                        .map(Link::index)
+                        .filter(port -> !identified.contains(port))
+                        .toList();
+        unreported.keySet().retainAll(unknown);
+        unknown.forEach(port -> unreported.merge(port, 1L, Long::sum));
+        Set<Integer> due = unknown.stream().filter(this::isDue).collect(Collectors.toSet());
+        for (Attached found : AttachedContainers.behind(due)) {
+            registry.attached(
+                    found.ident(),
+                    all.get(found.port()).alias(),
+                    new Interface(Source.DISCOVERED, found.port(), found.mac(), found.addresses()));
+        }
+    }
+
+    /** Identifying a port enters every network namespace, so further attempts back off. */
+    private boolean isDue(int port) {
+        long scans = unreported.get(port);
+        return Long.bitCount(scans) == 1 || scans % SCANS_BETWEEN_ATTEMPTS_MAX == 0;
+    }
+}

@@ -1,0 +1,289 @@
+package weave.tools.workload;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import weave.core.peer.PeerName;
+import weave.gossip.ipam.Cidr;
+import weave.tools.workload.Workload.Interface;
+import weave.tools.workload.Workload.Source;
+
+/**
+ * The one list of workloads, of this host and of all others.
+ *
+ * <pre>
+ *   attach, CNI ─────────────────▶ ┐             ┌─▶ listeners: policy, DNS names, gossip
+ *   Docker, by RuntimeReconciler ▶ ├─ registry ──┤
+ *   the kernel, by PortScanner ──▶ │             └─▶ snapshots: DNS server, trace, the page
+ *   gossip, the API server ──────▶ ┘
+ * </pre>
+ *
+ * Any thread may read a {@link #snapshot}. Reports about local workloads return when the listeners
+ * have run, so the control loop must not make them. The registry stores nothing: after a restart it
+ * is rebuilt from the kernel and the runtime.
+ */
+public final class WorkloadRegistry {
+    private static final Logger LOG = System.getLogger("weaved.containers");
+
+    private final PeerName self;
+    private final String bridge;
+    private final PortScanner scanner = new PortScanner();
+    private final Optional<? extends ContainerRuntime> runtime;
+    private final List<WorkloadListener> listeners = new CopyOnWriteArrayList<>();
+
+    /** The last report about each id that has one in progress. */
+    private final Map<String, CompletableFuture<Void>> reports = new ConcurrentHashMap<>();
+
+    private volatile WorkloadSnapshot snapshot = WorkloadSnapshot.EMPTY;
+
+    /**
+     * @param runtime provides the names and labels of containers; empty if there is none
+     */
+    public WorkloadRegistry(
+            PeerName self, String bridge, Optional<? extends ContainerRuntime> runtime) {
+        this.self = self;
+        this.bridge = bridge;
+        this.runtime = runtime;
+    }
+
+    public WorkloadSnapshot snapshot() {
+        return snapshot;
+    }
+
+    /** Adds a listener for the changes from now on. */
+    public void addListener(WorkloadListener listener) {
+        listeners.add(listener);
+    }
+
+    /**
+     * The runtime's record of a local container. Blocks if the runtime has to be queried.
+     *
+     * @return empty if that is no container id, or none of the runtime's
+     * @throws IOException if the runtime does not respond
+     */
+    public Optional<RuntimeContainer> container(String id) throws IOException {
+        Optional<RuntimeContainer> known = snapshot.local(id).flatMap(Workload::container);
+        return known.isPresent() || runtime.isEmpty() || !Identity.isContainerId(id)
+                ? known
+                : runtime.get().container(id);
+    }
+
+    /**
+     * Reports an interface, or further addresses of one.
+     *
+     * @param name {@code namespace/name} for a pod; empty if unknown, or if the runtime knows it
+     */
+    public void attached(String id, String name, Interface added) {
+        inOrder(
+                id,
+                () -> {
+                    Optional<RuntimeContainer> container =
+                            name.isEmpty() ? containerIfReachable(id) : Optional.empty();
+                    update(id, one -> attach(one, name, container, added));
+                });
+    }
+
+    /** If the runtime does not respond, its next comparison supplies the name and the labels. */
+    private Optional<RuntimeContainer> containerIfReachable(String id) {
+        try {
+            return container(id);
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "{0} has no name and labels yet: {1}", id, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static Workload named(Workload one, String name, Optional<RuntimeContainer> container) {
+        int slash = name.indexOf('/');
+        if (name.isEmpty()) {
+            return container.map(one::with).orElse(one);
+        }
+        return one.called(
+                name.substring(0, Math.max(0, slash)), name.substring(slash + 1), Map.of());
+    }
+
+    private Workload attach(
+            Workload one, String name, Optional<RuntimeContainer> container, Interface added) {
+        if (added.source() == Source.DISCOVERED && isIdentified(added.port())) {
+            return one;
+        }
+        List<Interface> interfaces = new ArrayList<>(one.interfaces());
+        interfaces.removeIf(own -> own.port() == added.port() && own.source() != added.source());
+        interfaces.replaceAll(own -> own.port() == added.port() ? added.addedTo(own) : own);
+        if (interfaces.stream().noneMatch(own -> own.port() == added.port())) {
+            interfaces.add(added);
+        }
+        return named(one, name, container).with(interfaces);
+    }
+
+    private boolean isIdentified(int port) {
+        return snapshot.localInterfaces().stream()
+                .anyMatch(own -> own.port() == port && !own.isUnconfigured());
+    }
+
+    /** Reports that a workload has lost addresses. An interface goes with its last address. */
+    public void detached(String id, Collection<Cidr> addresses) {
+        UnaryOperator<Workload> detach =
+                one ->
+                        one.with(
+                                one.interfaces().stream()
+                                        .map(own -> own.without(addresses))
+                                        .filter(own -> !own.addresses().isEmpty())
+                                        .toList());
+        inOrder(id, () -> update(id, detach));
+    }
+
+    /**
+     * Reports that a container has ended. Its interfaces in Docker networks follow the runtime
+     * alone: if it still has one, it has only lost its other interfaces, or was started again.
+     */
+    public void ended(String id) {
+        inOrder(
+                id,
+                () -> {
+                    update(id, one -> without(one, own -> own.source() != Source.DOCKER_NETWORK));
+                    if (snapshot.local(id).isEmpty()) {
+                        publish(listener -> listener.containerEnded(id));
+                    }
+                });
+    }
+
+    /** Reports that a port no longer leads to a workload. */
+    public void portRemoved(int port) {
+        Predicate<Interface> isGone = own -> own.port() == port;
+        for (Workload known : snapshot.local()) {
+            if (known.interfaces().stream().anyMatch(isGone)) {
+                inOrder(known.id(), () -> update(known.id(), one -> without(one, isGone)));
+            }
+        }
+    }
+
+    /**
+     * Reconciles the registry with the ports of the bridge. Blocks.
+     *
+     * @throws weave.linux.LinuxException if the kernel refuses
+     */
+    public void scanPorts() {
+        scanner.scan(bridge, this);
+    }
+
+    /** Sets the pods that the API server lists. The collection must not change afterwards. */
+    public synchronized void setPods(Collection<weave.core.policy.Workload> pods) {
+        snapshot = snapshot.withPods(pods);
+    }
+
+    /**
+     * Reports the runtime's current record of a container.
+     *
+     * @param endpoints all its interfaces in Docker networks of our driver
+     */
+    void updated(RuntimeContainer container, List<Interface> endpoints) {
+        List<Integer> ports = endpoints.stream().map(Interface::port).toList();
+        UnaryOperator<Workload> replace =
+                one -> {
+                    List<Interface> interfaces = new ArrayList<>(one.interfaces());
+                    interfaces.removeIf(own ->
+                            own.source() == Source.DOCKER_NETWORK || ports.contains(own.port()));
+                    interfaces.addAll(endpoints);
+                    return one.isPod() ? one : one.with(container).with(interfaces);
+                };
+        inOrder(container.id(), () -> update(container.id(), replace));
+    }
+
+    /** Reports that the runtime has stopped a container, which disconnects it from its networks. */
+    void stopped(String id) {
+        Predicate<Interface> isEndpoint = own -> own.source() == Source.DOCKER_NETWORK;
+        inOrder(id, () -> update(id, one -> without(one, isEndpoint)));
+    }
+
+    void runtimeSynchronized() {
+        publish(WorkloadListener::runtimeSynchronized);
+    }
+
+    /** Sets what the peers announce; the first reader evaluates it. On the control loop. */
+    void setGossiped(Supplier<List<Workload>> workloads) {
+        synchronized (this) {
+            snapshot = snapshot.withGossiped(workloads);
+        }
+        publish(WorkloadListener::remoteChanged);
+    }
+
+    private static Workload without(Workload one, Predicate<Interface> unwanted) {
+        return one.with(one.interfaces().stream().filter(unwanted.negate()).toList());
+    }
+
+    /**
+     * Runs a report after the earlier ones about the same id. Listeners may block for seconds, so
+     * reports about different ids must not wait for each other.
+     */
+    private void inOrder(String id, Runnable report) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> earlier = reports.put(id, done);
+        try {
+            if (earlier != null) {
+                earlier.join();
+            }
+            report.run();
+        } finally {
+            reports.remove(id, done);
+            done.complete(null);
+        }
+    }
+
+    /** A workload exists as long as it has an interface. */
+    private void update(String id, UnaryOperator<Workload> change) {
+        WorkloadSnapshot before;
+        WorkloadSnapshot after;
+        List<String> changed = new ArrayList<>(List.of(id));
+        synchronized (this) {
+            before = snapshot;
+            Workload now = change.apply(before.local(id).orElseGet(() -> unattached(id)));
+            if (now.equals(before.local(id).orElse(null))
+                    || now.interfaces().isEmpty() && before.local(id).isEmpty()) {
+                return;
+            }
+            after = before.withLocal(now);
+            // In the same snapshot, so that a port is never without a workload.
+            List<Integer> ports = now.interfaces().stream().map(Interface::port).toList();
+            Predicate<Interface> isReplaced =
+                    own -> own.source() == Source.DISCOVERED && ports.contains(own.port());
+            for (Workload other : before.local()) {
+                if (!other.id().equals(id) && other.interfaces().stream().anyMatch(isReplaced)) {
+                    after = after.withLocal(without(other, isReplaced));
+                    changed.add(other.id());
+                }
+            }
+            snapshot = after;
+        }
+        for (String one : changed) {
+            Optional<Workload> current = after.local(one);
+            publish(listener -> listener.localChanged(before.local(one), current));
+        }
+    }
+
+    private Workload unattached(String id) {
+        return new Workload(id, Optional.of(self), "", "", Map.of(), List.of(), Optional.empty());
+    }
+
+    private void publish(Consumer<WorkloadListener> event) {
+        for (WorkloadListener listener : listeners) {
+            try {
+                event.accept(listener);
+            } catch (RuntimeException bug) {
+                LOG.log(Level.ERROR, "a listener of the workload registry failed", bug);
+            }
+        }
+    }
+}

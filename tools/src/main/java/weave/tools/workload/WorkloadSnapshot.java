@@ -1,0 +1,173 @@
+package weave.tools.workload;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import weave.gossip.ipam.Cidr;
+import weave.tools.workload.Workload.Interface;
+import weave.tools.workload.Workload.Source;
+
+/**
+ * All workloads at one moment. Immutable; no method blocks. Local workloads are indexed at once.
+ * Those of the whole mesh, which may be many, are merged by the first reader.
+ */
+public final class WorkloadSnapshot {
+    static final WorkloadSnapshot EMPTY =
+            new WorkloadSnapshot(new TreeMap<>(), List::of, List.of());
+
+    private final SortedMap<String, Workload> local;
+    private final Map<InetAddress, Workload> localByAddress = new HashMap<>();
+    private final Supplier<List<Workload>> gossiped;
+    private final Collection<weave.core.policy.Workload> pods;
+    private final Supplier<List<Workload>> all = new Lazy<>(this::merge);
+    private final Supplier<Map<InetAddress, Workload>> byAddress = new Lazy<>(() -> index(all()));
+
+    private WorkloadSnapshot(
+            SortedMap<String, Workload> local,
+            Supplier<List<Workload>> gossiped,
+            Collection<weave.core.policy.Workload> pods) {
+        this.local = local;
+        this.gossiped = gossiped;
+        this.pods = pods;
+        for (Workload one : local.values()) {
+            one.otherAddresses().forEach(address -> localByAddress.putIfAbsent(address, one));
+            one.addresses().forEach(cidr -> localByAddress.put(cidr.address(), one));
+        }
+    }
+
+    WorkloadSnapshot withLocal(Workload workload) {
+        SortedMap<String, Workload> changed = new TreeMap<>(local);
+        changed.compute(workload.id(), (_, _) -> workload.interfaces().isEmpty() ? null : workload);
+        return new WorkloadSnapshot(changed, gossiped, pods);
+    }
+
+    WorkloadSnapshot withGossiped(Supplier<List<Workload>> announced) {
+        return new WorkloadSnapshot(local, new Lazy<>(announced), pods);
+    }
+
+    WorkloadSnapshot withPods(Collection<weave.core.policy.Workload> ofCluster) {
+        return new WorkloadSnapshot(local, gossiped, ofCluster);
+    }
+
+    /** The workloads of this host, by id, without the API server's data. */
+    public List<Workload> local() {
+        return List.copyOf(local.values());
+    }
+
+    public Optional<Workload> local(String id) {
+        return Optional.ofNullable(local.get(id));
+    }
+
+    List<Interface> localInterfaces() {
+        return local.values().stream().flatMap(one -> one.interfaces().stream()).toList();
+    }
+
+    /** The workload behind a port; one of them if containers share a network namespace. */
+    public Optional<Workload> localByPort(int port) {
+        return local.values().stream()
+                .filter(one -> one.interfaces().stream().anyMatch(own -> own.port() == port))
+                .findFirst();
+    }
+
+    /** The local workload with this address, on the weave network or any other. */
+    public Optional<Workload> localByAddress(InetAddress address) {
+        return Optional.ofNullable(localByAddress.get(address));
+    }
+
+    /** The workloads of other hosts as they announce them: pods have no labels. */
+    public List<Workload> gossiped() {
+        return gossiped.get();
+    }
+
+    /** The workloads of all hosts, local ones first, with the API server's data. */
+    public List<Workload> all() {
+        return all.get();
+    }
+
+    /** The workload of any host with this address on the weave network; a local one first. */
+    public Optional<Workload> byAddress(InetAddress address) {
+        return Optional.ofNullable(byAddress.get().get(address));
+    }
+
+    /**
+     * Lists each pod once. A pod that Weave Net attached is announced without its name, and is
+     * recognised by its address.
+     */
+    private List<Workload> merge() {
+        List<Workload> ofCluster = pods.stream().map(WorkloadSnapshot::pod).toList();
+        Map<String, Workload> podsByName = new HashMap<>();
+        ofCluster.forEach(pod -> podsByName.put(pod.displayName(), pod));
+        Map<InetAddress, Workload> podsByAddress = index(ofCluster);
+        List<Workload> merged = new ArrayList<>(local.values());
+        merged.addAll(gossiped());
+        merged.replaceAll(one -> {
+            Optional<Workload> pod =
+                    one.isPod()
+                            ? Optional.ofNullable(podsByName.get(one.displayName()))
+                            : holder(podsByAddress, one);
+            return pod.map(it -> one.called(it.namespace(), it.name(), it.labels())).orElse(one);
+        });
+        Set<String> listed = new HashSet<>();
+        merged.forEach(one -> listed.add(one.displayName()));
+        ofCluster.stream().filter(pod -> !listed.contains(pod.displayName())).forEach(merged::add);
+        return List.copyOf(merged);
+    }
+
+    private static Optional<Workload> holder(Map<InetAddress, Workload> index, Workload one) {
+        return one.addresses().stream()
+                .flatMap(cidr -> Optional.ofNullable(index.get(cidr.address())).stream())
+                .findFirst();
+    }
+
+    private static Workload pod(weave.core.policy.Workload pod) {
+        List<Cidr> addresses =
+                pod.addresses().stream()
+                        .map(address -> Cidr.ofOne(Cidr.literal(address.toString())))
+                        .toList();
+        return new Workload(
+                pod.fullName(),
+                Optional.empty(),
+                pod.namespace(),
+                pod.name(),
+                pod.labels(),
+                List.of(new Interface(Source.KUBERNETES, 0, 0, addresses)),
+                Optional.empty());
+    }
+
+    private static Map<InetAddress, Workload> index(List<Workload> workloads) {
+        Map<InetAddress, Workload> index = new HashMap<>();
+        for (Workload one : workloads) {
+            one.addresses().forEach(cidr -> index.putIfAbsent(cidr.address(), one));
+        }
+        return index;
+    }
+
+    /** Computed on first use. Concurrent readers compute it twice rather than wait. */
+    private static final class Lazy<T> implements Supplier<T> {
+        private final Supplier<T> compute;
+        private volatile T value;
+
+        Lazy(Supplier<T> compute) {
+            this.compute = compute;
+        }
+
+        @Override
+        public T get() {
+            T known = value;
+            if (known == null) {
+                known = compute.get();
+                value = known;
+            }
+            return known;
+        }
+    }
+}
