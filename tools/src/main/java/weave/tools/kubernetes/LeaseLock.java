@@ -18,19 +18,16 @@ final class LeaseLock {
 
     private final SharedResource lease;
     private final String self;
-    private final Duration duration;
+
     private final LongSupplier clockNanos;
     private String observedVersion = "";
     private long observedNanos;
 
     LeaseLock(SharedResource lease, String self, LongSupplier clockNanos) {
-        this(lease, self, LEASE_DURATION, clockNanos);
-    }
 
-    LeaseLock(SharedResource lease, String self, Duration duration, LongSupplier clockNanos) {
         this.lease = lease;
         this.self = self;
-        this.duration = duration;
+
         this.clockNanos = clockNanos;
     }
 
@@ -46,7 +43,7 @@ final class LeaseLock {
         boolean isFree =
                 holder.isEmpty()
                         || holder.equals(self)
-                        || clockNanos.getAsLong() - observedNanos > duration.toNanos();
+                        || clockNanos.getAsLong() - observedNanos > LEASE_DURATION.toNanos();
         return isFree && lease.patch(holderPatch(version, self)).isPresent();
     }
 
@@ -64,7 +61,7 @@ final class LeaseLock {
         patch.putObject("metadata").put("resourceVersion", version);
         patch.putObject("spec")
                 .put("holderIdentity", holder)
-                .put("leaseDurationSeconds", Math.max(1, duration.toSeconds()))
+                .put("leaseDurationSeconds", LEASE_DURATION.toSeconds())
                 .put("acquireTime", time)
                 .put("renewTime", time);
         return patch;

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import weave.tools.kubernetes.PlayedApi;
-import weave.tools.kubernetes.PlayedCluster;
-import weave.tools.kubernetes.PlayedLists;
+import weave.tools.kubernetes.FakeApiServer;
+import weave.tools.kubernetes.FakeCluster;
+import weave.tools.kubernetes.FakePolicyObjects;
 
 /** A cluster that has hosts of a lab as its nodes, and has them enforce its network policies. */
 final class ClusterApi implements AutoCloseable {
@@ -20,19 +20,19 @@ final class ClusterApi implements AutoCloseable {
 
     private static final JsonMapper JSON = new JsonMapper();
 
-    private final PlayedCluster nodes = new PlayedCluster();
-    private final PlayedLists lists = new PlayedLists(nodes);
-    private final List<PlayedApi> servers = new ArrayList<>();
+    private final FakeCluster nodes = new FakeCluster();
+    private final FakePolicyObjects lists = new FakePolicyObjects(nodes);
+    private final List<FakeApiServer> servers = new ArrayList<>();
 
     /** What the API server keeps beside nodes. */
-    PlayedLists lists() {
+    FakePolicyObjects lists() {
         return lists;
     }
 
     /** Adds a host, which has its cables; returns the flags for its daemon. */
     String[] join(Host host, String... more) throws Exception {
         nodes.node(host.nickname(), host.address());
-        PlayedApi api = host.namespace().call(() -> PlayedApi.start(lists));
+        FakeApiServer api = host.namespace().call(() -> FakeApiServer.start(lists));
         servers.add(api);
         Path file = host.folder().resolve("kubeconfig");
         Files.writeString(file, api.kubeconfig());
@@ -91,7 +91,7 @@ final class ClusterApi implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (PlayedApi server : servers) {
+        for (FakeApiServer server : servers) {
             server.close();
         }
     }

@@ -15,28 +15,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
-import weave.tools.kubernetes.PlayedApi;
-import weave.tools.kubernetes.PlayedCluster;
-import weave.tools.kubernetes.Rights;
+import weave.tools.kubernetes.FakeApiServer;
+import weave.tools.kubernetes.FakeCluster;
+import weave.tools.kubernetes.ManifestPermissions;
 
 /** Hosts that are nodes of Kubernetes: the API server tells them of each other. */
 @Privileged
 class KubernetesIT {
     @RegisterExtension final Lab lab = new Lab();
 
-    private final PlayedCluster cluster = new PlayedCluster();
-    private final List<PlayedApi> servers = new ArrayList<>();
+    private final FakeCluster cluster = new FakeCluster();
+    private final List<FakeApiServer> servers = new ArrayList<>();
 
     @AfterEach
     void stopServers() throws IOException {
-        for (PlayedApi server : servers) {
+        for (FakeApiServer server : servers) {
             server.close();
         }
     }
 
     /** A server of the cluster that this host can ask, and how to find it. */
     private String serve(Host host) throws Exception {
-        PlayedApi api = host.namespace().call(() -> PlayedApi.start(cluster));
+        FakeApiServer api = host.namespace().call(() -> FakeApiServer.start(cluster));
         servers.add(api);
         Path file = host.folder().resolve("kubeconfig");
         Files.writeString(file, api.kubeconfig());
@@ -137,7 +137,7 @@ class KubernetesIT {
 
         cluster.node("one", one.address());
         cluster.node("two", two.address());
-        servers.add(one.namespace().call(() -> PlayedApi.start(port, cluster)));
+        servers.add(one.namespace().call(() -> FakeApiServer.start(port, cluster)));
         awaitQuorum(one, 2);
         two.start("--kubernetes", serve(two));
 
@@ -174,9 +174,9 @@ class KubernetesIT {
                 () ->
                         !one.get("/status/ipam").contains(three.peerName())
                                 && !two.get("/status/ipam").contains(three.peerName()));
-        Rights rights = Rights.in(Host.DIST.resolve("share/kubernetes/weave.yaml"));
-        for (PlayedApi server : servers) {
-            server.asked().forEach(each -> assertTrue(rights.allow(each), each.toString()));
+        ManifestPermissions rights = ManifestPermissions.in(Host.DIST.resolve("share/kubernetes/weave.yaml"));
+        for (FakeApiServer server : servers) {
+            server.requests().forEach(each -> assertTrue(rights.allow(each), each.toString()));
         }
         String heirs = String.join("\n", one.log()) + String.join("\n", two.log());
         assertEquals(2, heirs.split("node three is gone").length, heirs);

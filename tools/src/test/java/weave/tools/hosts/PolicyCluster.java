@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
-import weave.tools.kubernetes.PlayedLists.Kind;
+import weave.tools.kubernetes.FakePolicyObjects.Kind;
 import weave.tools.policy.PolicyCase;
 import weave.tools.policy.PolicyCase.End;
 import weave.tools.policy.PolicyCase.Probe;

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
-import weave.tools.kubernetes.PlayedLists.Kind;
+import weave.tools.kubernetes.FakePolicyObjects.Kind;
 
 /** Network policy while daemons are killed, started again, and replaced by others. */
 @Privileged

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
-import weave.tools.kubernetes.PlayedLists.Kind;
+import weave.tools.kubernetes.FakePolicyObjects.Kind;
 
 /** Pods that are isolated, and speak before they have a network. */
 @Privileged

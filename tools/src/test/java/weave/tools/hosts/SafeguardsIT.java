@@ -14,8 +14,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
-import weave.tools.kubernetes.PlayedApi;
-import weave.tools.kubernetes.PlayedCluster;
+import weave.tools.kubernetes.FakeApiServer;
+import weave.tools.kubernetes.FakeCluster;
 
 /** A node's daemon applies the safeguards that the cluster's installation began with. */
 @Privileged
@@ -25,9 +25,9 @@ class SafeguardsIT {
 
     @RegisterExtension final Lab lab = new Lab();
 
-    private final PlayedCluster cluster = new PlayedCluster();
+    private final FakeCluster cluster = new FakeCluster();
     private volatile boolean isApiDown;
-    private PlayedApi api;
+    private FakeApiServer api;
     private Host node;
     private Path kubeconfig;
 
@@ -35,15 +35,15 @@ class SafeguardsIT {
     void startApiServer() throws Exception {
         node = lab.host("one").with("NODE_NAME", "one");
         cluster.node("one", "192.0.2.1");
-        PlayedApi.Player player =
+        FakeApiServer.Handler player =
                 (request, answer) -> {
                     if (isApiDown) {
                         answer.whole(503, "unavailable");
                     } else {
-                        cluster.play(request, answer);
+                        cluster.handle(request, answer);
                     }
                 };
-        api = node.namespace().call(() -> PlayedApi.start(player));
+        api = node.namespace().call(() -> FakeApiServer.start(player));
         kubeconfig = Files.writeString(node.folder().resolve("kubeconfig"), api.kubeconfig());
     }
 

@@ -17,10 +17,7 @@ import weave.gossip.channel.Shortened;
 import weave.gossip.ipam.IpamMesh;
 import weave.gossip.testkit.VirtualLoop;
 
-/**
- * A mesh in which every peer is connected to every other, for what they tell each other of
- * addresses. Whoever dies is missed at once.
- */
+/** A simulated full mesh that carries IPAM gossip. A peer's death is noticed immediately. */
 final class AddressMesh {
     private static final long WAY_NANOS = 1_000_000;
     private static final double GOSSIP_SECONDS = 60;
@@ -44,17 +41,17 @@ final class AddressMesh {
         return random;
     }
 
-    /** How many peers there are. */
+    /** The number of peers. */
     int size() {
         return members.size();
     }
 
-    /** A peer from its start to its end. */
+    /** One run of a peer. */
     final class Member implements IpamMesh {
         private final PeerName name;
         private final Map<String, GossipChannel> channels = new HashMap<>();
 
-        /** Whether it has been told anything since it was last asked for this. */
+        /** Whether it has received gossip since this was last checked. */
         private boolean hasNews = true;
 
         private Member(PeerName name) {
@@ -66,7 +63,7 @@ final class AddressMesh {
             return new Sender(this, channel);
         }
 
-        /** Connects, which tells both sides what the other knows. */
+        /** Connects two peers, which exchange their full state. */
         void connect() {
             members.put(name, this);
             for (Member other : some(GREETED)) {
@@ -82,7 +79,7 @@ final class AddressMesh {
             return had;
         }
 
-        /** New neighbours are told the whole. */
+        /** New neighbours receive the full state. */
         private void greet(Member other) {
             channels.forEach((channel, own) ->
                     own.gossip()
@@ -165,7 +162,7 @@ final class AddressMesh {
         Optional<GossipData> take(GossipChannel channel, byte[] message) throws GossipException;
     }
 
-    /** In the form for peers that take deltas. */
+    /** Encoded for peers that accept deltas. */
     private void send(Member to, String channel, GossipData data, Reception reception) {
         boolean isShort = data instanceof Shortened;
         String name = isShort ? ((Shortened) data).deltasChannel() : channel;

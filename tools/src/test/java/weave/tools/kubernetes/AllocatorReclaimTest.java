@@ -36,34 +36,34 @@ class AllocatorReclaimTest {
         machine.start(new IpamInit(IpamInit.Mode.SEED, 0, List.of(one.name, two.name, three.name)));
     }
 
-    /** One finds out that three is away. */
+    /** Lets peer one notice that peer three is absent. */
     private AddressReclaim lose() throws Exception {
         three.die();
-        AddressReclaim heritage = one.heritage(Runnable::run);
-        assertFalse(heritage.isGone(three.name.toString()));
+        AddressReclaim reclaim = one.addressReclaim(Runnable::run);
+        assertFalse(reclaim.isGone(three.name.toString()));
         loop.runSeconds(ABSENCE_SECONDS);
-        assertTrue(heritage.isGone(three.name.toString()));
-        return heritage;
+        assertTrue(reclaim.isGone(three.name.toString()));
+        return reclaim;
     }
 
     @Test
-    void shouldTakeOverWhatAPeerThatIsGoneHad() throws Exception {
+    void shouldTakeOverAddressesWhenAPeerIsGone() throws Exception {
         long size = three.owned().stream().mapToLong(Cidr::size).sum();
-        AddressReclaim heritage = lose();
+        AddressReclaim reclaim = lose();
 
-        assertEquals(OptionalLong.of(size), heritage.takeOver(three.name.toString()));
+        assertEquals(OptionalLong.of(size), reclaim.takeOver(three.name.toString()));
     }
 
     @Test
-    void shouldLeaveWhatAPeerHasThatCameBackInTheMeantime() throws Exception {
-        AddressReclaim heritage = lose();
+    void shouldTakeOverNothingWhenThePeerHasReturned() throws Exception {
+        AddressReclaim reclaim = lose();
         start(three);
 
-        assertEquals(OptionalLong.empty(), heritage.takeOver(three.name.toString()));
+        assertEquals(OptionalLong.empty(), reclaim.takeOver(three.name.toString()));
     }
 
     @Test
-    void shouldHandOutNothingOfWhatAnHeirHasByNow() throws Exception {
+    void shouldNotAllocateFromRangesWhenTheyWereTakenOver() throws Exception {
         lose().takeOver(three.name.toString());
         loop.runSeconds(1);
         start(three);
@@ -78,7 +78,7 @@ class AllocatorReclaimTest {
     }
 
     @Test
-    void shouldBelieveItsDiskWhenNobodyIsThere() {
+    void shouldTrustSavedStateWhenNoPeerIsReachable() {
         List.of(one, two, three).forEach(SimulatedNode::die);
         start(three);
         CompletableFuture<Cidr> address =

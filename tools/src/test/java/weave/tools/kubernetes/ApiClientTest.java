@@ -29,9 +29,9 @@ class ApiClientTest {
     }
 
     @Test
-    void shouldReadWhatComesInChunksOrWhole() throws IOException {
-        try (PlayedApi api =
-                PlayedApi.start((request, answer) -> {
+    void shouldReadResponsesWhenChunkedOrNot() throws IOException {
+        try (FakeApiServer api =
+                FakeApiServer.start((request, answer) -> {
                     if (request.path().equals("/whole")) {
                         answer.whole(200, "{\"name\":\"é\"}");
                     } else {
@@ -42,15 +42,15 @@ class ApiClientTest {
 
             assertEquals("é", client.get("/whole", ApiClientTest::name));
             assertEquals("in chunks", client.get("/chunks", ApiClientTest::name));
-            assertEquals("Bearer secret", api.asked().getFirst().headers().get("authorization"));
+            assertEquals("Bearer secret", api.requests().getFirst().headers().get("authorization"));
         }
     }
 
     @Test
-    void shouldUnzipALongAnswer() throws IOException {
+    void shouldDecompressWhenTheResponseIsGzipped() throws IOException {
         String name = "é".repeat(200_000);
         String body = "{\"name\":\"" + name + "\"}";
-        PlayedApi.Player player =
+        FakeApiServer.Handler player =
                 (request, answer) -> {
                     if (request.headers().containsKey("accept-encoding")) {
                         answer.zipped(body);
@@ -58,22 +58,22 @@ class ApiClientTest {
                         answer.whole(200, body);
                     }
                 };
-        try (PlayedApi api = PlayedApi.start(player)) {
+        try (FakeApiServer api = FakeApiServer.start(player)) {
             ApiClient client = new ApiClient(api.access());
 
             assertEquals(name, client.get("/", ApiClientTest::name));
-            assertEquals("gzip", api.asked().getFirst().headers().get("accept-encoding"));
-            // What goes on for minutes has to be read as it comes.
+            assertEquals("gzip", api.requests().getFirst().headers().get("accept-encoding"));
+            // A streaming response must be parsed as it arrives.
             Duration patience = Duration.ofSeconds(10);
             assertEquals(name, client.watch("/", patience, patience, ApiClientTest::name));
-            assertEquals(null, api.asked().getLast().headers().get("accept-encoding"));
+            assertEquals(null, api.requests().getLast().headers().get("accept-encoding"));
         }
     }
 
     @Test
-    void shouldSendWhatChangesSomething() throws IOException {
-        try (PlayedApi api =
-                PlayedApi.start((_, answer) -> answer.whole(201, "{\"name\":\"x\"}"))) {
+    void shouldSendARequestBody() throws IOException {
+        try (FakeApiServer api =
+                FakeApiServer.start((_, answer) -> answer.whole(201, "{\"name\":\"x\"}"))) {
             String made =
                     new ApiClient(api.access())
                             .send(
@@ -84,7 +84,7 @@ class ApiClientTest {
                                     ApiClientTest::name);
 
             assertEquals("x", made);
-            PlayedApi.Asked asked = api.asked().getFirst();
+            FakeApiServer.Request asked = api.requests().getFirst();
             assertEquals(
                     "POST /y {\"é\":1}", asked.method() + " " + asked.path() + " " + asked.body());
             assertEquals("application/json", asked.headers().get("content-type"));
@@ -94,7 +94,7 @@ class ApiClientTest {
     @Test
     void shouldUseTheTokenThatTheFileHasNow(@TempDir Path folder) throws IOException {
         Path token = folder.resolve("token");
-        try (PlayedApi api = PlayedApi.start((_, answer) -> answer.whole(200, "{}"))) {
+        try (FakeApiServer api = FakeApiServer.start((_, answer) -> answer.whole(200, "{}"))) {
             ApiClient client = new ApiClient(api.access(CredentialSource.ofFile(token)));
             for (String each : List.of("first", "second\n")) {
                 Files.writeString(token, each);
@@ -102,14 +102,14 @@ class ApiClientTest {
             }
             assertEquals(
                     List.of("Bearer first", "Bearer second"),
-                    api.asked().stream().map(a -> a.headers().get("authorization")).toList());
+                    api.requests().stream().map(a -> a.headers().get("authorization")).toList());
         }
     }
 
     @Test
-    void shouldSayInALineWhyItWasRefused() throws IOException {
-        try (PlayedApi api =
-                PlayedApi.start((request, answer) -> {
+    void shouldReportOneLineWhenTheStatusIsAnError() throws IOException {
+        try (FakeApiServer api =
+                FakeApiServer.start((request, answer) -> {
                     boolean isOurs = request.path().equals("/status");
                     answer.whole(
                             isOurs ? 403 : 502,
@@ -132,9 +132,9 @@ class ApiClientTest {
     }
 
     @Test
-    void shouldGiveUpOnAServerThatFallsSilent() throws IOException {
-        try (PlayedApi api =
-                PlayedApi.start((_, answer) -> {
+    void shouldTimeOutWhenTheServerIsIdle() throws IOException {
+        try (FakeApiServer api =
+                FakeApiServer.start((_, answer) -> {
                     answer.begin().chunk("{\"name\":");
                     sleep(SHORT.multipliedBy(20));
                 })) {
@@ -148,9 +148,9 @@ class ApiClientTest {
     }
 
     @Test
-    void shouldGiveUpOnAServerThatNeverComesToAnEnd() throws IOException {
-        try (PlayedApi api =
-                PlayedApi.start((_, answer) -> {
+    void shouldTimeOutWhenTheResponseNeverEnds() throws IOException {
+        try (FakeApiServer api =
+                FakeApiServer.start((_, answer) -> {
                     for (answer.begin(); ; sleep(SHORT.dividedBy(10))) {
                         answer.chunk(" ");
                     }
@@ -164,7 +164,7 @@ class ApiClientTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNoProperAnswer() throws IOException {
+    void shouldFailWhenTheResponseIsMalformed() throws IOException {
         List<String> answers =
                 List.of(
                         "SSH-2.0-x\r\n",
@@ -177,7 +177,7 @@ class ApiClientTest {
                         "HTTP/1.1 200 OK\r\n\r\n{\"a\":" + "[".repeat(1000),
                         "HTTP/1.1 200 OK\r\n\r\n<html>");
         for (String each : answers) {
-            try (PlayedApi api = PlayedApi.start((_, answer) -> answer.raw(each))) {
+            try (FakeApiServer api = FakeApiServer.start((_, answer) -> answer.raw(each))) {
                 IOException refused =
                         assertThrows(
                                 IOException.class,
@@ -189,8 +189,8 @@ class ApiClientTest {
     }
 
     @Test
-    void shouldBelieveOnlyTheClustersAuthorities() throws IOException {
-        try (PlayedApi api = PlayedApi.start((_, answer) -> answer.whole(200, "{}"))) {
+    void shouldTrustOnlyTheClustersCertificateAuthorities() throws IOException {
+        try (FakeApiServer api = FakeApiServer.start((_, answer) -> answer.whole(200, "{}"))) {
             ApiServerConfig right = api.access();
             ApiServerConfig wrong =
                     new ApiServerConfig(
@@ -208,12 +208,12 @@ class ApiClientTest {
             assertTrue(
                     refused.getMessage().startsWith("TLS handshake failed with the API server at "),
                     refused.getMessage());
-            assertEquals(List.of(), api.asked());
+            assertEquals(List.of(), api.requests());
         }
     }
 
     @Test
-    void shouldFindTheServerAsPodsAreToldIt(@TempDir Path account) throws IOException {
+    void shouldUseTheInClusterConfiguration(@TempDir Path account) throws IOException {
         Map<String, String> environment =
                 Map.of("KUBERNETES_SERVICE_HOST", "fd00::1", "KUBERNETES_SERVICE_PORT", "6443");
 
@@ -229,9 +229,9 @@ class ApiClientTest {
 
     @Test
     void shouldReadKeysInBothForms() throws Exception {
-        byte[] usual = PlayedApi.ownCertificate().key();
+        byte[] usual = FakeApiServer.ownCertificate().key();
         byte[] expected = PrivateKeys.parse(usual).getEncoded();
-        // PKCS #8 of an RSA key is its PKCS #1 after 26 bytes.
+        // An RSA key in PKCS #8 is a 26-byte header followed by its PKCS #1 form.
         byte[] inner = Arrays.copyOfRange(expected, 26, expected.length);
 
         assertArrayEquals(

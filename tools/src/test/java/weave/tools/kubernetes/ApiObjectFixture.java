@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** An object as the API server of Kubernetes 1.34 has written it, with changes. */
+/** An object captured from a Kubernetes 1.34 API server, which a test can modify. */
 record ApiObjectFixture(ObjectNode json) {
     private static final JsonMapper JSON = new JsonMapper();
     private static final JsonNode WRITTEN = written();
@@ -25,7 +25,7 @@ record ApiObjectFixture(ObjectNode json) {
                 .with("/metadata/name", '"' + name + '"');
     }
 
-    /** A running pod of the namespace {@code shop}. */
+    /** A running pod in the namespace {@code shop}. */
     static ApiObjectFixture pod(String name, String address) {
         return of("pod", name)
                 .with("/status/podIP", '"' + address + '"')
@@ -37,22 +37,22 @@ record ApiObjectFixture(ObjectNode json) {
                 .with("/metadata/labels", "{\"kubernetes.io/metadata.name\":\"" + name + "\"}");
     }
 
-    /** A policy of the namespace {@code shop}. */
+    /** A policy in the namespace {@code shop}. */
     static ApiObjectFixture policy(String name, String spec) {
         return of("networkpolicy", name).with("/spec", spec);
     }
 
-    /** A service of the namespace {@code shop}, with the ports {@code www} and {@code dns}. */
+    /** A service in the namespace {@code shop}, with the ports {@code www} and {@code dns}. */
     static ApiObjectFixture service(String name) {
         return of("service", name);
     }
 
-    /** The slice of the service {@code web} in which one pod answers. */
+    /** The EndpointSlice of the service {@code web}, with one backend pod. */
     static ApiObjectFixture slice(String name) {
         return of("endpointslice", name);
     }
 
-    /** The same with another field. */
+    /** The object with one field set. */
     ApiObjectFixture with(String place, String value) {
         int last = place.lastIndexOf('/');
         ObjectNode changed = json.deepCopy();

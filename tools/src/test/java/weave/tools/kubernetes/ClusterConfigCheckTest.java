@@ -11,22 +11,23 @@ import weave.gossip.ipam.Cidr;
 import weave.tools.daemon.findings.Finding;
 
 class ClusterConfigCheckTest {
-    private static List<Finding> look(PlayedApi.Player cluster, String range) throws IOException {
-        try (PlayedApi api = PlayedApi.start(cluster)) {
+    private static List<Finding> look(FakeApiServer.Handler cluster, String range)
+            throws IOException {
+        try (FakeApiServer api = FakeApiServer.start(cluster)) {
             return new ClusterConfigCheck(new ApiClient(api.access()), Cidr.parseIpv4(range), false)
                     .run();
         }
     }
 
     @Test
-    void shouldFindNothingWhereThereIsNothingOrWeMayNotLook() throws IOException {
-        assertEquals(List.of(), look(new PlayedCluster(), "10.32.0.0/12"));
+    void shouldFindNothingWhenObjectsAreMissingOrForbidden() throws IOException {
+        assertEquals(List.of(), look(new FakeCluster(), "10.32.0.0/12"));
         assertEquals(List.of(), look((_, answer) -> answer.whole(403, "{}"), "10.32.0.0/12"));
     }
 
     @Test
-    void shouldCountPoliciesByOneOfThem() throws IOException {
-        PlayedCluster cluster = new PlayedCluster();
+    void shouldCountPoliciesWithoutListingThemAll() throws IOException {
+        FakeCluster cluster = new FakeCluster();
         cluster.put(
                 "/apis/networking.k8s.io/v1/networkpolicies",
                 "{\"metadata\":{\"remainingItemCount\":41},\"items\":[{}]}");
@@ -43,9 +44,9 @@ class ClusterConfigCheckTest {
 
     @Test
     void shouldSayNothingOfPoliciesWhenTheyAreEnforced() throws IOException {
-        PlayedCluster cluster = new PlayedCluster();
+        FakeCluster cluster = new FakeCluster();
         cluster.put("/apis/networking.k8s.io/v1/networkpolicies", "{\"items\":[{}]}");
-        try (PlayedApi api = PlayedApi.start(cluster)) {
+        try (FakeApiServer api = FakeApiServer.start(cluster)) {
             Cidr range = Cidr.parseIpv4("10.32.0.0/12");
             assertEquals(
                     List.of(),
@@ -63,7 +64,7 @@ class ClusterConfigCheckTest {
     })
     void shouldCompareRangesWithThoseOfKubeadm(String pods, String services, String reason)
             throws IOException {
-        PlayedCluster cluster = new PlayedCluster();
+        FakeCluster cluster = new FakeCluster();
         String networking = "podSubnet: " + pods + "\\n  serviceSubnet: " + services;
         cluster.put(
                 "/api/v1/namespaces/kube-system/configmaps/kubeadm-config",

@@ -45,10 +45,10 @@ class ClusterPoliciesTest {
     private final PolicyApiFixture stage =
             new PolicyApiFixture().with(NAMESPACES, namespace("shop"));
 
-    /** When it was told of changes. */
+    /** The times of the change notifications. */
     private final Queue<Long> changes = new ConcurrentLinkedQueue<>();
 
-    private ClusterPolicies follow(PlayedApi api) throws IOException {
+    private ClusterPolicies follow(FakeApiServer api) throws IOException {
         ClusterPolicies policies = new ClusterPolicies(new ApiClient(api.access()), TIMES);
         policies.begin(() -> changes.add(System.nanoTime()));
         return policies;
@@ -88,7 +88,7 @@ class ClusterPoliciesTest {
                 pod("done", "10.32.0.1").with("/status/phase", "\"Succeeded\""),
                 pod("next", "10.32.0.3").with("/status", "{\"phase\":\"Pending\"}"));
         stage.with(POLICIES, policy("closed", CLOSED));
-        try (PlayedApi api = PlayedApi.start(stage);
+        try (FakeApiServer api = FakeApiServer.start(stage);
                 ClusterPolicies source = follow(api)) {
             untilTold();
             until(() -> source.trouble().isEmpty());
@@ -112,11 +112,11 @@ class ClusterPoliciesTest {
     }
 
     @Test
-    void shouldLeaveOutPortsOfContainersThatRunBeforeTheOthers() throws Exception {
+    void shouldIgnorePortsOfInitContainers() throws Exception {
         ApiObjectFixture pod = pod("web-1", "10.32.0.1");
         String once = pod.json().at("/spec/initContainers").toString().replace("Always", "Never");
         stage.with(PODS, pod.with("/spec/initContainers", once));
-        try (PlayedApi api = PlayedApi.start(stage);
+        try (FakeApiServer api = FakeApiServer.start(stage);
                 ClusterPolicies source = follow(api)) {
             untilTold();
             assertEquals(
@@ -130,19 +130,19 @@ class ClusterPoliciesTest {
     @Test
     void shouldFollowChangesOfEachKind() throws Exception {
         stage.with(PODS, pod("web-1", "10.32.0.1")).with(POLICIES, policy("closed", CLOSED));
-        try (PlayedApi api = PlayedApi.start(stage);
+        try (FakeApiServer api = FakeApiServer.start(stage);
                 ClusterPolicies source = follow(api)) {
             untilTold();
             PolicySource.Snapshot before = source.snapshot();
-            stage.tell(PODS, "MODIFIED", pod("web-1", "10.32.0.5"));
+            stage.sendEvent(PODS, "MODIFIED", pod("web-1", "10.32.0.5"));
             until(() -> pods(source).get("web-1").addresses().contains(address("10.32.0.5")));
-            // An ended pod may change once more before the server has it leave the selection.
-            stage.tell(
+            // A terminated pod may be modified once more before it leaves the field selector.
+            stage.sendEvent(
                     PODS,
                     "MODIFIED",
                     pod("web-1", "10.32.0.5").with("/status/phase", "\"Failed\""));
             until(() -> pods(source).isEmpty());
-            stage.tell(
+            stage.sendEvent(
                     NAMESPACES,
                     "MODIFIED",
                     namespace("shop").with("/metadata/labels", "{\"team\":\"a\"}"));
@@ -150,7 +150,7 @@ class ClusterPoliciesTest {
             assertEquals(
                     "shop",
                     source.snapshot().namespaces().get("shop").get("kubernetes.io/metadata.name"));
-            stage.tell(POLICIES, "DELETED", policy("closed", CLOSED));
+            stage.sendEvent(POLICIES, "DELETED", policy("closed", CLOSED));
             until(() -> policies(source).isEmpty());
             assertEquals(1, before.workloads().size());
             assertEquals(1, before.policies().size());
@@ -158,12 +158,12 @@ class ClusterPoliciesTest {
     }
 
     @Test
-    void shouldTellManyChangesTogether() throws Exception {
-        try (PlayedApi api = PlayedApi.start(stage);
+    void shouldCoalesceChanges() throws Exception {
+        try (FakeApiServer api = FakeApiServer.start(stage);
                 ClusterPolicies source = follow(api)) {
             untilTold();
             for (int i = 0; i < 300; i++) {
-                stage.tell(PODS, "ADDED", pod("web-" + i, "10.32.1." + i % 250));
+                stage.sendEvent(PODS, "ADDED", pod("web-" + i, "10.32.1." + i % 250));
             }
             until(() -> source.snapshot().workloads().size() == 300);
             until(() -> !changes.isEmpty());
@@ -175,7 +175,7 @@ class ClusterPoliciesTest {
     }
 
     @Test
-    void shouldIsolateWhomAPolicyMeansThatIsNotUnderstood() throws Exception {
+    void shouldIsolateSelectedPodsWhenAPolicyCannotBeParsed() throws Exception {
         String strange =
                 """
                 {"podSelector":{"matchLabels":{"app":"web"}},"policyTypes":["Ingress"],
@@ -187,7 +187,7 @@ class ClusterPoliciesTest {
                 policy("strange", strange),
                 policy("who", strange.replace("matchLabels", "matchAnnotations")),
                 policy("way", strange.replace("Ingress\"]", "Ingress\",\"Transit\"]")));
-        try (PlayedApi api = PlayedApi.start(stage);
+        try (FakeApiServer api = FakeApiServer.start(stage);
                 ClusterPolicies source = follow(api)) {
             untilTold();
             assertEquals(Set.of("closed", "strange", "who", "way"), policies(source).keySet());
@@ -199,7 +199,7 @@ class ClusterPoliciesTest {
             assertEquals(Set.of(Direction.values()), policies(source).get("way").directions());
             until(() -> source.trouble().orElse("").contains("shop/strange"));
             assertTrue(source.trouble().get().endsWith("(and 2 more)"), source.trouble().get());
-            stage.tell(POLICIES, "MODIFIED", policy("strange", CLOSED));
+            stage.sendEvent(POLICIES, "MODIFIED", policy("strange", CLOSED));
             until(() -> !source.trouble().orElse("").contains("shop/strange"));
         }
     }
@@ -207,26 +207,26 @@ class ClusterPoliciesTest {
     @Test
     void shouldKnowAPodByItsNameWhenItStarts() throws Exception {
         stage.with(PODS, pod("web-1", "10.32.0.3").with("/status", "{\"phase\":\"Pending\"}"));
-        PlayedApi.Player player =
+        FakeApiServer.Handler player =
                 (request, answer) -> {
                     if (request.path().equals("/api/v1/namespaces/shop/pods/web-2")) {
                         answer.whole(200, pod("web-2", "10.32.0.4").toString());
                     } else if (request.path().endsWith("/slow")) {
                         ApiClientTest.sleep(Duration.ofSeconds(30));
                     } else {
-                        stage.play(request, answer);
+                        stage.handle(request, answer);
                     }
                 };
-        try (PlayedApi api = PlayedApi.start(player);
+        try (FakeApiServer api = FakeApiServer.start(player);
                 ClusterPolicies source = follow(api)) {
             untilTold();
-            int asked = api.asked().size();
+            int asked = api.requests().size();
             Workload web = source.identify(tenant("shop/web-1")).orElseThrow();
             assertEquals("web", web.labels().get("app"));
             assertEquals(List.of(address("10.32.0.77")), web.addresses());
             assertEquals(Optional.empty(), source.identify(tenant("")));
             assertEquals(Optional.empty(), source.identify(tenant("shop/../nodes/n1")));
-            assertEquals(asked, api.asked().size(), "the server was asked in vain");
+            assertEquals(asked, api.requests().size(), "the server was asked in vain");
             web = source.identify(tenant("shop/web-2")).orElseThrow();
             assertEquals("shop/web-2", web.fullName());
             assertEquals(List.of(address("10.32.0.77")), web.addresses());
@@ -234,34 +234,34 @@ class ClusterPoliciesTest {
             long began = System.nanoTime();
             assertEquals(Optional.empty(), source.identify(tenant("shop/slow")));
             assertTrue(System.nanoTime() - began < 10_000_000_000L, "waited for ever");
-            asked = api.asked().size();
+            asked = api.requests().size();
             assertEquals(Optional.empty(), source.identify(tenant("shop/web-2")));
-            assertEquals(asked, api.asked().size(), "each pod waits for a server that is away");
+            assertEquals(asked, api.requests().size(), "each pod waits for a server that is away");
         }
     }
 
     @Test
-    void shouldListInPagesAndAsAWholeWhenTheServerHasForgottenThem() throws Exception {
+    void shouldListUnpagedWhenTheContinueTokenExpires() throws Exception {
         for (int i = 0; i < 1200; i++) {
             stage.with(PODS, pod("web-" + i, "10.32." + i / 250 + "." + i % 250));
         }
         for (boolean isForgotten : List.of(false, true)) {
-            PlayedApi.Player player =
+            FakeApiServer.Handler player =
                     (request, answer) -> {
                         if (isForgotten && request.path().contains("continue=%3D1000")) {
                             answer.whole(
                                     410, "{\"message\":\"the continue parameter is too old\"}");
                         } else {
-                            stage.play(request, answer);
+                            stage.handle(request, answer);
                         }
                     };
             changes.clear();
-            try (PlayedApi api = PlayedApi.start(player);
+            try (FakeApiServer api = FakeApiServer.start(player);
                     ClusterPolicies source = follow(api)) {
                 untilTold();
                 assertEquals(1200, source.snapshot().workloads().size());
                 long pages =
-                        api.asked().stream()
+                        api.requests().stream()
                                 .filter(request -> request.place().equals(PODS))
                                 .filter(request -> request.path().contains("limit=500"))
                                 .count();
@@ -272,15 +272,15 @@ class ClusterPoliciesTest {
 
     @Test
     void shouldSayWhyNothingIsKnownWhenAListIsRefused() throws Exception {
-        PlayedApi.Player player =
+        FakeApiServer.Handler player =
                 (request, answer) -> {
                     if (request.place().equals(POLICIES)) {
                         answer.whole(403, "{\"message\":\"networkpolicies is forbidden\"}");
                     } else {
-                        stage.play(request, answer);
+                        stage.handle(request, answer);
                     }
                 };
-        try (PlayedApi api = PlayedApi.start(player);
+        try (FakeApiServer api = FakeApiServer.start(player);
                 ClusterPolicies source = follow(api)) {
             until(() -> source.trouble().orElse("").contains("networkpolicies is forbidden"));
             assertSame(PolicySource.Snapshot.EMPTY, source.snapshot());
@@ -289,17 +289,19 @@ class ClusterPoliciesTest {
     }
 
     @Test
-    void shouldAskForNothingThatTheAddOnHasNoRightTo() throws Exception {
-        Rights rights = Rights.in(Path.of("src/main/dist/share/kubernetes/weave.yaml"));
-        try (PlayedApi api = PlayedApi.start(stage);
+    void shouldRequestOnlyWhatTheManifestPermits() throws Exception {
+        ManifestPermissions rights =
+                ManifestPermissions.in(Path.of("src/main/dist/share/kubernetes/weave.yaml"));
+        try (FakeApiServer api = FakeApiServer.start(stage);
                 ClusterPolicies source = follow(api)) {
             untilTold();
             source.identify(tenant("shop/nobody"));
-            until(() -> api.asked().stream().filter(PlayedApi.Asked::isWatch).count() == 5);
-            for (PlayedApi.Asked request : api.asked()) {
+            until(() ->
+                    api.requests().stream().filter(FakeApiServer.Request::isWatch).count() == 5);
+            for (FakeApiServer.Request request : api.requests()) {
                 assertTrue(rights.allow(request), request.path());
             }
-            assertFalse(api.asked().isEmpty());
+            assertFalse(api.requests().isEmpty());
         }
     }
 }

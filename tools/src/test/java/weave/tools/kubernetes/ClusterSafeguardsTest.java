@@ -25,18 +25,18 @@ class ClusterSafeguardsTest {
 
     @TempDir private Path folder;
 
-    private volatile PlayedCluster cluster = new PlayedCluster();
+    private volatile FakeCluster cluster = new FakeCluster();
     private volatile boolean isDown;
-    private PlayedApi api;
+    private FakeApiServer api;
 
     @BeforeEach
     void startServer() throws IOException {
         api =
-                PlayedApi.start((request, answer) -> {
+                FakeApiServer.start((request, answer) -> {
                     if (isDown) {
                         answer.whole(503, "unavailable");
                     } else {
-                        cluster.play(request, answer);
+                        cluster.handle(request, answer);
                     }
                 });
     }
@@ -121,7 +121,7 @@ class ClusterSafeguardsTest {
     @Test
     void shouldRestoreTheRecordWhenTheConfigMapWasDeleted() throws Exception {
         start("one", false);
-        cluster = new PlayedCluster();
+        cluster = new FakeCluster();
         assertEquals(ALL, start("one", true));
         assertEquals(ALL, start("two", true));
 

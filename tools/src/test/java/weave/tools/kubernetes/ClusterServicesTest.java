@@ -38,7 +38,7 @@ class ClusterServicesTest {
     }
 
     @Test
-    void shouldKnowWhoAnswersForEachAddressAndPort() throws Exception {
+    void shouldKnowTheBackendsOfEachAddressAndPort() throws Exception {
         String endpoints =
                 """
                 [{"addresses":["10.32.0.1"],"conditions":{"ready":true}},
@@ -63,7 +63,7 @@ class ClusterServicesTest {
                 SLICES,
                 slice("web-1").with("/endpoints", endpoints),
                 slice("web-2").with("/endpoints", "[{\"addresses\":[\"fd32::1\"]}]"));
-        try (PlayedApi api = PlayedApi.start(stage);
+        try (FakeApiServer api = FakeApiServer.start(stage);
                 ClusterPolicies source = new ClusterPolicies(new ApiClient(api.access()))) {
             source.begin(() -> {});
             until(source::isReady);
@@ -80,10 +80,11 @@ class ClusterServicesTest {
                             "fd96::7 TCP/80", Set.of("fd32::1:8080"),
                             "fd96::7 UDP/53", Set.of("fd32::1:53")),
                     read(source));
-            stage.tell(SLICES, "DELETED", slice("web-2"));
+            stage.sendEvent(SLICES, "DELETED", slice("web-2"));
             until(() -> read(source).get("fd96::7 TCP/80").isEmpty());
-            Rights rights = Rights.in(Path.of("src/main/dist/share/kubernetes/weave.yaml"));
-            for (PlayedApi.Asked request : api.asked()) {
+            ManifestPermissions rights =
+                    ManifestPermissions.in(Path.of("src/main/dist/share/kubernetes/weave.yaml"));
+            for (FakeApiServer.Request request : api.requests()) {
                 assertTrue(rights.allow(request), request.path());
             }
         }

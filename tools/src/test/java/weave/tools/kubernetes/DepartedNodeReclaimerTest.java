@@ -31,15 +31,15 @@ class DepartedNodeReclaimerTest {
     private static final String LEASE =
             "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/weave-net";
 
-    private final PlayedCluster cluster = new PlayedCluster();
+    private final FakeCluster cluster = new FakeCluster();
     private final Map<String, ClusterNode> nodes = new TreeMap<>();
     private final Set<String> present = ConcurrentHashMap.newKeySet();
     private final List<String> inherited = new CopyOnWriteArrayList<>();
-    private PlayedApi api;
+    private FakeApiServer api;
 
     @BeforeEach
     void start() throws IOException {
-        api = PlayedApi.start(cluster);
+        api = FakeApiServer.start(cluster);
     }
 
     @AfterEach
@@ -51,13 +51,13 @@ class DepartedNodeReclaimerTest {
         return "02:00:00:00:00:0" + number;
     }
 
-    /** The peer on a node; both are there from now on. */
+    /** Adds a node and a running peer on it. */
     private DepartedNodeReclaimer at(int number, Duration patience) throws Exception {
         String name = "n" + number;
         cluster.node(name, "10.0.0." + number);
         nodes.put(name, new ClusterNode(name, List.of(), Optional.empty(), true));
         present.add(peer(number));
-        AddressReclaim heritage =
+        AddressReclaim addresses =
                 new AddressReclaim() {
                     @Override
                     public boolean isGone(String peer) {
@@ -72,7 +72,7 @@ class DepartedNodeReclaimerTest {
                 };
         DepartedNodeReclaimer reclaimer =
                 new DepartedNodeReclaimer(
-                        new ApiClient(api.access()), peer(number), heritage, patience);
+                        new ApiClient(api.access()), peer(number), addresses, patience);
         reclaimer.register(name);
         return reclaimer;
     }
@@ -88,7 +88,7 @@ class DepartedNodeReclaimerTest {
     }
 
     @Test
-    void shouldHaveOnlyOneOfFiveInheritFromEachNodeThatIsGone() throws Exception {
+    void shouldReclaimEachNodeOnceWhenFivePeersCompete() throws Exception {
         List<DepartedNodeReclaimer> left = new ArrayList<>();
         for (int i = 1; i <= 7; i++) {
             left.add(at(i, Duration.ZERO));
@@ -120,7 +120,7 @@ class DepartedNodeReclaimerTest {
     }
 
     @Test
-    void shouldLeaveWhatAPeerThatIsStillThereHas() throws Exception {
+    void shouldNotReclaimWhenThePeerIsStillConnected() throws Exception {
         DepartedNodeReclaimer one = at(1, Duration.ZERO);
         at(2, Duration.ZERO);
         lose(2);
@@ -134,7 +134,7 @@ class DepartedNodeReclaimerTest {
     }
 
     @Test
-    void shouldBelieveTheServerRatherThanAnOldList() throws Exception {
+    void shouldNotReclaimWhenTheNodeListIsStale() throws Exception {
         DepartedNodeReclaimer one = at(1, Duration.ZERO);
         at(2, Duration.ZERO);
         nodes.remove("n2");
@@ -145,7 +145,7 @@ class DepartedNodeReclaimerTest {
     }
 
     @Test
-    void shouldLeaveItToAnHeirThatIsStillListed() throws Exception {
+    void shouldNotReclaimWhenAListedPeerHasTheClaim() throws Exception {
         DepartedNodeReclaimer one = at(1, Duration.ZERO);
         DepartedNodeReclaimer two = at(2, Duration.ZERO);
         at(3, Duration.ZERO);
@@ -162,7 +162,7 @@ class DepartedNodeReclaimerTest {
     }
 
     @Test
-    void shouldInheritFromAnHeirThatIsGoneToo() throws Exception {
+    void shouldReclaimWhenTheClaimantIsGoneToo() throws Exception {
         DepartedNodeReclaimer one = at(1, Duration.ZERO);
         at(2, Duration.ZERO);
         at(3, Duration.ZERO);
@@ -181,7 +181,7 @@ class DepartedNodeReclaimerTest {
     }
 
     @Test
-    void shouldInheritFromNodesThatStayAwayOnlyIfTold() throws Exception {
+    void shouldReclaimUnreadyNodesOnlyWhenConfigured() throws Exception {
         DepartedNodeReclaimer patient = at(1, Duration.ZERO);
         DepartedNodeReclaimer strict = at(2, Duration.ofHours(1));
         at(3, Duration.ZERO);
@@ -199,7 +199,7 @@ class DepartedNodeReclaimerTest {
     }
 
     @Test
-    void shouldInheritFromTheFormerPeerOfItsOwnNode() throws Exception {
+    void shouldReclaimTheFormerPeerOfItsOwnNode() throws Exception {
         at(2, Duration.ZERO);
         DepartedNodeReclaimer one = at(1, Duration.ZERO);
         SharedResource book = SharedResource.configMap(new ApiClient(api.access()));
@@ -212,14 +212,15 @@ class DepartedNodeReclaimerTest {
     }
 
     @Test
-    void shouldTakeTheTurnOfWhoeverDiedWithIt() throws Exception {
+    void shouldTakeOverTheLeaseWhenItsHolderHasDied() throws Exception {
         SharedResource lease = SharedResource.lease(new ApiClient(api.access()));
-        LeaseLock dead = new LeaseLock(lease, "dead", Duration.ofMillis(100), System::nanoTime);
-        LeaseLock next = new LeaseLock(lease, "next", Duration.ofMillis(100), System::nanoTime);
+        long[] nanos = {0};
+        LeaseLock dead = new LeaseLock(lease, "dead", () -> nanos[0]);
+        LeaseLock next = new LeaseLock(lease, "next", () -> nanos[0]);
         assertTrue(dead.tryAcquire());
 
         assertFalse(next.tryAcquire());
-        Thread.sleep(150);
+        nanos[0] += Duration.ofSeconds(61).toNanos();
         assertTrue(next.tryAcquire());
         dead.release();
         JsonNode held = cluster.object(LEASE);

@@ -16,18 +16,18 @@ import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.FindingReport;
 
 class FindingEventPublisherTest {
-    private final PlayedCluster cluster = new PlayedCluster();
+    private final FakeCluster cluster = new FakeCluster();
     private volatile boolean isRefused;
-    private PlayedApi api;
+    private FakeApiServer api;
 
     @BeforeEach
     void start() throws IOException {
         api =
-                PlayedApi.start((request, answer) -> {
+                FakeApiServer.start((request, answer) -> {
                     if (isRefused) {
                         answer.whole(403, "{}");
                     } else {
-                        cluster.play(request, answer);
+                        cluster.handle(request, answer);
                     }
                 });
     }
@@ -65,7 +65,7 @@ class FindingEventPublisherTest {
                     "n1", List.of(finding("cni", "ServiceTrouble", "cni", text)), at(second));
         }
         assertEquals(List.of("cni: try 3: fix it"), messages());
-        assertEquals(1, api.asked().size());
+        assertEquals(1, api.requests().size());
     }
 
     @Test
@@ -105,7 +105,7 @@ class FindingEventPublisherTest {
         assertEquals(
                 List.of("denied: fix it", "denied: fix it", "open: fix it"),
                 messages().stream().sorted().toList());
-        assertEquals(2 * (3 + 1), api.asked().size(), "a node sends an advisory only once");
+        assertEquals(2 * (3 + 1), api.requests().size(), "a node sends an advisory only once");
     }
 
     @Test
@@ -136,7 +136,7 @@ class FindingEventPublisherTest {
         assertEquals(21, messages().size());
         events.publishDue("n1", many, at(250));
         events.publishDue("n1", many, at(500));
-        assertEquals(50, api.asked().size(), "five of each reason");
+        assertEquals(50, api.requests().size(), "five of each reason");
     }
 
     @Test

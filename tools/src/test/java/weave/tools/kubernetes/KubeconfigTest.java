@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KubeconfigTest {
-    /** As kubeadm writes it, with another cluster before it. */
+    /** In kubeadm's format, preceded by another cluster. */
     private static final String USUAL =
             """
             apiVersion: v1
@@ -124,7 +124,7 @@ class KubeconfigTest {
         "'client-key-data: S0VZ\n    token','x','neither a token nor a certificate'",
         "'kind: Config','kind Config','invalid YAML around line 15'"
     })
-    void shouldSayWhatIsWrongInALine(String part, String instead, String complaint) {
+    void shouldReportOneLineWhenTheFileIsInvalid(String part, String instead, String complaint) {
         assertTrue(USUAL.contains(part), part);
 
         IOException refused =

@@ -41,7 +41,7 @@ class KubernetesArgumentsTest {
         "--kubernetes,--reclaim-after=9m",
         "--kubernetes,--reclaim-after=soon"
     })
-    void shouldRefuseWhatHasNoSense(String flag, String other) {
+    void shouldRejectInvalidFlags(String flag, String other) {
         String[] flags = other == null ? new String[] {flag} : new String[] {flag, other};
         assertThrows(UsageException.class, () -> read(flags));
     }

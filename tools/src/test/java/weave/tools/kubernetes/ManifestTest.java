@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The add-on's file, by the schema that Kubernetes publishes of its API. */
+/** Validates the manifest against the published schema of the Kubernetes API. */
 class ManifestTest {
     private static final Path MANIFEST = Path.of("src/main/dist/share/kubernetes/weave.yaml");
 
     private interface Schema {
-        /** Throws if a field is unknown, missing or of another type. */
+        /** Throws if a field is unknown, missing or of the wrong type. */
         void validate(JsonElement object) throws IOException;
     }
 
@@ -53,7 +53,7 @@ class ManifestTest {
     }
 
     @Test
-    void shouldConsistOfWhatTheApiKnows() throws IOException {
+    void shouldMatchTheApiSchema() throws IOException {
         List<JsonNode> objects = objects(Files.readString(MANIFEST));
         assertEquals(SCHEMAS.size(), objects.size());
         for (JsonNode object : objects) {

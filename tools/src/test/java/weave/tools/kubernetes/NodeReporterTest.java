@@ -16,23 +16,23 @@ class NodeReporterTest {
     private static final Clock CLOCK =
             Clock.fixed(Instant.parse("2026-12-01T10:00:00.123Z"), ZoneOffset.UTC);
 
-    private static NodeReporter voice(PlayedApi api) throws IOException {
+    private static NodeReporter voice(FakeApiServer api) throws IOException {
         return new NodeReporter(new ApiClient(api.access()), CLOCK);
     }
 
-    private static JsonNode sent(PlayedApi api) throws IOException {
-        return new JsonMapper().readTree(api.asked().getLast().body());
+    private static JsonNode sent(FakeApiServer api) throws IOException {
+        return new JsonMapper().readTree(api.requests().getLast().body());
     }
 
     @Test
     void shouldReportTheNetworkAsTheOriginalDoes() throws IOException {
-        try (PlayedApi api = PlayedApi.start((_, answer) -> answer.whole(200, "{}"))) {
+        try (FakeApiServer api = FakeApiServer.start((_, answer) -> answer.whole(200, "{}"))) {
             voice(api).reportNetworkAvailable("n1");
 
-            assertEquals("/api/v1/nodes/n1/status", api.asked().getFirst().path());
+            assertEquals("/api/v1/nodes/n1/status", api.requests().getFirst().path());
             assertEquals(
                     "application/strategic-merge-patch+json",
-                    api.asked().getFirst().headers().get("content-type"));
+                    api.requests().getFirst().headers().get("content-type"));
             JsonNode condition = sent(api).at("/status/conditions/0");
             assertEquals("NetworkUnavailable", condition.path("type").asText());
             assertEquals("False", condition.path("status").asText());
@@ -45,8 +45,8 @@ class NodeReporterTest {
     void shouldMakeTheSameEventOnlyOnce() throws IOException {
         int[] answers = {201, 409, 403};
         int[] next = {0};
-        try (PlayedApi api =
-                PlayedApi.start((_, answer) -> answer.whole(answers[next[0]++], "{}"))) {
+        try (FakeApiServer api =
+                FakeApiServer.start((_, answer) -> answer.whole(answers[next[0]++], "{}"))) {
             NodeReporter voice = voice(api);
 
             voice.warn("n1", "Some", "thing");

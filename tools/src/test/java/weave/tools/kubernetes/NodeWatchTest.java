@@ -61,13 +61,13 @@ class NodeWatchTest {
         return nodes;
     }
 
-    private NodeWatch watch(PlayedApi api) throws IOException {
+    private NodeWatch watch(FakeApiServer api) throws IOException {
         NodeWatch watch = new NodeWatch(new ApiClient(api.access()), TIMES, heard::add);
         watch.start();
         return watch;
     }
 
-    private static void hold(PlayedApi.Answer answer) throws IOException {
+    private static void hold(FakeApiServer.Response answer) throws IOException {
         while (true) {
             ApiClientTest.sleep(Duration.ofMillis(100));
             answer.chunk(bookmark(99));
@@ -76,8 +76,8 @@ class NodeWatchTest {
 
     @Test
     void shouldFollowNodesThatComeChangeAndGo() throws Exception {
-        try (PlayedApi api =
-                        PlayedApi.start((request, answer) -> {
+        try (FakeApiServer api =
+                        FakeApiServer.start((request, answer) -> {
                             if (!request.isWatch()) {
                                 answer.whole(200, list(5, node("a", 1, "10.0.0.1")));
                                 return;
@@ -100,9 +100,9 @@ class NodeWatchTest {
     }
 
     @Test
-    void shouldWatchOnFromTheLastBookmarkWhenTheConnectionBreaks() throws Exception {
-        try (PlayedApi api =
-                        PlayedApi.start((request, answer) -> {
+    void shouldResumeFromTheLastBookmarkWhenTheConnectionBreaks() throws Exception {
+        try (FakeApiServer api =
+                        FakeApiServer.start((request, answer) -> {
                             if (!request.isWatch()) {
                                 answer.whole(200, list(5));
                             } else if (request.path().endsWith("resourceVersion=5")) {
@@ -115,15 +115,15 @@ class NodeWatchTest {
                 NodeWatch _ = watch(api)) {
             assertEquals(Set.of(), next().keySet());
             assertEquals(Set.of("b"), next().keySet());
-            assertTrue(api.asked().get(2).path().endsWith("resourceVersion=42"));
+            assertTrue(api.requests().get(2).path().endsWith("resourceVersion=42"));
         }
     }
 
     @Test
     void shouldListAgainWhenTheServerNoLongerKnowsTheVersion() throws Exception {
         for (boolean inTheWatch : List.of(true, false)) {
-            try (PlayedApi api =
-                            PlayedApi.start((request, answer) -> {
+            try (FakeApiServer api =
+                            FakeApiServer.start((request, answer) -> {
                                 if (!request.isWatch()) {
                                     answer.whole(200, nextList());
                                 } else if (!request.path().endsWith("resourceVersion=5")) {
@@ -156,15 +156,15 @@ class NodeWatchTest {
     }
 
     @Test
-    void shouldGoOnWithWhatItKnowsWhileTheServerIsAway() throws Exception {
-        PlayedApi.Player player =
+    void shouldKeepTheLastListWhenTheServerIsUnreachable() throws Exception {
+        FakeApiServer.Handler player =
                 (request, answer) -> {
                     if (request.isWatch()) {
                         hold(answer.begin());
                     }
                     answer.whole(200, list(5, node("a", 1, "10.0.0.1")));
                 };
-        PlayedApi first = PlayedApi.start(player);
+        FakeApiServer first = FakeApiServer.start(player);
         try (NodeWatch watch = watch(first)) {
             assertEquals(Set.of("a"), next().keySet());
             first.close();
@@ -172,7 +172,7 @@ class NodeWatchTest {
                     watch.trouble()
                             .orElse("")
                             .startsWith("cannot connect to the API server at 127.0.0.1:"));
-            try (PlayedApi _ = PlayedApi.start(first.port(), player)) {
+            try (FakeApiServer _ = FakeApiServer.start(first.port(), player)) {
                 until(() -> watch.trouble().isEmpty());
             }
         }
@@ -181,8 +181,8 @@ class NodeWatchTest {
 
     @Test
     void shouldReconnectWhenTheServerFallsSilent() throws Exception {
-        try (PlayedApi api =
-                        PlayedApi.start((request, answer) -> {
+        try (FakeApiServer api =
+                        FakeApiServer.start((request, answer) -> {
                             if (!request.isWatch()) {
                                 answer.whole(200, list(5));
                             } else {
@@ -191,7 +191,7 @@ class NodeWatchTest {
                             }
                         });
                 NodeWatch _ = watch(api)) {
-            until(() -> api.asked().stream().filter(PlayedApi.Asked::isWatch).count() > 1);
+            until(() -> api.requests().stream().filter(FakeApiServer.Request::isWatch).count() > 1);
         }
     }
 

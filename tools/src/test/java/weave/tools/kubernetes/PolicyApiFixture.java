@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An API server with pods, namespaces and policies, which lists in pages if it is asked to. */
-final class PolicyApiFixture implements PlayedApi.Player {
+/** A fake API server with pods, namespaces and policies that supports paged lists. */
+final class PolicyApiFixture implements FakeApiServer.Handler {
     static final String PODS = "/api/v1/pods";
     static final String NAMESPACES = "/api/v1/namespaces";
     static final String POLICIES = "/apis/networking.k8s.io/v1/networkpolicies";
@@ -42,13 +42,14 @@ final class PolicyApiFixture implements PlayedApi.Player {
         return this;
     }
 
-    /** Tells those who watch. */
-    void tell(String kind, String type, ApiObjectFixture object) {
+    /** Sends an event to the watches. */
+    void sendEvent(String kind, String type, ApiObjectFixture object) {
         events.get(kind).add("{\"type\":\"" + type + "\",\"object\":" + object + "}\n");
     }
 
     @Override
-    public void play(PlayedApi.Asked request, PlayedApi.Answer answer) throws IOException {
+    public void handle(FakeApiServer.Request request, FakeApiServer.Response answer)
+            throws IOException {
         List<ApiObjectFixture> all = lists.get(request.place());
         Matcher page = PAGE.matcher(request.path());
         if (all == null) {
@@ -67,7 +68,8 @@ final class PolicyApiFixture implements PlayedApi.Player {
         }
     }
 
-    private static void list(PlayedApi.Answer answer, List<ApiObjectFixture> objects, String next)
+    private static void list(
+            FakeApiServer.Response answer, List<ApiObjectFixture> objects, String next)
             throws IOException {
         answer.begin()
                 .chunk(

@@ -21,9 +21,9 @@ import weave.gossip.ipam.IpamInit;
 import weave.gossip.testkit.VirtualLoop;
 
 /**
- * A cluster of 300 nodes that come, go and come back, whose daemons inherit from each other while
- * the API server fails them: no address is had twice, or free while a pod has it, and in the end
- * those of all that are gone are there again.
+ * Simulates 300 nodes that join, leave and return, whose daemons reclaim each other's addresses
+ * while API requests fail. Checks that no address is allocated twice or is free while a pod has it,
+ * and that the addresses of all departed nodes are eventually reclaimed.
  */
 final class ReclaimStorm implements AutoCloseable {
     private static final int NODES = 300;
@@ -32,7 +32,7 @@ final class ReclaimStorm implements AutoCloseable {
     private static final int CUES_MAX = 40;
     private static final int AWAY_MAX = 60;
 
-    /** Requests are answered when their turn comes. */
+    /** Requests are handled in the scheduler's order. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private static final String BOOK = "/api/v1/namespaces/kube-system/configmaps/weave-net";
@@ -40,20 +40,20 @@ final class ReclaimStorm implements AutoCloseable {
     private final Random random;
     private final VirtualLoop loop = new VirtualLoop();
     private final AddressMesh mesh;
-    private final SeededScheduler stage;
-    private final PlayedCluster cluster = new PlayedCluster();
-    private final PlayedApi api;
+    private final SeededScheduler scheduler;
+    private final FakeCluster cluster = new FakeCluster();
+    private final FakeApiServer api;
 
-    /** One for all daemons, as connections to a server that a client knows cost far less. */
+    /** Shared by all daemons, because connections with a resumed TLS session are much cheaper. */
     private final ApiClient client;
 
-    /** The number of the machine on whose behalf a thread asks. */
+    /** The number of the machine that the current thread acts for. */
     private final ThreadLocal<Integer> asker = new ThreadLocal<>();
 
     private final List<SimulatedNodeWatch> watchers = new ArrayList<>();
     private final List<SimulatedNode> machines = new ArrayList<>();
 
-    /** Nodes that live, though somebody has deleted them. */
+    /** Nodes that were deleted but are still running. */
     private final Set<String> denied = new TreeSet<>();
 
     private final Set<SimulatedNode> racers = new LinkedHashSet<>();
@@ -66,13 +66,13 @@ final class ReclaimStorm implements AutoCloseable {
     ReclaimStorm(long seed) throws IOException {
         random = new Random(seed);
         mesh = new AddressMesh(loop, random);
-        stage = new SeededScheduler(random);
-        api = PlayedApi.start(this::play);
+        scheduler = new SeededScheduler(random);
+        api = FakeApiServer.start(this::play);
         CredentialSource token = () -> asker.get().toString().getBytes(StandardCharsets.US_ASCII);
         client = new ApiClient(api.access(token), PATIENCE);
     }
 
-    void rage() throws IOException {
+    void run() throws IOException {
         begin();
         for (int i = 0; i < STEPS; i++) {
             step();
@@ -86,13 +86,13 @@ final class ReclaimStorm implements AutoCloseable {
             machines.add(new SimulatedNode(mesh, ++names, "n" + names));
         }
         List<PeerName> all = machines.stream().map(machine -> machine.name).toList();
-        PeerAnnotations book = new PeerAnnotations("", Map.of(), Map.of());
+        PeerAnnotations annotations = new PeerAnnotations("", Map.of(), Map.of());
         for (SimulatedNode machine : machines) {
             start(machine, new IpamInit(IpamInit.Mode.SEED, 0, all));
-            var change = book.registerPatch(machine.name.toString(), machine.node);
+            var change = annotations.registerPatch(machine.name.toString(), machine.node);
             change.withObject("/metadata").remove("resourceVersion");
             cluster.put(BOOK, change.toString());
-            book = PeerAnnotations.read(cluster.object(BOOK));
+            annotations = PeerAnnotations.read(cluster.object(BOOK));
         }
         loop.runSeconds(1);
         machines.forEach(this::addPod);
@@ -126,7 +126,7 @@ final class ReclaimStorm implements AutoCloseable {
         } else if (what < 56) {
             watchers.get(random.nextInt(RACERS)).cut(random.nextBoolean());
         } else {
-            for (int i = random.nextInt(CUES_MAX); i > 0 && stage.play(); i--) {
+            for (int i = random.nextInt(CUES_MAX); i > 0 && scheduler.runNext(); i--) {
                 check();
             }
         }
@@ -145,7 +145,7 @@ final class ReclaimStorm implements AutoCloseable {
         } else if (what < 9 && !off.isEmpty()) {
             comeBack(off.get(random.nextInt(off.size())));
         } else if (random.nextBoolean()) {
-            // Its pods go on: a mistake, as it will be there again when somebody starts kubelet.
+            // Deleted by mistake: its pods keep running, and kubelet will register it again.
             SimulatedNode machine = any(true);
             remove(machine.node);
             denied.add(machine.node);
@@ -163,7 +163,7 @@ final class ReclaimStorm implements AutoCloseable {
         denied.clear();
     }
 
-    /** As it was, under another name, or installed anew. */
+    /** Unchanged, under another name, or reinstalled. */
     private void comeBack(SimulatedNode machine) throws IOException {
         int how = random.nextInt(3);
         if (how == 0) {
@@ -178,10 +178,10 @@ final class ReclaimStorm implements AutoCloseable {
             machine.node = "n" + ++names;
         }
         start(machine);
-        // Pods have waited for the daemon.
+        // Pods that were waiting for the daemon.
         addPod(machine);
         addPod(machine);
-        // The runtime takes back what its dead pods had, sooner or later.
+        // The runtime eventually releases the addresses of its dead pods.
         int life = machine.life();
         loop.schedule(
                 random.nextLong(20_000_000_000L),
@@ -210,7 +210,7 @@ final class ReclaimStorm implements AutoCloseable {
                 new DepartedNodeReclaimer(
                         client,
                         machine.name.toString(),
-                        machine.heritage(task -> stage.cue(machine.number, task)),
+                        machine.addressReclaim(task -> scheduler.runStep(machine.number, task)),
                         Duration.ZERO,
                         loop::nanoTime);
         list(machine.node);
@@ -267,19 +267,18 @@ final class ReclaimStorm implements AutoCloseable {
     }
 
     /**
-     * Five daemons at once look after those that are gone, and with them some whose part nobody
-     * else can take: new ones, which inherit from former peers of their nodes, and heirs that were
-     * interrupted.
+     * Runs the reclaimer on five daemons at once, and on those whose work no other can do: new
+     * daemons, which reclaim the former peers of their nodes, and interrupted claimants.
      */
     private void race() throws IOException {
         racers.removeIf(machine -> !machine.isUp());
         while (racers.size() < RACERS) {
             racers.add(any(true));
         }
-        PeerAnnotations book = PeerAnnotations.read(cluster.object(BOOK));
+        PeerAnnotations annotations = PeerAnnotations.read(cluster.object(BOOK));
         Set<SimulatedNode> all = new LinkedHashSet<>(racers);
         machines.stream()
-                .filter(machine -> machine.isUp() && isBound(machine, book))
+                .filter(machine -> machine.isUp() && isBound(machine, annotations))
                 .limit(RACERS)
                 .forEach(all::add);
         int turn = 0;
@@ -290,11 +289,11 @@ final class ReclaimStorm implements AutoCloseable {
         }
     }
 
-    private static boolean isBound(SimulatedNode machine, PeerAnnotations book) {
+    private static boolean isBound(SimulatedNode machine, PeerAnnotations annotations) {
         String self = machine.name.toString();
-        return !book.nodes().containsKey(self)
-                || book.claimants().containsValue(self)
-                || book.nodes().entrySet().stream()
+        return !annotations.nodes().containsKey(self)
+                || annotations.claimants().containsValue(self)
+                || annotations.nodes().entrySet().stream()
                         .anyMatch(one ->
                                 one.getValue().equals(machine.node) && !one.getKey().equals(self));
     }
@@ -306,7 +305,7 @@ final class ReclaimStorm implements AutoCloseable {
         machine.isBusy = true;
         DepartedNodeReclaimer reclaimer = machine.reclaimer;
         String node = machine.node;
-        stage.enter();
+        scheduler.enter();
         Thread.ofVirtual()
                 .start(() -> {
                     asker.set(machine.number);
@@ -314,26 +313,27 @@ final class ReclaimStorm implements AutoCloseable {
                         reclaimer.register(node);
                         reclaimer.reclaim(nodes, node);
                     } catch (IOException | RuntimeException | InterruptedException _) {
-                        // Tried again.
+                        // Retried in a later round.
                     } finally {
-                        stage.cue(machine.number, () -> machine.isBusy = false);
-                        stage.leave();
+                        scheduler.runStep(machine.number, () -> machine.isBusy = false);
+                        scheduler.leave();
                     }
                 });
     }
 
-    private void play(PlayedApi.Asked request, PlayedApi.Answer answer) throws IOException {
+    private void play(FakeApiServer.Request request, FakeApiServer.Response answer)
+            throws IOException {
         String who = request.headers().get("authorization").substring("Bearer ".length());
         if (who.startsWith("watcher")) {
             watchers.get(Integer.parseInt(who.substring("watcher".length()))).play(request, answer);
             return;
         }
         int number = Integer.parseInt(who);
-        stage.cue(number, () -> answer(number, request, answer));
+        scheduler.runStep(number, () -> answer(number, request, answer));
     }
 
-    /** As a server does whose disk is slow, or that is replaced. */
-    private void answer(int number, PlayedApi.Asked request, PlayedApi.Answer answer) {
+    /** Fails like a server that has a slow disk or is being replaced. */
+    private void answer(int number, FakeApiServer.Request request, FakeApiServer.Response answer) {
         boolean isAlive = machines.stream().anyMatch(one -> one.number == number && one.isUp());
         int luck = random.nextInt(100);
         try {
@@ -345,16 +345,16 @@ final class ReclaimStorm implements AutoCloseable {
             } else if (luck < 6 && !request.method().equals("GET")) {
                 answer.whole(409, "{\"message\":\"the object has been modified\"}");
             } else if (luck < 8) {
-                cluster.play(request, PlayedApi.Answer.lost());
+                cluster.handle(request, FakeApiServer.Response.lost());
             } else {
-                cluster.play(request, answer);
+                cluster.handle(request, answer);
             }
         } catch (IOException e) {
             throw new AssertionError(e);
         }
     }
 
-    /** No address of a pod is another daemon's to give. */
+    /** No pod's address may be allocatable by another daemon. */
     private void check() {
         assertEquals(List.of(), violations);
         TreeMap<Long, Cidr> owned = new TreeMap<>();
@@ -403,7 +403,7 @@ final class ReclaimStorm implements AutoCloseable {
                 }
             }
             race();
-            while (stage.play()) {
+            while (scheduler.runNext()) {
                 loop.runSeconds(0.01);
                 check();
             }

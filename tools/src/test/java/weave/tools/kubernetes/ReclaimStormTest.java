@@ -8,7 +8,7 @@ class ReclaimStormTest {
     void shouldFreeNoAddressOfAPodWhenNodesComeAndGo() throws Exception {
         long seed = Seed.next(ReclaimStormTest.class);
         try (ReclaimStorm storm = new ReclaimStorm(seed)) {
-            storm.rage();
+            storm.run();
         } catch (AssertionError e) {
             throw new AssertionError("-Dtest.seed=" + seed + ": " + e.getMessage(), e);
         }

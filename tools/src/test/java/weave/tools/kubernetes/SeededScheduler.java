@@ -7,21 +7,21 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Has threads take turns, so that what they do to each other depends on a seed alone. Whatever one
- * asks of the world is a cue; the next cue is played when all threads wait for theirs.
+ * Interleaves threads deterministically from a seed. Each external operation of a thread is a step;
+ * the next step runs once all threads are waiting for theirs.
  */
 final class SeededScheduler {
     private final Random random;
-    private final List<Cue> cues = new ArrayList<>();
+    private final List<Step> steps = new ArrayList<>();
     private int busy;
 
     SeededScheduler(Random random) {
         this.random = random;
     }
 
-    private record Cue(int actor, Runnable work, CountDownLatch isPlayed) {}
+    private record Step(int actor, Runnable work, CountDownLatch isDone) {}
 
-    /** Begins a thread's part; its end is to be told by {@link #leave}. */
+    /** Registers a thread, which must call {@link #leave} when it ends. */
     synchronized void enter() {
         busy++;
     }
@@ -31,35 +31,35 @@ final class SeededScheduler {
         notifyAll();
     }
 
-    /** Has a thread wait until something has been done for it, on the thread of the stage. */
-    void cue(int actor, Runnable work) {
-        Cue cue = new Cue(actor, work, new CountDownLatch(1));
+    /** Blocks the caller until the scheduler's thread has run the work. */
+    void runStep(int actor, Runnable work) {
+        Step step = new Step(actor, work, new CountDownLatch(1));
         synchronized (this) {
-            cues.add(cue);
+            steps.add(step);
             busy--;
             notifyAll();
         }
         try {
-            cue.isPlayed().await();
+            step.isDone().await();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Plays one of the cues; returns false if there is none. */
-    boolean play() {
-        Cue next;
+    /** Runs a random waiting step; returns false if there is none. */
+    boolean runNext() {
+        Step next;
         synchronized (this) {
             awaitAll();
-            if (cues.isEmpty()) {
+            if (steps.isEmpty()) {
                 return false;
             }
-            cues.sort(Comparator.comparingInt(Cue::actor));
-            next = cues.remove(random.nextInt(cues.size()));
+            steps.sort(Comparator.comparingInt(Step::actor));
+            next = steps.remove(random.nextInt(steps.size()));
             busy++;
         }
         next.work().run();
-        next.isPlayed().countDown();
+        next.isDone().countDown();
         synchronized (this) {
             awaitAll();
         }

@@ -12,7 +12,7 @@ import java.util.Base64;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** A certificate for 127.0.0.1 that vouches for itself, and its key. */
+/** A self-signed certificate for 127.0.0.1, and its key. */
 record ServerCertificate(KeyStore store) {
     private static final char[] PASSWORD = "changeit".toCharArray();
 
@@ -82,7 +82,7 @@ record ServerCertificate(KeyStore store) {
         }
     }
 
-    /** As PEM in the form of PKCS #8. */
+    /** As PEM, in PKCS #8. */
     byte[] key() throws IOException {
         try {
             return pem("PRIVATE KEY", store.getKey("server", PASSWORD).getEncoded());

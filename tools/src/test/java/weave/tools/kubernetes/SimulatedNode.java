@@ -17,23 +17,23 @@ import weave.gossip.ipam.IpamStore;
 import weave.tools.ipam.AddressReclaim;
 import weave.tools.ipam.AllocatorReclaim;
 
-/** A machine with a disk, that is a node of a cluster and runs pods, or is off. */
+/** A machine with a disk, which either runs pods as a cluster node or is powered off. */
 final class SimulatedNode {
     static final Cidr UNIVERSE = Cidr.parse("10.32.0.0/20");
 
     final int number;
     final PeerName name;
 
-    /** What the cluster calls it. */
+    /** Its node name. */
     String node;
 
-    /** What its daemon does for the cluster. */
+    /** Its daemon's reclaimer. */
     DepartedNodeReclaimer reclaimer;
 
-    /** Whether its daemon asks the API server just now. */
+    /** Whether its daemon has an API request in progress. */
     boolean isBusy;
 
-    /** Addresses of pods that run, by their names. */
+    /** The addresses of running pods, by pod name. */
     final Map<String, Long> pods = new LinkedHashMap<>();
 
     private final AddressMesh mesh;
@@ -55,7 +55,7 @@ final class SimulatedNode {
         return ipam != null;
     }
 
-    /** Which of its lives this is. */
+    /** Identifies the current boot. */
     int life() {
         return life;
     }
@@ -64,7 +64,7 @@ final class SimulatedNode {
         return ipam.allocator();
     }
 
-    /** Begins with what is on its disk. */
+    /** Boots from the state on its disk. */
     void start(IpamInit init) {
         life++;
         member = mesh.join(name);
@@ -81,11 +81,11 @@ final class SimulatedNode {
     }
 
     /**
-     * What its daemon knows of others' addresses.
+     * Its daemon's interface for reclaiming addresses.
      *
-     * @param loop has work done, or not if the machine is off by then
+     * @param loop runs tasks; they are skipped if the machine is off by then
      */
-    AddressReclaim heritage(Executor loop) {
+    AddressReclaim addressReclaim(Executor loop) {
         int mine = life;
         return new AllocatorReclaim(
                 task -> {
@@ -99,12 +99,12 @@ final class SimulatedNode {
                 () -> mesh.size() <= 1);
     }
 
-    /** Whether it is on, and has been since then. */
+    /** Whether it is still running the given boot. */
     boolean isIn(int someLife) {
         return isUp() && life == someLife;
     }
 
-    /** The addresses that it hands out, or believes to. */
+    /** The ranges that it believes it owns. */
     List<Cidr> owned() {
         if (member.takeNews() || hasInherited) {
             hasInherited = false;
@@ -120,7 +120,7 @@ final class SimulatedNode {
         }
     }
 
-    /** Its pods end with it; the disk stays. */
+    /** Powers it off: its pods end, and the disk is kept. */
     void die() {
         member.leave();
         ipam.stop();

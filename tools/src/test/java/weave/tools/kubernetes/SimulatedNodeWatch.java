@@ -10,75 +10,75 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** A daemon's watch over nodes, which hears of each change when a test has it. */
+/** A daemon's node watch, whose events the test delivers one by one. */
 final class SimulatedNodeWatch implements AutoCloseable {
-    private static final ObjectWatch.Timeouts TIMES =
+    private static final ObjectWatch.Timeouts TIMEOUTS =
             new ObjectWatch.Timeouts(
                     Duration.ofMinutes(10),
                     Duration.ofMinutes(5),
                     Duration.ofMillis(1),
                     Duration.ofMillis(5));
 
-    private final PlayedCluster cluster;
+    private final FakeCluster cluster;
     private final NodeWatch watch;
-    private final BlockingQueue<Map<String, ClusterNode>> heard = new LinkedBlockingQueue<>();
-    private final BlockingQueue<PlayedApi.Answer> opened = new LinkedBlockingQueue<>();
-    private final Deque<String> news = new ArrayDeque<>();
+    private final BlockingQueue<Map<String, ClusterNode>> updates = new LinkedBlockingQueue<>();
+    private final BlockingQueue<FakeApiServer.Response> opened = new LinkedBlockingQueue<>();
+    private final Deque<String> queuedEvents = new ArrayDeque<>();
     private final Semaphore cuts = new Semaphore(0);
-    private PlayedApi.Answer events;
+    private FakeApiServer.Response events;
     private Map<String, ClusterNode> nodes = Map.of();
     private volatile boolean isForgotten;
 
-    SimulatedNodeWatch(PlayedCluster cluster, ApiClient api) {
+    SimulatedNodeWatch(FakeCluster cluster, ApiClient api) {
         this.cluster = cluster;
-        this.watch = new NodeWatch(api, TIMES, heard::add);
+        this.watch = new NodeWatch(api, TIMEOUTS, updates::add);
     }
 
     void start() {
         watch.start();
-        nodes = next(heard);
+        nodes = next(updates);
         events = next(opened);
     }
 
-    /** What the daemon believes. */
+    /** The daemon's current view of the nodes. */
     Map<String, ClusterNode> nodes() {
         return nodes;
     }
 
-    /** Something for it to hear when its time comes. */
+    /** Queues an event for later delivery. */
     void add(String event) {
-        news.add(event);
+        queuedEvents.add(event);
     }
 
-    /** Has it hear of the next change; returns false if there is none. */
+    /** Delivers the next event; returns false if there is none. */
     boolean hear() throws IOException {
-        if (news.isEmpty()) {
+        if (queuedEvents.isEmpty()) {
             return false;
         }
-        events.chunk(news.remove());
-        nodes = next(heard);
+        events.chunk(queuedEvents.remove());
+        nodes = next(updates);
         return true;
     }
 
     /**
-     * Breaks its connection off.
+     * Aborts its connection.
      *
-     * @param isForgotten whether the server will not know the version any more, and all is listed
+     * @param isForgotten whether the resource version has expired, which forces a new list
      */
     void cut(boolean isForgotten) {
         this.isForgotten = isForgotten;
         cuts.release();
         if (isForgotten) {
-            nodes = next(heard);
-            news.clear();
+            nodes = next(updates);
+            queuedEvents.clear();
         }
         events = next(opened);
     }
 
-    /** Answers a request of it. */
-    void play(PlayedApi.Asked request, PlayedApi.Answer answer) throws IOException {
+    /** Handles one of its requests. */
+    void play(FakeApiServer.Request request, FakeApiServer.Response answer) throws IOException {
         if (!request.isWatch()) {
-            cluster.play(request, answer);
+            cluster.handle(request, answer);
         } else if (isForgotten) {
             isForgotten = false;
             answer.whole(410, "{\"message\":\"too old resource version\"}");

@@ -36,7 +36,7 @@ class ConnectionExplainerTest {
     }
 
     @Test
-    void shouldSayWhoDecides() {
+    void shouldNameTheDecidingPolicies() {
         assertEquals(
                 """
                 shop/web (10.32.0.1) -> shop/db (10.32.0.2), TCP/5432: passes
@@ -109,7 +109,8 @@ class ConnectionExplainerTest {
                 "web | web | udp/ | invalid port \"udp/\": expected one like 5432, udp/53 or"
                         + " sctp/5000"
             })
-    void shouldSayWhatIsAccepted(String from, String to, String port, String said) {
+    void shouldSayWhatIsExpectedWhenAnArgumentIsInvalid(
+            String from, String to, String port, String said) {
         assertEquals(
                 said,
                 assertThrows(PolicyException.class, () -> explain(from, to, port)).getMessage());

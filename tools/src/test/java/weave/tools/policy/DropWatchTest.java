@@ -41,7 +41,7 @@ class DropWatchTest {
     }
 
     @Test
-    void shouldCountWhatIsNewByPortAndPolicy() {
+    void shouldCountNewDropsByPortAndPolicy() {
         look(drop(7, Direction.INGRESS, 6, 80, 3));
         look(drop(7, Direction.INGRESS, 6, 80, 5), drop(7, Direction.INGRESS, 17, 53, 1));
         look(drop(7, Direction.INGRESS, 6, 80, 5), drop(7, Direction.INGRESS, 58, 0, 1));
@@ -55,13 +55,13 @@ class DropWatchTest {
                         1L),
                 watch.byPort());
         assertEquals(Map.of("shop/closed, shop/too", 7L), watch.byPolicy());
-        // Forgotten by the kernel, and begun anew.
+        // Evicted by the kernel, and restarted from zero.
         look(drop(7, Direction.INGRESS, 6, 80, 2));
         assertEquals(7L, watch.byPort().get(new Blocked("TCP", 80)));
     }
 
     @Test
-    void shouldSayWhereNoPolicyOfNowIsToBlame() {
+    void shouldGiveAnotherReasonWhenNoCurrentPolicyBlocks() {
         look(drop(8, Direction.INGRESS, 6, 80, 1));
         look(drop(7, Direction.EGRESS, 6, 80, 2));
         assertEquals(
@@ -70,7 +70,7 @@ class DropWatchTest {
     }
 
     @Test
-    void shouldNotTellPortsApartWithoutEnd() {
+    void shouldLimitTheNumberOfSeries() {
         Drop[] scan = new Drop[600];
         for (int i = 0; i < scan.length; i++) {
             scan[i] = drop(7, Direction.INGRESS, 6, 1 + i, 1);

@@ -36,7 +36,7 @@ class FileSourceTest {
         return Files.writeString(folder.resolve(name), Texts.file("default", policy, "{}"));
     }
 
-    /** Looks until nothing has changed between two looks. */
+    /** Polls until the file is unchanged between two polls. */
     private void look() {
         source.poll();
         source.poll();
@@ -57,7 +57,7 @@ class FileSourceTest {
     }
 
     @Test
-    void shouldReadAFileThatWasWrittenInPlaceAsSoonAsNobodyWrites() throws IOException {
+    void shouldReloadWhenWritingInPlaceHasFinished() throws IOException {
         Files.writeString(file, "kind: Netw");
         source.poll();
         write("policy.yaml", "second");
@@ -68,8 +68,8 @@ class FileSourceTest {
     }
 
     @Test
-    void shouldReadAFileThatAnotherWasRenamedTo() throws IOException {
-        // As long, and as old.
+    void shouldReloadWhenTheFileIsReplacedByRename() throws IOException {
+        // The same size and modification time.
         Path next = write("next", "secnd");
         Files.setLastModifiedTime(next, Files.getLastModifiedTime(file));
         Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
@@ -78,7 +78,7 @@ class FileSourceTest {
     }
 
     @Test
-    void shouldFollowALinkThatIsTurned() throws IOException {
+    void shouldReloadWhenASymlinkIsRedirected() throws IOException {
         Files.createDirectory(folder.resolve("one"));
         Files.createDirectory(folder.resolve("two"));
         write("one/policy.yaml", "old");
@@ -131,7 +131,7 @@ class FileSourceTest {
     }
 
     @Test
-    void shouldTellOfEachChangeOnce() throws IOException {
+    void shouldReportEachChangeOnce() throws IOException {
         AtomicInteger changes = new AtomicInteger();
         source.begin(changes::incrementAndGet);
         try {

@@ -3,7 +3,7 @@ package weave.tools.policy;
 import java.nio.ByteBuffer;
 import weave.core.policy.AddressPrefix;
 
-/** Frames whose headers are as far as policy looks at them. */
+/** Builds frames with only the headers that policy inspects. */
 final class Frames {
     static final int LENGTH = 100;
 
@@ -14,9 +14,9 @@ final class Frames {
     private Frames() {}
 
     /**
-     * One that opens a connection: a SYN, an INIT, a ping, or whatever comes first.
+     * A frame that opens a connection: a SYN, an INIT, a ping, or another first packet.
      *
-     * @param sourcePort for pings, their id
+     * @param sourcePort the identifier, for pings
      */
     static void write(
             ByteBuffer frame,

@@ -37,7 +37,7 @@ class PolicyArgumentsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--policy=", "--policy= ", "--policy=a\0b", "--expect-npc=perhaps"})
-    void shouldRefuseWhatHasNoSense(String flag) {
+    void shouldRejectInvalidFlags(String flag) {
         UsageException refused = assertThrows(UsageException.class, () -> read(flag));
         assertTrue(refused.getMessage().contains(flag.split("=")[0]), refused.getMessage());
         assertEquals(1, refused.getMessage().lines().count());

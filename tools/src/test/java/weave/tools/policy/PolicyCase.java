@@ -20,15 +20,15 @@ import weave.core.policy.Workload;
 import weave.testkit.Vectors;
 
 /**
- * A cluster, its policies, and which connections have to pass: a step of a case in {@code
- * netpol-cases.json}, whose first lines explain the signs. The expected verdicts were computed by
+ * A cluster, its policies, and the connections that must pass: one step of a case in {@code
+ * netpol-cases.json}, whose first lines explain the symbols. The expected verdicts were computed by
  * our own model of the NetworkPolicy specification, not taken from Kubernetes' conformance tests.
  *
- * @param cluster as the document has it at this step
- * @param written the policies as objects of the API server
- * @param features what the case is about
- * @param expected for each probe, such as {@code TCP/80} or {@code UDP/53 v6}, and each source, a
- *     sign for each of the ends, in their order
+ * @param cluster the cluster's state at this step
+ * @param written the policies as API objects
+ * @param features the features that the case covers
+ * @param expected for each probe, such as {@code TCP/80} or {@code UDP/53 v6}, and each source, one
+ *     symbol per endpoint, in order
  */
 public record PolicyCase(
         String name,
@@ -41,10 +41,10 @@ public record PolicyCase(
     private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
 
     /**
-     * Whoever connects or is connected to.
+     * A client or server of a connection.
      *
-     * @param node the name of the node that it is or runs on; empty outside
-     * @param workload empty if it is none
+     * @param node the node that it is or runs on; empty outside the cluster
+     * @param workload empty if it is not a pod
      */
     public record End(String node, List<AddressPrefix> addresses, Optional<Workload> workload) {
         public Optional<AddressPrefix> address(boolean isIpv4) {
@@ -56,7 +56,7 @@ public record PolicyCase(
         }
     }
 
-    /** A connection and what is expected of it. */
+    /** A connection and its expected verdict. */
     public record Probe(
             String name, End from, End to, Protocol protocol, int port, boolean isIpv4, char sign) {
         /** Whether a node connects to a container that runs on it, which always passes. */
@@ -88,7 +88,7 @@ public record PolicyCase(
         return all;
     }
 
-    /** By RFC 7386. */
+    /** Applies a JSON merge patch (RFC 7386). */
     private static JsonNode merged(JsonNode base, JsonNode change) {
         if (change.isMissingNode()) {
             return base;
@@ -203,7 +203,7 @@ public record PolicyCase(
         return texts;
     }
 
-    /** The connections that there can be, with what is expected of each. */
+    /** All possible connections, each with its expected verdict. */
     public List<Probe> probes() {
         List<Probe> probes = new ArrayList<>();
         expected.forEach((probe, rows) -> {

@@ -36,7 +36,7 @@ class PolicyFileTest {
                                     + " 99999999999 ? | > --- ... %YAML \"\\U99999999\" 😀 items")
                             .split(" "));
 
-    /** Has a bit of everything. */
+    /** Uses most features of the format. */
     private static final String WHOLE =
             """
             # Who may talk to the database.
@@ -119,7 +119,7 @@ class PolicyFileTest {
                 \t"kind": "List"
                 }
                 """;
-        // Some of these surrogate pairs end a buffer of the parser.
+        // Some of these surrogate pairs fall at the end of the parser's buffer.
         String emoji = "# " + "😀x".repeat(3000) + "\n";
         for (String text : List.of(WHOLE, json, emoji + json + "---\n" + WHOLE)) {
             for (String mark : List.of("", "\uFEFF")) {
@@ -257,7 +257,7 @@ class PolicyFileTest {
         assertTrue(read > 0 && read < MUTANTS, read + " were read");
     }
 
-    /** The whole file with some words doubled, lost, or in another's place, or a broken letter. */
+    /** The file with some words duplicated, removed or swapped, or a character corrupted. */
     private static String mutant(Random random, List<String> words) {
         List<String> all = new ArrayList<>(words);
         for (int i = random.nextInt(3); i >= 0; i--) {

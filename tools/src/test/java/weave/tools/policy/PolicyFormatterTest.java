@@ -15,7 +15,7 @@ class PolicyFormatterTest {
     }
 
     @Test
-    void shouldTellTwoPeersFromOne() {
+    void shouldDistinguishTwoPeersFromOne() {
         assertEquals(
                 """
                 shop/db: for all containers in namespace shop
@@ -33,7 +33,7 @@ class PolicyFormatterTest {
     }
 
     @Test
-    void shouldSayWhatIsAllowedEachWay() {
+    void shouldDescribeBothDirections() {
         assertEquals(
                 """
                 shop/db: for containers with app=db and tier=x and env in (a,b) and c not in (d) \
@@ -64,7 +64,7 @@ class PolicyFormatterTest {
     }
 
     @Test
-    void shouldSayPorts() {
+    void shouldFormatPorts() {
         assertEquals("every port and protocol", PolicyFormatter.ports(PortSet.ALL));
         assertEquals("what has no ports", PolicyFormatter.ports(PortSet.WITHOUT_PORTS));
         assertEquals(

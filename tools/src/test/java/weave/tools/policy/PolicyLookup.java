@@ -6,11 +6,11 @@ import weave.core.policy.PortSet;
 import weave.core.policy.Remote;
 import weave.tools.policy.PolicyCase.Probe;
 
-/** Looks into tables as the programs in the kernel do, slowly. */
+/** A slow reference implementation of the BPF programs' table lookups. */
 final class PolicyLookup {
     private PolicyLookup() {}
 
-    /** Whether a connection passes at its source or at its destination, which is a container. */
+    /** Whether a connection is allowed at one of its ends, which is a container. */
     static boolean isAllowed(PolicyTables tables, Probe probe, boolean isAtSource) {
         PolicyTables.Sides sides =
                 tables.containers()

@@ -95,7 +95,7 @@ class PolicyParserTest {
                     + " {\"ipBlock\":{\"cidr\":\"10.0.0.0/8\"},\"podSelector\":{}}: expected either"
                     + " ipBlock or selectors",
                 "{ingress: [{from: [{ipBlock: {}}]}]} | spec.ingress[0].from[0].ipBlock is {}:"
-                    + " expected a cidr",
+                        + " expected a cidr",
                 "{ingress: [{from: [{ipBlock: {cidr: db}}]}]} |"
                         + " spec.ingress[0].from[0].ipBlock.cidr is \"db\": expected a range like"
                         + " 10.0.0.0/8 or fd00::/8",
@@ -111,7 +111,7 @@ class PolicyParserTest {
                 "{ingress: [{ports: [{port: 4294967376}]}]} | spec.ingress[0].ports[0].port is"
                         + " 4294967376: expected a port, 1 to 65535, or its name",
                 "{ingress: [{ports: [{port: 80.5}]}]} | spec.ingress[0].ports[0].port is 80.5:"
-                    + " expected a port, 1 to 65535, or its name",
+                        + " expected a port, 1 to 65535, or its name",
                 "{ingress: [{ports: [{port: \"80\"}]}]} | spec.ingress[0].ports[0].port is \"80\":"
                         + " expected a port as a number without quotes, or its name",
                 "{ingress: [{ports: [{endPort: 9}]}]} | spec.ingress[0].ports[0] is"
@@ -123,7 +123,7 @@ class PolicyParserTest {
                     + " {\"port\":9,\"endPort\":8}: expected an endPort that is not less than the"
                     + " port",
                 "{podSelector: {matchLabels: [a]}} | spec.podSelector.matchLabels is [\"a\"]:"
-                    + " expected labels with their values",
+                        + " expected labels with their values",
                 "{podSelector: {matchLabels: {a: true}}} | spec.podSelector.matchLabels.a is true:"
                         + " expected a string; quote numbers and booleans",
                 "{podSelector: {matchLabels: {a: null}}} | spec.podSelector.matchLabels: a is"
@@ -154,7 +154,7 @@ class PolicyParserTest {
     }
 
     @Test
-    void shouldSayInOneLineWhatHasSeveral() {
+    void shouldReportOneLineWhenTheInputHasLineBreaks() {
         String line =
                 assertThrows(PolicyException.class, () -> policy("{\"a\\nb\": 1}")).getMessage();
         assertTrue(line.contains("unknown field a?b:"), line);
@@ -167,7 +167,7 @@ class PolicyParserTest {
     }
 
     @Test
-    void shouldTakeNoNamespaceForTheDefaultOne() {
+    void shouldUseTheDefaultNamespaceWhenNoneIsGiven() {
         String text = "{kind: NetworkPolicy, metadata: {name: a, namespace: ''}}";
         assertEquals("default/a", Texts.policies(text).getFirst().fullName());
     }

@@ -26,12 +26,12 @@ final class PolicyProgramsTest {
     private static final int DROPPED = 2;
     private static final int PASSED = -1;
 
-    /** Test runs are on this interface, which so is the port of one container after the other. */
+    /** Test runs use this interface, so it acts as the port of each container in turn. */
     private static final int LOOPBACK = 1;
 
     private static final int ELSEWHERE = 2;
 
-    /** More than the kernel's context has. */
+    /** Larger than the kernel's context structure. */
     private static final int CONTEXT_ROOM = 512;
 
     private final Arena arena = Arena.ofConfined();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class PolicyStatusTest {
     @Test
-    void shouldTellWhichPoliciesAreAboutWhom() {
+    void shouldListThePoliciesOfEachContainer() {
         PolicyState known =
                 Texts.state(
                         Texts.policies(

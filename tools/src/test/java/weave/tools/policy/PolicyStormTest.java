@@ -27,8 +27,8 @@ import weave.testkit.Privileged;
 import weave.testkit.Seed;
 
 /**
- * Random packets against random policies: the programs say what the model says. With {@code
- * -Dtest.rounds=500} there are a million.
+ * Random packets against random policies: the programs must agree with the model. {@code
+ * -Dtest.rounds=500} sends a million.
  */
 @Privileged
 final class PolicyStormTest {
@@ -117,7 +117,7 @@ final class PolicyStormTest {
         Optional<Workload> owner =
                 all.stream().filter(one -> one.addresses().contains(chosen)).findFirst();
         boolean isLeaving = random.nextBoolean();
-        // Even ones leave and odd ones arrive, so that none is the answer to an earlier one.
+        // Source ports are even for egress and odd for ingress, so no packet looks like a reply.
         number = number >= 50_000 ? 2_000 : Math.max(2_000, number + 2);
         int protocol =
                 switch (random.nextInt(6)) {

@@ -22,7 +22,7 @@ import weave.core.policy.Protocol;
 import weave.core.policy.Selector;
 import weave.core.policy.Workload;
 
-/** Policies and containers out of a hat, for what nobody thinks of. */
+/** Generates random policies and containers, to cover cases that no written test has. */
 final class RandomPolicies {
     static final int[] PORTS = {1, 53, 80, 81, 443, 1000, 61_000, 65_535};
     private static final String[] KEYS = {"app", "tier", "env"};
@@ -139,7 +139,7 @@ final class RandomPolicies {
                         : List.of(new AddressPrefix(address.high(), address.low(), inner)));
     }
 
-    /** Somebody's, or near it. */
+    /** A container's address, or one near it. */
     AddressPrefix address(boolean isIpv4) {
         int low = random.nextInt(3000);
         return isIpv4

@@ -12,11 +12,11 @@ import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Policies;
 import weave.core.policy.Workload;
 
-/** Policies and containers as tests write them. */
+/** Builds policies and containers for tests. */
 final class Texts {
     private Texts() {}
 
-    /** A policy of a namespace, its spec as YAML of one line. */
+    /** A policy in a namespace, from its spec as one line of YAML. */
     static String file(String namespace, String name, String spec) {
         return """
         ---
@@ -32,7 +32,7 @@ final class Texts {
         return load(String.join("", files)).policies();
     }
 
-    /** As the daemon loads a file named {@code f}. */
+    /** Loads the text as the daemon would load a file named {@code f}. */
     static LoadedPolicies load(String text) {
         return load(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -51,12 +51,12 @@ final class Texts {
         return Stream.of(texts).map(one -> AddressPrefix.parse(one).orElseThrow()).toList();
     }
 
-    /** A container whose label app is its name. */
+    /** A container whose label {@code app} is its name. */
     static Workload workload(String namespace, String name, String... addresses) {
         return new Workload(namespace, name, Map.of("app", name), addresses(addresses), List.of());
     }
 
-    /** What is in force where the first container, at port 7, is of this host. */
+    /** The enforced state on a host that runs the first container, at port 7. */
     static PolicyState state(List<NamespacePolicy> policies, Workload... everybody) {
         Policies all = new Policies(List.of(), policies, List.of(), Map.of());
         return new PolicyState(

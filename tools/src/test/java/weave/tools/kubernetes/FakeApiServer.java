@@ -20,24 +20,24 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.SSLServerSocket;
 
-/** An API server over TLS that answers as a test has it. One connection a request. */
-public final class PlayedApi implements AutoCloseable {
+/** A fake API server over TLS whose responses the test supplies. One request per connection. */
+public final class FakeApiServer implements AutoCloseable {
     private static final ServerCertificate CERTIFICATE = certificate();
 
     private final SSLServerSocket listener;
-    private final Player player;
+    private final Handler handler;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
-    private final List<Asked> asked = new CopyOnWriteArrayList<>();
+    private final List<Request> requests = new CopyOnWriteArrayList<>();
 
-    /** Plays the server's part for one request. */
+    /** Handles one request. */
     @FunctionalInterface
-    public interface Player {
-        void play(Asked request, Answer answer) throws IOException;
+    public interface Handler {
+        void handle(Request request, Response answer) throws IOException;
     }
 
     /** A request. */
-    public record Asked(String method, String path, Map<String, String> headers, String body) {
-        /** The path before its question mark. */
+    public record Request(String method, String path, Map<String, String> headers, String body) {
+        /** The path without the query. */
         public String place() {
             return path.split("\\?", 2)[0];
         }
@@ -47,9 +47,9 @@ public final class PlayedApi implements AutoCloseable {
         }
     }
 
-    private PlayedApi(SSLServerSocket listener, Player player) {
+    private FakeApiServer(SSLServerSocket listener, Handler handler) {
         this.listener = listener;
-        this.player = player;
+        this.handler = handler;
     }
 
     private static ServerCertificate certificate() {
@@ -60,23 +60,23 @@ public final class PlayedApi implements AutoCloseable {
         }
     }
 
-    public static PlayedApi start(Player player) throws IOException {
-        return start(0, player);
+    public static FakeApiServer start(Handler handler) throws IOException {
+        return start(0, handler);
     }
 
-    /** Starts one at a port where one was before. */
-    public static PlayedApi start(int port, Player player) throws IOException {
+    /** Starts a server on a given port, to simulate a restart. */
+    public static FakeApiServer start(int port, Handler handler) throws IOException {
         SSLServerSocket listener =
                 (SSLServerSocket)
                         CERTIFICATE.context().getServerSocketFactory().createServerSocket();
         listener.setReuseAddress(true);
         listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        PlayedApi api = new PlayedApi(listener, player);
+        FakeApiServer api = new FakeApiServer(listener, handler);
         Thread.ofVirtual().start(api::accept);
         return api;
     }
 
-    /** How it is reached, by a token that never changes. */
+    /** A client configuration with a fixed token. */
     public ApiServerConfig access() throws IOException {
         return access(CredentialSource.of("secret".getBytes(StandardCharsets.US_ASCII)));
     }
@@ -90,7 +90,7 @@ public final class PlayedApi implements AutoCloseable {
                 Optional.empty());
     }
 
-    /** How it is reached, as a file for {@code kubectl}. */
+    /** The client configuration as a kubeconfig. */
     public String kubeconfig() throws IOException {
         return """
         {"current-context": "it", "contexts": [{"name": "it", "context":
@@ -113,11 +113,11 @@ public final class PlayedApi implements AutoCloseable {
     }
 
     /** All requests so far. */
-    public List<Asked> asked() {
-        return List.copyOf(asked);
+    public List<Request> requests() {
+        return List.copyOf(requests);
     }
 
-    /** Breaks all connections off. */
+    /** Aborts all connections. */
     void reset() throws IOException {
         for (Socket socket : open) {
             socket.close();
@@ -130,7 +130,7 @@ public final class PlayedApi implements AutoCloseable {
                 Socket socket = listener.accept();
                 open.add(socket);
                 if (listener.isClosed()) {
-                    // Whoever closed it may have missed this one.
+                    // A concurrent close may have missed this connection.
                     socket.close();
                 }
                 Thread.ofVirtual().start(() -> serve(socket));
@@ -142,17 +142,17 @@ public final class PlayedApi implements AutoCloseable {
 
     private void serve(Socket socket) {
         try (socket) {
-            Asked request = read(socket.getInputStream());
-            asked.add(request);
-            player.play(request, new Answer(socket.getOutputStream()));
+            Request request = read(socket.getInputStream());
+            requests.add(request);
+            handler.handle(request, new Response(socket.getOutputStream()));
         } catch (IOException _) {
-            // The client has gone.
+            // The client has disconnected.
         } finally {
             open.remove(socket);
         }
     }
 
-    private static Asked read(InputStream in) throws IOException {
+    private static Request read(InputStream in) throws IOException {
         String[] first = line(in).split(" ");
         Map<String, String> headers = new HashMap<>();
         for (String line = line(in); !line.isEmpty(); line = line(in)) {
@@ -160,7 +160,7 @@ public final class PlayedApi implements AutoCloseable {
             headers.put(parts[0].toLowerCase(Locale.ROOT), parts[1]);
         }
         int length = Integer.parseInt(headers.getOrDefault("content-length", "0"));
-        return new Asked(
+        return new Request(
                 first[0],
                 first[1],
                 headers,
@@ -178,20 +178,20 @@ public final class PlayedApi implements AutoCloseable {
         return line.toString().strip();
     }
 
-    /** What goes back. */
-    public static final class Answer {
+    /** The response to one request. */
+    public static final class Response {
         private final OutputStream out;
 
-        private Answer(OutputStream out) {
+        private Response(OutputStream out) {
             this.out = out;
         }
 
-        /** One that never arrives. */
-        static Answer lost() {
-            return new Answer(OutputStream.nullOutputStream());
+        /** A response that the client never receives. */
+        static Response lost() {
+            return new Response(OutputStream.nullOutputStream());
         }
 
-        /** Sends all of it. */
+        /** Sends a complete response. */
         public void whole(int status, String body) throws IOException {
             byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
             raw("HTTP/1.1 " + status + " X\r\nContent-Length: " + bytes.length + "\r\n\r\n");
@@ -199,7 +199,7 @@ public final class PlayedApi implements AutoCloseable {
             out.flush();
         }
 
-        /** Sends all of it as a server does that has much to say. */
+        /** Sends a complete response with gzip, as the server does for large ones. */
         void zipped(String body) throws IOException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             try (OutputStream zip = new GZIPOutputStream(bytes)) {
@@ -211,13 +211,13 @@ public final class PlayedApi implements AutoCloseable {
             out.flush();
         }
 
-        /** Begins an answer in chunks. */
-        public Answer begin() throws IOException {
+        /** Starts a chunked response. */
+        public Response begin() throws IOException {
             raw("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
             return this;
         }
 
-        public Answer chunk(String text) throws IOException {
+        public Response chunk(String text) throws IOException {
             int length = text.getBytes(StandardCharsets.UTF_8).length;
             raw(Integer.toHexString(length) + "\r\n" + text + "\r\n");
             return this;

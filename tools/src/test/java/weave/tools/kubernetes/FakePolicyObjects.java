@@ -16,22 +16,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What network policies are made of, as an API server keeps it: lists that change, and whoever
- * watches one hears of every change since the version that he has. Everything else is asked of
- * another.
+ * A fake API server's storage for the kinds that network policy needs. A watch receives every
+ * change since its resource version. Other requests are delegated.
  */
-public final class PlayedLists implements PlayedApi.Player {
+public final class FakePolicyObjects implements FakeApiServer.Handler {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Pattern VERSION = Pattern.compile("[?&]resourceVersion=([0-9]+)");
     private static final Pattern POD = Pattern.compile("/api/v1/namespaces/([^/]+)/pods/([^/?]+)");
     private static final long BOOKMARK_MILLIS = 500;
 
-    private final PlayedApi.Player others;
+    private final FakeApiServer.Handler others;
     private final Map<Kind, Map<String, ObjectNode>> objects = new EnumMap<>(Kind.class);
     private final Map<Kind, List<Event>> events = new EnumMap<>(Kind.class);
     private long version = 1;
 
-    /** What there are lists of. */
+    /** The supported kinds. */
     public enum Kind {
         PODS("/api/v1/pods"),
         NAMESPACES("/api/v1/namespaces"),
@@ -53,9 +52,9 @@ public final class PlayedLists implements PlayedApi.Player {
     private record Event(long version, String text) {}
 
     /**
-     * @param others answers what these lists do not
+     * @param others handles all other requests
      */
-    public PlayedLists(PlayedApi.Player others) {
+    public FakePolicyObjects(FakeApiServer.Handler others) {
         this.others = others;
         for (Kind kind : Kind.values()) {
             objects.put(kind, new TreeMap<>());
@@ -63,7 +62,7 @@ public final class PlayedLists implements PlayedApi.Player {
         }
     }
 
-    /** Adds an object, or gives another one its place. */
+    /** Adds or replaces an object. */
     public synchronized void put(Kind kind, JsonNode object) {
         ObjectNode own = object.deepCopy();
         ObjectNode before = objects.get(kind).get(key(own));
@@ -81,9 +80,9 @@ public final class PlayedLists implements PlayedApi.Player {
         return own;
     }
 
-    /** Has these objects be there, in this order, and no others. */
+    /** Replaces all objects of a kind with these, in this order. */
     public synchronized void replace(Kind kind, List<? extends JsonNode> all) {
-        List<String> wanted = all.stream().map(PlayedLists::key).toList();
+        List<String> wanted = all.stream().map(FakePolicyObjects::key).toList();
         for (String key : List.copyOf(objects.get(kind).keySet())) {
             if (!wanted.contains(key)) {
                 ObjectNode gone = objects.get(kind).remove(key);
@@ -110,7 +109,8 @@ public final class PlayedLists implements PlayedApi.Player {
     }
 
     @Override
-    public void play(PlayedApi.Asked request, PlayedApi.Answer answer) throws IOException {
+    public void handle(FakeApiServer.Request request, FakeApiServer.Response answer)
+            throws IOException {
         Optional<Kind> kind = Kind.at(request.place());
         Matcher pod = POD.matcher(request.place());
         if (kind.isPresent() && request.isWatch()) {
@@ -121,7 +121,7 @@ public final class PlayedLists implements PlayedApi.Player {
             Optional<String> found = pod(pod.group(1) + "/" + pod.group(2));
             answer.whole(found.isPresent() ? 200 : 404, found.orElse("{\"kind\":\"Status\"}"));
         } else {
-            others.play(request, answer);
+            others.handle(request, answer);
         }
     }
 
@@ -136,7 +136,7 @@ public final class PlayedLists implements PlayedApi.Player {
         return list.toString();
     }
 
-    private void watch(Kind kind, String path, PlayedApi.Answer answer) throws IOException {
+    private void watch(Kind kind, String path, FakeApiServer.Response answer) throws IOException {
         Matcher since = VERSION.matcher(path);
         long heard = since.find() ? Long.parseLong(since.group(1)) : 0;
         answer.begin();
@@ -147,7 +147,7 @@ public final class PlayedLists implements PlayedApi.Player {
         }
     }
 
-    /** The changes after a version; if there are none for a while, only that there are none. */
+    /** The changes after a version, or a bookmark if none arrives for a while. */
     private synchronized List<Event> after(Kind kind, long heard) throws IOException {
         List<Event> all = events.get(kind);
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(BOOKMARK_MILLIS);

@@ -16,11 +16,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What an API server keeps: objects by their paths, each with the version of its last change.
- * Several servers may answer out of one. It knows nothing of kinds but nodes, whose watchers hear
- * of changes, and no rights.
+ * A fake API server's storage: objects by path, each with its resource version. Several servers may
+ * share one. Only nodes can be watched, and there is no authorization.
  */
-public final class PlayedCluster implements PlayedApi.Player {
+public final class FakeCluster implements FakeApiServer.Handler {
     private static final String NODES = "/api/v1/nodes";
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -28,7 +27,7 @@ public final class PlayedCluster implements PlayedApi.Player {
     private final List<BlockingQueue<String>> watchers = new CopyOnWriteArrayList<>();
     private long version = 1;
 
-    /** Adds a node, or gives it another address. */
+    /** Adds a node, or changes its address. */
     public synchronized void node(String name, String address) {
         ObjectNode node = JSON.createObjectNode();
         node.putObject("metadata").put("name", name);
@@ -38,12 +37,12 @@ public final class PlayedCluster implements PlayedApi.Player {
         store(NODES + "/" + name, node);
     }
 
-    /** Puts any object there. */
+    /** Stores any object. */
     public synchronized void put(String path, String json) throws IOException {
         store(path, (ObjectNode) JSON.readTree(json));
     }
 
-    /** Has a node be away since then. */
+    /** Marks a node as not ready since the given time. */
     public synchronized void lose(String name, String since) {
         ObjectNode node = objects.get(NODES + "/" + name);
         condition((ObjectNode) node.path("status"), "Ready", "Unknown", since);
@@ -54,13 +53,13 @@ public final class PlayedCluster implements PlayedApi.Player {
         tell("DELETED", objects.remove(NODES + "/" + node));
     }
 
-    /** The object at a path, or nothing. */
+    /** The object at a path, if there is one. */
     public synchronized JsonNode object(String path) {
         ObjectNode object = objects.get(path);
         return object == null ? MissingNode.getInstance() : object.deepCopy();
     }
 
-    /** What begins with a path, such as all events. */
+    /** All objects under a path, such as all events. */
     public synchronized List<JsonNode> all(String path) {
         List<JsonNode> all = new ArrayList<>();
         objects.forEach((at, object) -> {
@@ -99,7 +98,8 @@ public final class PlayedCluster implements PlayedApi.Player {
     }
 
     @Override
-    public void play(PlayedApi.Asked request, PlayedApi.Answer answer) throws IOException {
+    public void handle(FakeApiServer.Request request, FakeApiServer.Response answer)
+            throws IOException {
         if (request.isWatch()) {
             watch(answer);
             return;
@@ -110,7 +110,7 @@ public final class PlayedCluster implements PlayedApi.Player {
 
     private record Reply(int status, JsonNode body) {}
 
-    private synchronized Reply reply(PlayedApi.Asked request) throws IOException {
+    private synchronized Reply reply(FakeApiServer.Request request) throws IOException {
         String path = request.place().replaceFirst("/status$", "");
         return switch (request.method()) {
             case "GET" -> path.equals(NODES) ? new Reply(200, list()) : found(path);
@@ -142,8 +142,8 @@ public final class PlayedCluster implements PlayedApi.Player {
         return new Reply(201, object);
     }
 
-    /** Whoever changes what another has changed since is refused. */
-    private Reply changed(String path, PlayedApi.Asked request) throws IOException {
+    /** Rejects a patch with a stale resource version. */
+    private Reply changed(String path, FakeApiServer.Request request) throws IOException {
         ObjectNode before = objects.get(path);
         if (before == null) {
             return found(path);
@@ -158,7 +158,7 @@ public final class PlayedCluster implements PlayedApi.Player {
         return new Reply(200, after);
     }
 
-    /** Lists are added up, as conditions are; what is null is removed. */
+    /** Appends to lists, as for conditions; a null value removes the field. */
     private static ObjectNode merged(ObjectNode before, ObjectNode change) {
         ObjectNode after = before.deepCopy();
         change.properties()
@@ -183,10 +183,10 @@ public final class PlayedCluster implements PlayedApi.Player {
         return JSON.createObjectNode().put("kind", "Status").put("message", message);
     }
 
-    private void watch(PlayedApi.Answer answer) throws IOException {
+    private void watch(FakeApiServer.Response answer) throws IOException {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
         synchronized (this) {
-            // Whoever lists and then watches misses nothing if he hears of everything again.
+            // Replays all nodes, so that a client misses nothing between its list and its watch.
             objects.forEach((path, object) -> {
                 if (path.startsWith(NODES + "/")) {
                     events.add("{\"type\":\"MODIFIED\",\"object\":" + object + "}\n");

@@ -9,24 +9,24 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the add-on's file lets the daemon do: its roles, as the API server reads them. */
-public record Rights(List<JsonNode> rules) {
+/** The permissions that the manifest's RBAC roles grant the daemon. */
+public record ManifestPermissions(List<JsonNode> rules) {
     private static final Pattern PATH =
             Pattern.compile(
                     "/api(?:s/([^/]+))?/v1(?:/namespaces/[^/]+)?/([a-z]+)(?:/([^/]+))?(/status)?");
 
-    public static Rights in(Path file) throws IOException {
+    public static ManifestPermissions in(Path file) throws IOException {
         List<JsonNode> rules = new ArrayList<>();
         var documents =
                 new YAMLMapper().readerFor(JsonNode.class).<JsonNode>readValues(file.toFile());
         while (documents.hasNext()) {
             documents.next().path("rules").forEach(rules::add);
         }
-        return new Rights(rules);
+        return new ManifestPermissions(rules);
     }
 
     /** Whether a request is allowed. */
-    public boolean allow(PlayedApi.Asked request) {
+    public boolean allow(FakeApiServer.Request request) {
         Matcher path = PATH.matcher(request.place());
         if (!path.matches()) {
             return false;
@@ -43,7 +43,7 @@ public record Rights(List<JsonNode> rules) {
                                         || has(rule, "resourceNames", name)));
     }
 
-    private static String verb(PlayedApi.Asked request, String name) {
+    private static String verb(FakeApiServer.Request request, String name) {
         return switch (request.method()) {
             case "GET" -> request.isWatch() ? "watch" : name == null ? "list" : "get";
             case "POST" -> "create";
