@@ -60,6 +60,9 @@ zstd                            zstd                lab
 CACHE=${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/weaved
 JDK_FEATURE_MIN=25
 JDK_PACKAGE=openjdk-25-jdk-headless
+# For the tests of the netavark plugin: Debian 12's Podman is too old for plugins. NetavarkIT reads these.
+PODMAN_VERSION=5.8.2
+NETAVARK_VERSION=1.17.2
 
 say() { printf '%s: %s\n' "$program" "$*"; }
 die() { printf '%s: %s\n' "$program" "$*" >&2; exit 1; }
@@ -187,6 +190,25 @@ set_up() {
     # Maven's own libraries do what newer JDKs warn of.
     export MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${MAVEN_OPTS:-}"
     say "JDK $(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$home/release") in $home"
+}
+
+# install_from_conda_forge WHAT FOLDER PACKAGE=VERSION...: does nothing if the folder is complete. Fails if
+# it is not, and there is no micromamba.
+install_from_conda_forge() {
+    local what=$1 folder=$2
+    shift 2
+    [ ! -e "$folder/complete" ] || return 0
+    command -v micromamba >/dev/null || return 1
+    say "downloading $what from conda-forge"
+    rm -rf "$folder"
+    patiently downloading micromamba create -q -y -p "$folder" --override-channels -c conda-forge "$@" \
+        || die "micromamba could not install $what"
+    touch "$folder/complete"
+}
+
+install_podman() {
+    install_from_conda_forge "Podman $PODMAN_VERSION" "$CACHE/podman-$PODMAN_VERSION-$NETAVARK_VERSION" \
+        "podman=$PODMAN_VERSION" "netavark=$NETAVARK_VERSION"
 }
 
 # Builds the package of this machine's architecture from the checkout. Sets `version` and `package`.

@@ -23,7 +23,6 @@ run_tests() {
 }
 
 unit_tests() { [ "$units" = no ] || run_tests -T 1C surefire:test "$@"; }
-# shellcheck disable=SC2120 # soak.sh passes options
 parallel_tests() { [ "$hosts" = no ] || run_tests -Pprivileged failsafe:integration-test@side-by-side "$@"; }
 serial_tests() { [ "$hosts" = no ] || run_tests -Pprivileged failsafe:integration-test@alone "$@"; }
 
@@ -86,7 +85,8 @@ prepare_platforms() {
     excluded_tags='kernel-lab|soak'
     [ "$lab" = yes ] || excluded_tags+='|guest'
     [ "$hosts" = yes ] || return 0
-    stage "Kubernetes and kernels"
+    stage "Podman, Kubernetes and kernels"
+    install_podman || omit netavark '@Tag\("netavark"\)' "install micromamba, for Podman $PODMAN_VERSION"
     "$top/tools/cluster" prepare || status=$?
     case $status in
         0) ;;
@@ -119,7 +119,7 @@ run_gate() {
         wait "$kernel"
     fi
     stage "hosts, several classes at a time"
-    parallel_tests || return
+    parallel_tests "-Dexcluded.tests=$excluded_tags" || return
     stage "zero copy and the cluster, one class at a time"
     serial_tests "-Dexcluded.tests=$excluded_tags"
 }

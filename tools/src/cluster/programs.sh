@@ -16,18 +16,12 @@ path_has_programs() {
 find_programs() {
     local folder=$CACHE/kubernetes-$KUBERNETES_VERSION-$ETCD_VERSION-$COREDNS_VERSION
     ! path_has_programs || return 0
-    if [ ! -e "$folder/complete" ]; then
-        if ! command -v micromamba >/dev/null; then
-            say "Kubernetes is not available: install micromamba (https://mamba.readthedocs.io), or put" \
-                "${PROGRAMS[*]} on the PATH, with Kubernetes ${KUBERNETES_VERSION%.*}" >&2
-            return $NOT_AVAILABLE
-        fi
-        say "downloading Kubernetes $KUBERNETES_VERSION from conda-forge"
-        rm -rf "$folder"
-        patiently downloading micromamba create -q -y -p "$folder" --override-channels -c conda-forge \
-            "kubernetes-server=$KUBERNETES_VERSION" "kubernetes-client=$KUBERNETES_VERSION" \
-            "etcd=$ETCD_VERSION" "coredns=$COREDNS_VERSION" || die "micromamba could not install Kubernetes"
-        touch "$folder/complete"
+    if ! install_from_conda_forge "Kubernetes $KUBERNETES_VERSION" "$folder" \
+        "kubernetes-server=$KUBERNETES_VERSION" "kubernetes-client=$KUBERNETES_VERSION" \
+        "etcd=$ETCD_VERSION" "coredns=$COREDNS_VERSION"; then
+        say "Kubernetes is not available: install micromamba (https://mamba.readthedocs.io), or put" \
+            "${PROGRAMS[*]} on the PATH, with Kubernetes ${KUBERNETES_VERSION%.*}" >&2
+        return $NOT_AVAILABLE
     fi
     PATH=$folder/bin:$PATH
 }
