@@ -3,7 +3,6 @@ package weave.tools.ipam;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +12,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.gossip.ipam.Allocator;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamConfig;
@@ -128,11 +129,19 @@ public final class IpamRoutes {
     }
 
     private CompletionStage<Response> lookup(Request request, Cidr subnet) {
-        List<String> found = new ArrayList<>();
-        allocator
-                .lookup(request.part("id"), subnet.range())
-                .forEach(cidr -> found.add(cidr.toString()));
-        return text(String.join(" ", found));
+        String id = request.part("id");
+        // CNI and netavark allocate for each interface, as cni:<container id>:<interface>.
+        Stream<String> ofInterfaces =
+                allocator.containers().stream()
+                        .filter(ident ->
+                                ident.startsWith("cni:" + id + ":")
+                                        || ident.startsWith("cni-ipam:" + id + ":"))
+                        .sorted();
+        return text(
+                Stream.concat(Stream.of(id), ofInterfaces)
+                        .flatMap(ident -> allocator.lookup(ident, subnet.range()).stream())
+                        .map(Cidr::toString)
+                        .collect(Collectors.joining(" ")));
     }
 
     private CompletionStage<Response> all(Request request) {
