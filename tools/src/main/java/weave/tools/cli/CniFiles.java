@@ -14,17 +14,17 @@ import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The files by which container runtimes find the daemon. Each appears whole, under its name at
- * once; the configuration comes last, as it is what has a runtime begin.
+ * Installs the CNI plugins and their configuration. Each file appears atomically. The configuration
+ * must come last, because a runtime starts calling the plugins as soon as it exists.
  */
 final class CniFiles {
     static final String CONFIGURATION = "10-weave.conflist";
 
-    /** What Weave Net left before there were lists. */
+    /** Weave Net's file from before configuration lists existed. */
     private static final String OUTDATED = "10-weave.conf";
 
     private static final List<String> PROGRAMS = List.of("weave-net", "weave-ipam");
-    private static final int ANSWER_SECONDS_MAX = 10;
+    private static final int VERSION_TIMEOUT_SECONDS = 10;
 
     private final List<Path> programs;
     private final Path configurations;
@@ -33,7 +33,7 @@ final class CniFiles {
     /**
      * @param programs the folders for plugins
      * @param configurations the folder for configurations
-     * @param hairpin whether the bridge sends to a container also what came from it
+     * @param hairpin the value of {@code hairpinMode}
      */
     CniFiles(List<Path> programs, Path configurations, boolean hairpin) {
         this.programs = programs;
@@ -43,47 +43,59 @@ final class CniFiles {
 
     void installPrograms(Path program) throws IOException {
         for (Path folder : programs) {
-            Files.createDirectories(folder);
             for (String name : PROGRAMS) {
-                // A runtime may be running the present one.
-                Path next = folder.resolve("." + name + ".new");
-                Files.copy(program, next, StandardCopyOption.REPLACE_EXISTING);
-                Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x"));
-                Files.move(next, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+                installProgram(program, folder, name);
             }
         }
     }
 
+    /** Replaces the file atomically, because a runtime may be executing it. */
+    static void installProgram(Path program, Path folder, String name) throws IOException {
+        Files.createDirectories(folder);
+        Path next = folder.resolve("." + name + ".new");
+        Files.copy(program, next, StandardCopyOption.REPLACE_EXISTING);
+        Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.move(next, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    static String written(Path file) {
+        return file + " is written";
+    }
+
+    static String kept(Path file) {
+        return file + " is there, and stays as it is";
+    }
+
     /**
-     * Writes the configuration, unless there is one that somebody has made to fit.
+     * Writes the configuration, unless the operator has written or edited one.
      *
-     * @return what was done, in lines
+     * @return lines that say what was done
      */
     List<String> installConfiguration() throws IOException {
         Files.createDirectories(configurations);
         Path file = configurations.resolve(CONFIGURATION);
-        List<String> said = new ArrayList<>();
-        String wanted = configuration(said);
+        List<String> messages = new ArrayList<>();
+        String wanted = configuration(messages);
         String opposite = wanted.replace(hairpinMode(hairpin), hairpinMode(!hairpin));
         if (Files.exists(file) && !Files.readString(file).equals(opposite)) {
-            return List.of(file + " is there, and stays as it is");
+            return List.of(kept(file));
         }
         Path next = configurations.resolve(".10-weave.new");
         Files.writeString(next, wanted);
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         Files.deleteIfExists(configurations.resolve(OUTDATED));
-        // containerd looks when a file goes, whatever else it overlooks.
+        // containerd ignores some file events, but always reloads when a file is removed.
         Files.delete(Files.createTempFile(configurations, ".weave", ""));
-        said.addFirst(file + " is written");
-        return said;
+        messages.addFirst(written(file));
+        return messages;
     }
 
     private static String hairpinMode(boolean isOn) {
         return "\"hairpinMode\": " + isOn;
     }
 
-    /** The plugins that do more with a container's interface go along where they are installed. */
-    private String configuration(List<String> said) throws IOException {
+    /** Chains the standard plugins portmap and bandwidth if they are installed. */
+    private String configuration(List<String> messages) throws IOException {
         Optional<Path> portmap = find("portmap");
         boolean isRecent = portmap.isEmpty() || supports(portmap.get(), "1.1.0");
         StringJoiner plugins = new StringJoiner(",\n    ");
@@ -97,8 +109,7 @@ final class CniFiles {
                     "{\"type\": \"portmap\", \"snat\": true, \"capabilities\": {\"portMappings\":"
                             + " true}}");
         } else {
-            said.add(
-                    "without portmap, which is not installed: containers get no ports of the host");
+            messages.add("portmap is not installed: CNI containers cannot publish host ports");
         }
         if (find("bandwidth").isPresent()) {
             plugins.add("{\"type\": \"bandwidth\", \"capabilities\": {\"bandwidth\": true}}");
@@ -122,7 +133,7 @@ final class CniFiles {
                 .findFirst();
     }
 
-    /** A runtime takes the newest version it knows itself, and then every plugin has to know it. */
+    /** A runtime picks the newest listed version that it supports, so every plugin must too. */
     private static boolean supports(Path plugin, String version) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(plugin.toString());
         builder.environment().put("CNI_COMMAND", "VERSION");
@@ -130,8 +141,8 @@ final class CniFiles {
         Process process = builder.start();
         try {
             process.getOutputStream().close();
-            // Its answer is a line, which the pipe holds until it has ended.
-            if (!process.waitFor(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)) {
+            // The output is one line, which fits into the pipe's buffer.
+            if (!process.waitFor(VERSION_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 return false;
             }
             String answer =
@@ -145,17 +156,17 @@ final class CniFiles {
         }
     }
 
-    /** Says so if a plugin is missing without which a widespread runtime starts no container. */
-    Optional<String> lack() {
+    /** A warning if the loopback plugin is missing: older containerd then starts no container. */
+    Optional<String> missingPlugin() {
         return find("loopback").isPresent()
                 ? Optional.empty()
                 : Optional.of(
-                        "there is no plugin loopback, which containerd before 2.0 wants: install"
+                        "there is no plugin loopback, which containerd before 2.0 needs: install"
                                 + " the standard plugins (Debian's containernetworking-plugins)");
     }
 
-    /** Runtimes read one file only, the first by name: says so if that is another's. */
-    Optional<String> rival() throws IOException {
+    /** A warning if another configuration sorts before ours: runtimes read only the first. */
+    Optional<String> precedingConfiguration() throws IOException {
         List<String> names = new ArrayList<>();
         try (DirectoryStream<Path> files =
                 Files.newDirectoryStream(configurations, "*.{conf,conflist,json}")) {
@@ -165,9 +176,8 @@ final class CniFiles {
         return first.equals(CONFIGURATION)
                 ? Optional.empty()
                 : Optional.of(
-                        "runtimes go on using "
+                        "runtimes keep using "
                                 + configurations.resolve(first)
-                                + ", which comes first by its name: move it away to have them use"
-                                + " the switch");
+                                + ", which sorts first: move it away to make them use weaved");
     }
 }

@@ -1,11 +1,14 @@
 package weave.tools.cli;
 
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -23,8 +26,8 @@ import weave.tools.support.http.BareHttp;
 @Command(
         name = "setup-cni",
         description =
-                "Has containerd and other runtimes plug their containers into the switch: switches"
-                    + " CNI on in the daemon, for good, and installs plugins and configuration.",
+                "Install the CNI plugins for containerd and other runtimes, and the netavark plugin"
+                        + " and network for Podman. May be run before weave launch.",
         footer = {
             "",
             "Examples:",
@@ -34,7 +37,7 @@ import weave.tools.support.http.BareHttp;
 final class SetupCniCommand implements Callable<Integer> {
     private static final Path PROGRAMS = Path.of("/opt/cni/bin");
 
-    /** Where Debian has those of its packages, and has its runtimes look. */
+    /** Where Debian installs CNI plugins, and where its runtimes look for them. */
     private static final Path DEBIAN_PROGRAMS = Path.of("/usr/lib/cni");
 
     private static final Path CONFIGURATIONS = Path.of("/etc/cni/net.d");
@@ -50,14 +53,14 @@ final class SetupCniCommand implements Callable<Integer> {
             names = "--bin-dir",
             paramLabel = "<folder>",
             description =
-                    "Where the runtime looks for plugins. [/opt/cni/bin, and /usr/lib/cni if it is"
-                            + " there]")
+                    "Where the runtime looks for CNI plugins. [/opt/cni/bin, and /usr/lib/cni if it"
+                            + " exists]")
     private List<Path> programFolders = new ArrayList<>();
 
     @Option(
             names = "--conf-dir",
             paramLabel = "<folder>",
-            description = "Where it looks for configurations. [/etc/cni/net.d]")
+            description = "Where it looks for CNI configurations. [/etc/cni/net.d]")
     private Path configurationFolder = CONFIGURATIONS;
 
     @Option(
@@ -65,15 +68,33 @@ final class SetupCniCommand implements Callable<Integer> {
             paramLabel = "true|false",
             defaultValue = "${env:HAIRPIN_MODE:-true}",
             description =
-                    "Whether a container reaches itself by the address of a service. [true, or"
-                            + " HAIRPIN_MODE]")
+                    "Hairpin mode: let a container reach itself through a service address. [true,"
+                            + " or HAIRPIN_MODE]")
     private boolean hairpin;
+
+    @Option(
+            names = "--podman-plugin-dir",
+            paramLabel = "<folder>",
+            description = "Where Podman looks for netavark plugins. [/usr/local/libexec/netavark]")
+    private Path podmanPlugins;
+
+    @Option(
+            names = "--podman-network-dir",
+            paramLabel = "<folder>",
+            description = "Where Podman keeps its networks. [/etc/containers/networks]")
+    private Path podmanNetworks;
 
     @Override
     public Integer call() throws IOException {
-        BareHttp.Reply reply = weave.client().startCni();
-        if (!reply.isSuccess()) {
-            return weave.print(reply);
+        boolean isRunning = true;
+        try {
+            BareHttp.Reply reply = weave.client().startCni();
+            if (!reply.isSuccess()) {
+                return weave.print(reply);
+            }
+        } catch (SocketException _) {
+            // The first call of a plugin makes the daemon open its socket.
+            isRunning = false;
         }
         Path program = Distribution.program("weave-cni");
         if (!Files.exists(program)) {
@@ -88,14 +109,47 @@ final class SetupCniCommand implements Callable<Integer> {
             recordFolders();
             files.installPrograms(program);
             files.installConfiguration().forEach(this::say);
-            files.lack().ifPresent(weave::complain);
-            files.rival().ifPresent(weave::complain);
-            return WeaveCommand.OK;
+            files.missingPlugin().ifPresent(weave::complain);
+            files.precedingConfiguration().ifPresent(weave::complain);
         } catch (FileSystemException refused) {
-            weave.complain(
-                    "cannot write " + refused.getFile() + ": " + FileTrouble.reason(refused));
+            weave.complain(cannotWrite(refused));
             return WeaveCommand.FAILED;
         }
+        Optional<String> podmanProblem = isForPodman() ? setUpPodman() : Optional.empty();
+        podmanProblem.ifPresent(weave::complain);
+        if (!isRunning) {
+            say("weaved is not running at " + weave.address() + ": start it before containers");
+        }
+        // Otherwise the command may be meant for another runtime, whose set-up has succeeded.
+        return podmanProblem.isPresent() && namesPodman() ? WeaveCommand.FAILED : WeaveCommand.OK;
+    }
+
+    private boolean namesPodman() {
+        return podmanPlugins != null || podmanNetworks != null;
+    }
+
+    /** CNI folders on the command line address one runtime, so Podman is then left alone. */
+    private boolean isForPodman() {
+        boolean namesCni = !programFolders.isEmpty() || !configurationFolder.equals(CONFIGURATIONS);
+        return namesPodman() || (!namesCni && PodmanSetup.isPodmanPresent());
+    }
+
+    /** Returns why Podman cannot use weaved. */
+    private Optional<String> setUpPodman() throws IOException {
+        PodmanSetup podman =
+                new PodmanSetup(
+                        Objects.requireNonNullElse(podmanPlugins, PodmanSetup.PLUGINS),
+                        Objects.requireNonNullElse(podmanNetworks, PodmanSetup.NETWORKS));
+        try {
+            say(podman.install(Distribution.program("weave-netavark")));
+        } catch (FileSystemException refused) {
+            return Optional.of("Podman is not set up: " + cannotWrite(refused));
+        }
+        return podman.problem();
+    }
+
+    private static String cannotWrite(FileSystemException refused) {
+        return "cannot write " + refused.getFile() + ": " + FileTrouble.reason(refused);
     }
 
     private void recordFolders() throws IOException {
@@ -103,7 +157,10 @@ final class SetupCniCommand implements Callable<Integer> {
             return;
         }
         Set<String> folders = new TreeSet<>();
-        Stream.concat(programFolders.stream(), Stream.of(configurationFolder))
+        Stream.concat(
+                        programFolders.stream(),
+                        Stream.of(configurationFolder, podmanPlugins, podmanNetworks))
+                .filter(Objects::nonNull)
                 .map(folder -> folder.toAbsolutePath().normalize())
                 .filter(folder ->
                         !List.of(PROGRAMS, DEBIAN_PROGRAMS, CONFIGURATIONS).contains(folder))

@@ -10,47 +10,47 @@ import weave.tools.workload.AddressRequest;
  * Applies {@code --address-annotations}. A pod's author writes its annotations; addresses from the
  * network configuration are the operator's, and are not limited.
  */
-public final class AnnotationCheck {
+final class AnnotationCheck {
     private final Optional<AnnotationLimits> limits;
     private volatile boolean hasSeenAnnotations;
 
     /**
      * @param limits empty to allow everything
      */
-    public AnnotationCheck(Optional<AnnotationLimits> limits) {
+    AnnotationCheck(Optional<AnnotationLimits> limits) {
         this.limits = limits;
     }
 
     /** Whether a runtime has passed a pod's annotations, of any kind. */
-    public boolean hasSeenAnnotations() {
+    boolean hasSeenAnnotations() {
         return hasSeenAnnotations;
     }
 
     /**
-     * @param requests the addresses that the call results in
+     * @param requests the addresses that the configuration asks for
      * @param range the allocation range; empty if there is none
      * @throws CniException if annotations chose them, and the pod's namespace may not
      */
-    void require(CniCall call, List<AddressRequest> requests, Optional<Cidr> range) {
+    void require(CniRequest request, List<AddressRequest> requests, Optional<Cidr> range) {
         JsonNode annotations =
-                call.configuration().at("/runtimeConfig/io.kubernetes.cri.pod-annotations");
+                request.configuration().at("/runtimeConfig/io.kubernetes.cri.pod-annotations");
         if (annotations.isObject()) {
             hasSeenAnnotations = true;
         }
         Optional<String> annotation =
-                List.of(NetworkWish.ADDRESS_ANNOTATION, NetworkWish.SUBNET_ANNOTATION).stream()
+                List.of(CniConfig.ADDRESS_ANNOTATION, CniConfig.SUBNET_ANNOTATION).stream()
                         .filter(name -> !annotations.path(name).asText("").isBlank())
                         .findFirst();
         if (limits.isEmpty() || annotation.isEmpty()) {
             return;
         }
-        String namespace = call.arguments().getOrDefault("K8S_POD_NAMESPACE", "");
-        for (AddressRequest request : requests) {
-            if (request instanceof AddressRequest.Given(Cidr address)
-                    && !limits.get().allowsAddress(namespace, address, range)) {
-                throw refusal(annotation.get(), namespace, address, range);
+        String namespace = request.arguments().getOrDefault("K8S_POD_NAMESPACE", "");
+        for (AddressRequest address : requests) {
+            if (address instanceof AddressRequest.Given(Cidr cidr)
+                    && !limits.get().allowsAddress(namespace, cidr, range)) {
+                throw refusal(annotation.get(), namespace, cidr, range);
             }
-            if (request instanceof AddressRequest.InSubnet(Cidr subnet)
+            if (address instanceof AddressRequest.InSubnet(Cidr subnet)
                     && !limits.get().allowsSubnet(namespace, subnet, range)) {
                 throw refusal(annotation.get(), namespace, subnet, range);
             }

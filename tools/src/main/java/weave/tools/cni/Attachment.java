@@ -6,95 +6,101 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.tools.host.OwnLinks;
 
 /**
- * An interface of a container, by which its addresses are known. Nothing else is needed to find
- * again what belongs to it, whoever was restarted meanwhile.
+ * Identifies one interface of one container. Its ident in the address pool and the name of its port
+ * are derived from this, so both can be found again after a restart of the daemon or the runtime.
  *
- * @param isOurs whether the interface is plugged into our switch; else only its addresses are ours
- * @param port what its other end on the host is called
+ * @param hasPort whether we create the interface; {@code weave-ipam} only allocates its addresses
+ * @param port the name of the host's end of the veth pair
  */
-record Attachment(String containerId, String interfaceName, boolean isOurs, String port) {
-    private static final String PLUGGED = "cni";
+record Attachment(String containerId, String interfaceName, boolean hasPort, String port) {
+    private static final String WITH_PORT = "cni";
     private static final String ADDRESSES_ONLY = "cni-ipam";
     private static final Pattern IDENT =
-            Pattern.compile("(" + PLUGGED + "|" + ADDRESSES_ONLY + "):([^:\\s]+):([^:\\s]+)");
+            Pattern.compile("(" + WITH_PORT + "|" + ADDRESSES_ONLY + "):([^:\\s]+):([^:\\s]+)");
 
-    /** What the names of ports can hold behind their prefix. */
+    /** The characters that an interface name has left after the prefix. */
     private static final int PORT_ID_LENGTH = 8;
+
+    /** The bit in which the MACs of the two ends of a veth pair differ. */
+    private static final long PEER_MAC_BIT = 1L << 42;
 
     private static final Pattern CONTAINER_ID = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]*");
     private static final Pattern INTERFACE_NAME = Pattern.compile("[^/:\\s\\p{Cntrl}]{1,15}");
 
-    private Attachment(String containerId, String interfaceName, boolean isOurs) {
-        this(containerId, interfaceName, isOurs, port(ident(containerId, interfaceName, isOurs)));
+    /** Takes values that {@link #containerId(String, String)} and its sibling have validated. */
+    Attachment(String containerId, String interfaceName, boolean hasPort) {
+        this(containerId, interfaceName, hasPort, port(ident(containerId, interfaceName, hasPort)));
     }
 
     /**
-     * Reads what a runtime calls them.
+     * Validates a container id.
      *
-     * @throws CniException if the specification does not allow it
+     * @param parameter its name in the request, for the error message
+     * @throws CniException if the CNI specification does not allow it
      */
-    static Attachment of(String containerId, String interfaceName, boolean isOurs) {
-        if (!CONTAINER_ID.matcher(containerId).matches()) {
-            throw new CniException(
-                    CniException.BAD_ENVIRONMENT,
-                    "CNI_CONTAINERID is \""
-                            + containerId
-                            + "\": want a letter or digit, then letters, digits, _, . and -");
+    static String containerId(String parameter, String id) {
+        if (!CONTAINER_ID.matcher(id).matches()) {
+            throw invalid(parameter, id, "a letter or digit, then letters, digits, _, . and -");
         }
-        boolean isName =
-                INTERFACE_NAME.matcher(interfaceName).matches()
-                        && !interfaceName.equals(".")
-                        && !interfaceName.equals("..");
-        if (!isName) {
-            throw new CniException(
-                    CniException.BAD_ENVIRONMENT,
-                    "CNI_IFNAME is \""
-                            + interfaceName
-                            + "\": want 1 to 15 characters without /, : and blanks");
-        }
-        return new Attachment(containerId, interfaceName, isOurs);
+        return id;
     }
 
-    /** Whose that is under which the pool has addresses; empty if CNI has nothing to do with it. */
+    /** The same for the name of an interface. */
+    static String interfaceName(String parameter, String name) {
+        if (!INTERFACE_NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
+            throw invalid(parameter, name, "1 to 15 characters without /, : and blanks");
+        }
+        return name;
+    }
+
+    private static CniException invalid(String parameter, String value, String wanted) {
+        return new CniException(
+                CniException.BAD_ENVIRONMENT, parameter + " is \"" + value + "\": want " + wanted);
+    }
+
+    /** Parses an ident of the address pool; empty if it is not an attachment's. */
     static Optional<Attachment> ofIdent(String ident) {
         Matcher parts = IDENT.matcher(ident);
-        return parts.matches()
-                ? Optional.of(
-                        new Attachment(
-                                parts.group(2), parts.group(3), parts.group(1).equals(PLUGGED)))
-                : Optional.empty();
+        return parts.matches() ? Optional.of(of(parts)) : Optional.empty();
     }
 
-    /** A text with others in place of the idents of attachments. */
+    /** Replaces each attachment's ident in a text. */
     static String replaceIdents(String text, Function<Attachment, String> names) {
         return IDENT.matcher(text)
-                .replaceAll(found ->
-                        Matcher.quoteReplacement(
-                                names.apply(
-                                        new Attachment(
-                                                found.group(2),
-                                                found.group(3),
-                                                found.group(1).equals(PLUGGED)))));
+                .replaceAll(found -> Matcher.quoteReplacement(names.apply(of(found))));
     }
 
-    /** Of what tells nearly all of them apart. */
+    private static Attachment of(MatchResult ident) {
+        return new Attachment(ident.group(2), ident.group(3), ident.group(1).equals(WITH_PORT));
+    }
+
+    /**
+     * The MAC of one end of the veth pair, given the other's. A restarted daemon thus knows a
+     * container's MAC without entering its namespace.
+     */
+    static long peerMac(long mac) {
+        return mac ^ PEER_MAC_BIT;
+    }
+
+    /** The container id distinguishes nearly all attachments. */
     @Override
     public int hashCode() {
         return containerId.hashCode();
     }
 
-    /** Under what the pool has its addresses. */
+    /** The key of its addresses in the pool, and its id in the workload registry. */
     String ident() {
-        return ident(containerId, interfaceName, isOurs);
+        return ident(containerId, interfaceName, hasPort);
     }
 
-    private static String ident(String containerId, String interfaceName, boolean isOurs) {
-        return (isOurs ? PLUGGED : ADDRESSES_ONLY) + ":" + containerId + ":" + interfaceName;
+    private static String ident(String containerId, String interfaceName, boolean hasPort) {
+        return (hasPort ? WITH_PORT : ADDRESSES_ONLY) + ":" + containerId + ":" + interfaceName;
     }
 
     private static String port(String ident) {
@@ -107,7 +113,7 @@ record Attachment(String containerId, String interfaceName, boolean isOurs, Stri
             String padded = "0".repeat(PORT_ID_LENGTH) + digits;
             return OwnLinks.CNI_PORT_PREFIX + padded.substring(padded.length() - PORT_ID_LENGTH);
         } catch (NoSuchAlgorithmException e) {
-            // Every Java has it.
+            // Every JVM provides SHA-256.
             throw new IllegalStateException(e);
         }
     }

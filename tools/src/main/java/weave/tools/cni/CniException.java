@@ -2,7 +2,7 @@ package weave.tools.cni;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
-/** A call is refused; the message is one line for the events of a pod. */
+/** A plugin's call has failed. The message is one line, which the runtime shows to the user. */
 final class CniException extends RuntimeException {
     static final int INCOMPATIBLE_VERSION = 1;
     static final int BAD_ENVIRONMENT = 4;
@@ -12,7 +12,7 @@ final class CniException extends RuntimeException {
     static final int TRY_AGAIN_LATER = 11;
     static final int NOT_AVAILABLE = 50;
 
-    /** From here on codes are the plugin's own. */
+    /** The specification leaves the codes from 100 on to the plugin. */
     static final int TAKEN = 100;
 
     static final int MISSING = 101;
@@ -22,23 +22,36 @@ final class CniException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final int code;
+    private final boolean isForNetavark;
 
     CniException(int code, String message) {
-        super(message);
-        this.code = code;
+        this(code, message, null);
     }
 
     CniException(int code, String message, Throwable cause) {
+        this(code, message, cause, false);
+    }
+
+    private CniException(int code, String message, Throwable cause, boolean isForNetavark) {
         super(message, cause);
         this.code = code;
+        this.isForNetavark = isForNetavark;
+    }
+
+    /** The same failure in netavark's format, which has no codes. */
+    CniException forNetavark() {
+        return new CniException(code, getMessage(), getCause(), true);
     }
 
     int code() {
         return code;
     }
 
-    /** As runtimes read it. */
+    /** The error object that the plugin prints. */
     String json() {
+        if (isForNetavark) {
+            return JsonNodeFactory.instance.objectNode().put("error", getMessage()).toString();
+        }
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("cniVersion", SpecVersion.V1_0_0.text())

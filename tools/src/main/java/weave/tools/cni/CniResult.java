@@ -12,11 +12,11 @@ import weave.gossip.ipam.Cidr;
 import weave.tools.workload.ContainerRoute;
 
 /**
- * What a container got.
+ * The result of a CNI ADD.
  *
- * @param interfaces all that were made; empty if only addresses were asked for
+ * @param interfaces those that were created; empty for {@code weave-ipam}
  * @param gateway {@code null} if there is none
- * @param dns as it was configured
+ * @param dns copied from the configuration
  */
 record CniResult(
         List<Interface> interfaces,
@@ -27,17 +27,17 @@ record CniResult(
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     /**
-     * One end of a cable.
+     * One end of the veth pair.
      *
-     * @param sandbox the container's namespace as the runtime calls it; empty on the host
+     * @param sandbox the runtime's path of the container's namespace; empty for the host's end
      */
     record Interface(String name, String mac, int mtu, String sandbox) {}
 
-    /** As runtimes read it. */
+    /** In the format of the given version of the specification. */
     String json(SpecVersion version) {
         ObjectNode result = JSON.objectNode();
         result.put("cniVersion", version.text());
-        if (version.isSince(SpecVersion.V0_3_0)) {
+        if (version.isAtLeast(SpecVersion.V0_3_0)) {
             if (!interfaces.isEmpty()) {
                 interfaces.forEach(one -> add(result.withArray("interfaces"), one, version));
             }
@@ -55,7 +55,7 @@ record CniResult(
 
     private static void add(ArrayNode all, Interface one, SpecVersion version) {
         ObjectNode node = all.addObject().put("name", one.name).put("mac", one.mac);
-        if (version.isSince(SpecVersion.V1_1_0)) {
+        if (version.isAtLeast(SpecVersion.V1_1_0)) {
             node.put("mtu", one.mtu);
         }
         if (!one.sandbox.isEmpty()) {
@@ -65,7 +65,7 @@ record CniResult(
 
     private void add(ArrayNode all, Cidr cidr, SpecVersion version) {
         ObjectNode node = all.addObject();
-        if (!version.isSince(SpecVersion.V1_0_0)) {
+        if (!version.isAtLeast(SpecVersion.V1_0_0)) {
             node.put("version", cidr.isIpv4() ? "4" : "6");
         }
         node.put("address", cidr.toString());
@@ -85,7 +85,7 @@ record CniResult(
         }
     }
 
-    /** The oldest versions have one address of each family. */
+    /** Versions before 0.3.0 report one address of each family. */
     private Optional<ObjectNode> family(boolean isIpv4) {
         return addresses.stream()
                 .filter(cidr -> cidr.isIpv4() == isIpv4)

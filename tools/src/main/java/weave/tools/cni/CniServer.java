@@ -4,94 +4,144 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import weave.tools.host.InterfaceSettings;
+import weave.tools.host.firewall.PublishedPorts;
 import weave.tools.workload.AddressPool;
-import weave.tools.workload.ContainerListener;
 import weave.tools.workload.Exposures;
 import weave.tools.workload.HostEnds;
+import weave.tools.workload.WorkloadRegistry;
 
-/** Answers the plugins at a unix socket of root's: who may add containers may enter any. */
-public final class CniServer implements AutoCloseable {
-    /** The plugins know it, too. */
-    public static final Path SOCKET = Path.of("/run/weave/cni.sock");
+/**
+ * Serves the plugins at a unix socket, and reconciles periodically. Only root may connect, because
+ * a caller can make the daemon enter any network namespace.
+ */
+final class CniServer implements AutoCloseable {
+    private static final Path FOLDER = Path.of("/run/weave");
 
-    /** By its age the plugins know a daemon that is being replaced from one that is gone. */
-    private static final Path ALIVE = Path.of("/run/weave/cni-alive");
+    /** This path and the next three are also compiled into the plugins. */
+    static final Path SOCKET = FOLDER.resolve("cni.sock");
 
-    private static final Path MISSED = Path.of("/run/weave/cni-deletions");
+    /**
+     * Holds the name of the serving daemon's bridge. By its age the plugins distinguish a daemon
+     * that is being replaced from one that is gone.
+     */
+    private static final Path HEARTBEAT = FOLDER.resolve("cni-alive");
+
+    /** Created by a plugin that gets no response. */
+    private static final Path REQUESTED = FOLDER.resolve("cni-requested");
+
+    private static final Path DELETIONS = FOLDER.resolve("cni-deletions");
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    private final PluginSocket server;
-    private final Thread watch;
-
-    private CniServer(PluginSocket server, Thread watch) {
-        this.server = server;
-        this.watch = watch;
-    }
-
-    /**
-     * What containers are plugged into.
-     *
-     * @param bridge its name
-     * @param ports how they become its ports
-     * @param mtu of these, in bytes
-     * @param annotations limits the addresses that pods choose
-     */
-    public record Switch(String bridge, HostEnds ports, int mtu, AnnotationCheck annotations) {}
+    private final String bridge;
+    private final PublishedPorts publishedPorts;
+    private final DeferredDeletions deletions;
+    private final AttachmentReconciler reconciler;
+    private final PluginSocket socket;
+    private final Thread maintenance;
 
     /**
-     * Begins, after a look at what happened while nobody answered.
+     * The bridge that containers are attached to.
      *
-     * @param pods learns whom runtimes plug in
-     * @param exposures the host's addresses, of which one is the containers' gateway
-     * @param listener hears of containers
-     * @throws IOException if the socket cannot be had; the message is one line
+     * @param ports creates its ports
+     * @param mtu the default for these, in bytes
      */
-    public static CniServer listen(
-            Switch to,
+    record Bridge(String name, HostEnds ports, int mtu) {}
+
+    /**
+     * Catches up with what happened while no daemon was running, then listens.
+     *
+     * @param dns empty while our DNS server is not listening
+     * @throws IOException if the socket cannot be opened; the message is one line
+     */
+    CniServer(
+            Bridge bridge,
             AddressPool pool,
-            PodNames pods,
+            WorkloadRegistry registry,
             Exposures exposures,
-            ContainerListener listener)
+            AnnotationCheck annotations,
+            Supplier<Optional<DnsListener>> dns)
             throws IOException {
-        CniNetwork network = new CniNetwork(to, pool, pods, exposures, listener);
-        MissedDeletions missed = new MissedDeletions(MISSED, network);
-        Survivors survivors = new Survivors(network, pool, pods, to.ports, System::nanoTime);
-        missed.makeUp();
-        survivors.lookQuietly();
-        CniAnswers answers = new CniAnswers(network, missed, survivors, pool::trouble);
-        PluginSocket server = PluginSocket.listen(SOCKET, answers::answer);
-        tellAlive();
-        Thread watch =
-                Thread.ofVirtual().name("weaved-cni").start(() -> watch(server, missed, survivors));
-        return new CniServer(server, watch);
+        this.bridge = bridge.name;
+        InterfaceSettings.withForwarding();
+        publishedPorts = new PublishedPorts(bridge.name);
+        AttachmentManager attachments =
+                new AttachmentManager(bridge, pool, registry, publishedPorts);
+        deletions = new DeferredDeletions(DELETIONS, attachments);
+        reconciler = new AttachmentReconciler(attachments, pool, CniService.displayNames(registry));
+        reconcile();
+        CniHandler cni =
+                new CniHandler(
+                        bridge.name,
+                        attachments,
+                        deletions,
+                        reconciler,
+                        pool,
+                        exposures,
+                        annotations);
+        NetavarkHandler netavark =
+                new NetavarkHandler(
+                        bridge.name, attachments, deletions, pool, exposures, publishedPorts, dns);
+        socket = PluginSocket.listen(SOCKET, new PluginDispatcher(cni, netavark));
+        heartbeat();
+        maintenance = Thread.ofVirtual().name("weaved-cni").start(this::maintain);
     }
 
-    private static void watch(PluginSocket server, MissedDeletions missed, Survivors survivors) {
+    /**
+     * Whether a plugin is waiting for the socket, and no daemon of another bridge has served it
+     * since the host booted. Such a daemon may only be restarting.
+     */
+    static boolean isRequested(String bridge) {
+        try {
+            if (!Files.exists(REQUESTED)) {
+                return false;
+            }
+            String last = Files.exists(HEARTBEAT) ? Files.readString(HEARTBEAT).strip() : "";
+            return last.isEmpty() || last.equals(bridge);
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Why the rules of published ports cannot be updated. Does not block. */
+    Optional<String> portsFailure() {
+        return publishedPorts.failure();
+    }
+
+    private void maintain() {
         try {
             while (true) {
                 Thread.sleep(INTERVAL);
-                tellAlive();
-                server.hurry();
-                missed.makeUp();
-                survivors.lookQuietly();
+                heartbeat();
+                socket.closeIdleCalls();
+                reconcile();
             }
-        } catch (InterruptedException end) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static void tellAlive() {
+    private void reconcile() {
+        deletions.replay();
+        reconciler.reconcileOrLog();
+        publishedPorts.maintain();
+    }
+
+    private void heartbeat() {
         try {
-            Files.write(ALIVE, new byte[] {'\n'});
+            Files.writeString(HEARTBEAT, bridge + "\n");
+            Files.deleteIfExists(REQUESTED);
         } catch (IOException _) {
-            // Then runtimes hear of trouble as soon as the daemon is away.
+            // STATUS then fails as soon as the daemon stops, without the grace period.
         }
     }
 
-    /** Leaves the containers as they are. */
+    /** Leaves the containers attached. */
     @Override
     public void close() {
-        server.close();
-        watch.interrupt();
+        socket.close();
+        maintenance.interrupt();
     }
 }

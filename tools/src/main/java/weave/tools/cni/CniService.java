@@ -4,9 +4,14 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import weave.gossip.store.StateStore;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.findings.Finding;
@@ -16,19 +21,20 @@ import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 import weave.tools.workload.AddressPool;
-import weave.tools.workload.ContainerListener;
 import weave.tools.workload.Exposures;
 import weave.tools.workload.HostEnds;
 import weave.tools.workload.HostReport;
+import weave.tools.workload.Workload;
+import weave.tools.workload.WorkloadRegistry;
 
 /**
- * The network of container runtimes, by CNI. It is off until {@code weave setup-cni} switches it
- * on, which is remembered.
+ * Serves the CNI and netavark plugins. It is disabled until {@code weave setup-cni} or the first
+ * call of a plugin enables it, which is saved in the state.
  */
 public final class CniService implements Service {
     private static final Logger LOG = System.getLogger("weaved.cni");
     private static final String KEY = "cni";
-    private static final Duration BETWEEN_TRIES = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     private final LocalSwitch target;
     private final StateStore store;
@@ -36,16 +42,15 @@ public final class CniService implements Service {
     private final boolean isKubernetesNode;
     private final boolean hasLimits;
     private final AddressPool pool;
-    private final PodNames pods;
-    private final ContainerListener listener;
+    private final WorkloadRegistry registry;
+    private final Supplier<Optional<DnsListener>> dns;
     private final AnnotationCheck annotations;
-    private Optional<CniServer> server = Optional.empty();
-    private boolean isClosed;
+    private volatile Optional<CniServer> server = Optional.empty();
+    private volatile boolean isClosed;
     private volatile String trouble;
 
     /**
-     * @param pods learns whom runtimes plug in
-     * @param listener hears of containers
+     * @param dns empty while our DNS server is not listening
      */
     public CniService(
             Optional<AnnotationLimits> limits,
@@ -54,17 +59,49 @@ public final class CniService implements Service {
             StateStore store,
             Exposures exposures,
             AddressPool pool,
-            PodNames pods,
-            ContainerListener listener) {
+            WorkloadRegistry registry,
+            Supplier<Optional<DnsListener>> dns) {
         this.hasLimits = limits.isPresent();
         this.isKubernetesNode = isKubernetesNode;
         this.target = target;
         this.store = store;
         this.exposures = exposures;
         this.pool = pool;
-        this.pods = pods;
-        this.listener = listener;
+        this.registry = registry;
+        this.dns = dns;
         this.annotations = new AnnotationCheck(limits);
+    }
+
+    /** Rewrites a message for users: each attachment's ident becomes its container's name. */
+    public static UnaryOperator<String> displayNames(WorkloadRegistry registry) {
+        return text ->
+                Attachment.replaceIdents(
+                        text,
+                        attachment ->
+                                registry.snapshot()
+                                        .local(attachment.ident())
+                                        .map(CniService::displayName)
+                                        .orElse(attachment.containerId()));
+    }
+
+    /** The names of the local CNI and netavark containers, by their MACs. */
+    public static Map<Long, String> namesByMac(WorkloadRegistry registry) {
+        Map<Long, String> names = new HashMap<>();
+        for (Workload workload : attachments(registry)) {
+            workload.interfaces().forEach(one -> names.put(one.mac(), displayName(workload)));
+        }
+        return names;
+    }
+
+    private static List<Workload> attachments(WorkloadRegistry registry) {
+        return registry.snapshot().local().stream()
+                .filter(workload -> Attachment.ofIdent(workload.id()).isPresent())
+                .toList();
+    }
+
+    /** The whole container id if the runtime passed no name. */
+    private static String displayName(Workload workload) {
+        return workload.name().isEmpty() ? workload.containerId() : workload.displayName();
     }
 
     @Override
@@ -74,92 +111,110 @@ public final class CniService implements Service {
 
     @Override
     public void begin() {
-        if (store.get(KEY).isPresent() && !isOpen()) {
-            LOG.log(Level.ERROR, "no container runtime is served yet: " + trouble);
-            Thread.ofVirtual().name("weaved-cni-start").start(this::openAtLast);
+        if (!startIfWanted()) {
+            Thread.ofVirtual().name("weaved-cni-start").start(this::pollUntilStarted);
         }
     }
 
-    /** What is in the way at a start, such as a folder that cannot be written to yet, may go. */
-    private void openAtLast() {
+    /** Waits for the first plugin, and retries failures such as a folder that is not writable. */
+    private void pollUntilStarted() {
         try {
             do {
-                Thread.sleep(BETWEEN_TRIES);
-            } while (!isOpen());
-        } catch (InterruptedException end) {
+                Thread.sleep(POLL_INTERVAL);
+            } while (!isClosed && !startIfWanted());
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private boolean isOpen() {
+    /** Returns whether the service is running and enabled in the state. */
+    private boolean startIfWanted() {
+        boolean isWanted =
+                server.isPresent()
+                        || store.get(KEY).isPresent()
+                        || CniServer.isRequested(target.bridge());
+        if (!isWanted) {
+            return false;
+        }
         try {
-            open();
-            trouble = null;
+            start();
             return true;
-        } catch (IOException refused) {
-            trouble = refused.getMessage();
+        } catch (IOException failed) {
+            if (trouble == null) {
+                LOG.log(Level.ERROR, "cannot start CNI, retrying: " + failed.getMessage());
+            }
+            trouble = failed.getMessage();
             return false;
         }
     }
 
     @Override
     public void addRoutes(Routes routes) {
-        routes.add("POST", "/cni", this::switchOn);
+        routes.add("POST", "/cni", this::enable);
     }
 
-    private CompletableFuture<Response> switchOn(Request request) {
+    private CompletableFuture<Response> enable(Request request) {
         request.expect();
-        CompletableFuture<Response> answer = new CompletableFuture<>();
-        Thread.ofVirtual().name("weaved-cni-start").start(() -> answer.complete(switchedOn()));
-        return answer;
+        return CompletableFuture.supplyAsync(
+                this::enable, work -> Thread.ofVirtual().name("weaved-cni-start").start(work));
     }
 
-    private Response switchedOn() {
+    private Response enable() {
         try {
-            open();
-            store.put(KEY, new byte[] {1});
+            start();
             return Response.text(Response.OK, CniServer.SOCKET + "\n");
-        } catch (IOException refused) {
-            return Response.refusal(Response.INTERNAL_SERVER_ERROR, refused.getMessage());
+        } catch (IOException failed) {
+            return Response.refusal(Response.INTERNAL_SERVER_ERROR, failed.getMessage());
         }
     }
 
-    private synchronized void open() throws IOException {
-        if (server.isPresent() || isClosed) {
+    private synchronized void start() throws IOException {
+        if (isClosed) {
             return;
         }
-        String bridge = target.bridge();
-        HostEnds ports = new HostEnds(bridge, target.ports());
-        server =
-                Optional.of(
-                        CniServer.listen(
-                                new CniServer.Switch(bridge, ports, target.mtu(), annotations),
-                                pool,
-                                pods,
-                                exposures,
-                                listener));
-        LOG.log(Level.INFO, "Container runtimes are served at " + CniServer.SOCKET);
+        if (server.isEmpty()) {
+            HostEnds ports = new HostEnds(target.bridge(), target.ports());
+            CniServer.Bridge bridge = new CniServer.Bridge(target.bridge(), ports, target.mtu());
+            server =
+                    Optional.of(new CniServer(bridge, pool, registry, exposures, annotations, dns));
+            LOG.log(Level.INFO, "Listening for CNI and netavark plugins at " + CniServer.SOCKET);
+        }
+        if (store.get(KEY).isEmpty()) {
+            store.put(KEY, new byte[] {1});
+        }
+        trouble = null;
     }
 
     @Override
     public Report addTo(Report report) {
-        return report.with(report.section(HostReport.class).orElseThrow().with(pods.all()));
+        List<String> names =
+                attachments(registry).stream().map(CniService::displayName).sorted().toList();
+        return report.with(report.section(HostReport.class).orElseThrow().with(names));
     }
 
     @Override
     public List<Finding> findings() {
+        List<Finding> findings = new ArrayList<>();
         boolean hasPods = isKubernetesNode || annotations.hasSeenAnnotations();
-        if (!hasPods || hasLimits) {
-            return List.of();
+        if (hasPods && !hasLimits) {
+            findings.add(
+                    Finding.warn(
+                            "AddressAnnotationsUnlimited",
+                            AnnotationLimits.FLAG,
+                            "any pod can take any address by annotation, also outside the range",
+                            "add "
+                                    + AnnotationLimits.FLAG
+                                    + "=range to the DaemonSet's EXTRA_ARGS, or to weaved.conf"));
         }
-        return List.of(
-                Finding.warn(
-                        "AddressAnnotationsUnlimited",
-                        AnnotationLimits.FLAG,
-                        "any pod can take any address by annotation, also outside the range",
-                        "add "
-                                + AnnotationLimits.FLAG
-                                + "=range to the DaemonSet's EXTRA_ARGS, or to weaved.conf"));
+        server.flatMap(CniServer::portsFailure)
+                .map(reason ->
+                        Finding.warn(
+                                "PublishedPortsFailing",
+                                "iptables",
+                                "cannot update the rules for Podman's published ports: " + reason,
+                                "check that iptables works on this host; the daemon retries"))
+                .ifPresent(findings::add);
+        return findings;
     }
 
     @Override

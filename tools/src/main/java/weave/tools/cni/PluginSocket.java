@@ -22,21 +22,21 @@ import weave.tools.host.FileTrouble;
 import weave.tools.support.http.Access;
 import weave.tools.support.http.SocketFile;
 
-/** Where the plugins ask, each call on a thread of its own. Only root can open it. */
+/** The plugins' unix socket, which only root can open. Each call runs on its own thread. */
 final class PluginSocket implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved.cni");
 
-    /** Further plugins wait until the kernel has them let in. */
+    /** Further connections wait in the listen backlog. */
     private static final int CALLS_MAX = 128;
 
-    private static final int WAITING_MAX = 4_096;
-    private static final long AFTER_TROUBLE_NANOS = 100_000_000;
+    private static final int BACKLOG = 4_096;
+    private static final long RETRY_DELAY_NANOS = 100_000_000;
 
-    /** Threads that wait a while for the next call: starting one takes longer than most steps. */
+    /** Cached, because starting a thread takes longer than most steps of a call. */
     private final ExecutorService workers =
             Executors.newCachedThreadPool(work -> Namespace.visitor("weave-cni", work));
 
-    private final Semaphore places = new Semaphore(CALLS_MAX);
+    private final Semaphore permits = new Semaphore(CALLS_MAX);
     private final Set<PluginCall> open = ConcurrentHashMap.newKeySet();
     private final Path path;
     private final Consumer<PluginCall> calls;
@@ -49,10 +49,10 @@ final class PluginSocket implements AutoCloseable {
     }
 
     /**
-     * Begins to answer.
+     * Starts listening.
      *
-     * @param calls answers one on the calling thread
-     * @throws IOException if the socket cannot be had; the message is one line
+     * @param calls handles a call on the calling thread
+     * @throws IOException if the socket cannot be opened; the message is one line
      */
     static PluginSocket listen(Path path, Consumer<PluginCall> calls) throws IOException {
         try {
@@ -68,7 +68,7 @@ final class PluginSocket implements AutoCloseable {
     private static ServerSocketChannel opened(Path path) throws IOException {
         ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
-            listener.bind(UnixDomainSocketAddress.of(path), WAITING_MAX);
+            listener.bind(UnixDomainSocketAddress.of(path), BACKLOG);
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
             return listener;
         } catch (IOException e) {
@@ -77,52 +77,52 @@ final class PluginSocket implements AutoCloseable {
         }
     }
 
-    /** Answers calls until another thread waits for the next one. */
+    /** Accepts and handles calls until another thread has taken over accepting. */
     private void serve() {
-        boolean isFollowed = false;
-        while (!isFollowed && listener.isOpen()) {
-            places.acquireUninterruptibly();
+        boolean hasSuccessor = false;
+        while (!hasSuccessor && listener.isOpen()) {
+            permits.acquireUninterruptibly();
             try (PluginCall call = new PluginCall(listener.accept())) {
-                isFollowed = hasAnotherWait();
+                hasSuccessor = startSuccessor();
                 open.add(call);
                 calls.accept(call);
                 open.remove(call);
             } catch (ClosedChannelException end) {
-                LOG.log(Level.DEBUG, "no plugin is let in any more");
-            } catch (IOException trouble) {
-                LOG.log(Level.WARNING, "no plugin can ask: " + trouble.getMessage());
-                LockSupport.parkNanos(AFTER_TROUBLE_NANOS);
+                LOG.log(Level.DEBUG, "the plugin socket is closed");
+            } catch (IOException e) {
+                LOG.log(Level.WARNING, "cannot accept a plugin's call: " + e.getMessage());
+                LockSupport.parkNanos(RETRY_DELAY_NANOS);
             } finally {
-                places.release();
+                permits.release();
             }
         }
     }
 
-    /** False if the host lets us have no further thread; then the caller goes on alone. */
-    private boolean hasAnotherWait() {
+    /** Returns false if no thread can be started; the caller then accepts the next call too. */
+    private boolean startSuccessor() {
         try {
             workers.execute(this::serve);
             return true;
         } catch (OutOfMemoryError full) {
-            LOG.log(Level.WARNING, "plugins wait for each other: " + full.getMessage());
+            LOG.log(Level.WARNING, "handling plugin calls serially: " + full.getMessage());
             return false;
         }
     }
 
-    /** Lets those go who have asked nothing since the last time: others wait for their places. */
-    void hurry() {
+    /** Closes connections that have sent no request since the last call, to free their permits. */
+    void closeIdleCalls() {
         open.forEach(PluginCall::hurry);
     }
 
-    /** Who has no answer yet gets none, and what was done for them is undone. */
+    /** Calls in progress get no response, and are rolled back. */
     @Override
     public void close() {
         try {
-            // Before another daemon could put its own there.
+            // First, or it could delete the next daemon's socket.
             Files.deleteIfExists(path);
             listener.close();
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "{0} stays: {1}", path, e.getMessage());
+            LOG.log(Level.DEBUG, "cannot remove {0}: {1}", path, e.getMessage());
         }
         open.forEach(PluginCall::close);
     }

@@ -3,7 +3,7 @@ package weave.tools.cni;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** The versions of CNI's specification that are spoken, in order. */
+/** The supported versions of the CNI specification, oldest first. */
 enum SpecVersion {
     V0_1_0("0.1.0"),
     V0_2_0("0.2.0"),
@@ -20,9 +20,9 @@ enum SpecVersion {
     }
 
     /**
-     * Reads one; a configuration without any is of the time before it was required.
+     * Parses {@code cniVersion}. A configuration without it predates the field.
      *
-     * @throws CniException if it is another one
+     * @throws CniException if the version is not supported
      */
     static SpecVersion of(String text) {
         if (text.isEmpty()) {
@@ -48,7 +48,7 @@ enum SpecVersion {
         return text;
     }
 
-    boolean isSince(SpecVersion other) {
+    boolean isAtLeast(SpecVersion other) {
         return compareTo(other) >= 0;
     }
 }

@@ -12,7 +12,7 @@ final class UnknownKeys {
     private static final List<String> IPAM = List.of("type", "subnet", "ips", "gateway", "routes");
     private static final List<String> ROUTE = List.of("dst", "gw");
 
-    /** Keys of the specification, and Weave Net's that {@link NetworkWish} checks itself. */
+    /** Keys of the specification, and Weave Net's that {@link CniConfig} checks itself. */
     private static final Set<String> STANDARD =
             Set.of(
                     "cniVersion",
@@ -33,13 +33,13 @@ final class UnknownKeys {
     private UnknownKeys() {}
 
     /**
-     * One line that names them; empty if there are none.
+     * A warning that names the unknown keys; empty if there are none.
      *
-     * @param isWholeOurs false if another plugin has delegated only {@code ipam}
+     * @param isMainPlugin false if another plugin has delegated only {@code ipam}
      */
-    static Optional<String> warning(JsonNode configuration, boolean isWholeOurs) {
+    static Optional<String> warning(JsonNode configuration, boolean isMainPlugin) {
         List<String> found = new ArrayList<>();
-        if (isWholeOurs) {
+        if (isMainPlugin) {
             find(configuration, "", PLUGIN, found);
         }
         JsonNode ipam = configuration.path("ipam");
@@ -53,7 +53,7 @@ final class UnknownKeys {
     private static void find(JsonNode part, String path, List<String> known, List<String> found) {
         part.fieldNames()
                 .forEachRemaining(key -> {
-                    // The specification leaves keys like cni.dev/x and example.com/x to others.
+                    // The specification reserves keys like cni.dev/x and example.com/x.
                     boolean isForeign =
                             path.isEmpty() && (STANDARD.contains(key) || key.contains("/"));
                     if (!isForeign && !known.contains(key) && found.size() < SHOWN_MAX) {

@@ -1,11 +1,12 @@
 /**
- * Container runtimes ask for a container's network by CNI: the plugins {@code weave-net} and {@code
- * weave-ipam} pass each call on to the daemon, which answers here. COLD. Nothing is remembered
- * beside addresses and interfaces: who has them is in the address pool's idents, and who lives is
- * told by the kernel.
+ * Networks for container runtimes, through CNI and through netavark, Podman's backend. The plugins
+ * are small C programs that forward each call to the daemon, which handles it here. COLD. The
+ * address pool's idents record which attachment has which address, and the kernel shows which
+ * attachments still exist.
  *
  * <pre>
- *   PluginSocket ─▶ PluginCall ─▶ CniAnswers ─▶ CniCall (NetworkWish) ─▶ CniNetwork ─▶ CniResult
+ *   PluginSocket ─▶ PluginDispatcher ─┬▶ CniHandler ──────┬▶ AttachmentManager ─▶ registry
+ *                                     └▶ NetavarkHandler ─┘
  * </pre>
  */
 package weave.tools.cni;

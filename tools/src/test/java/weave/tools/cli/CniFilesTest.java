@@ -87,19 +87,19 @@ class CniFilesTest {
     @Test
     void shouldNameTheFileThatRuntimesReadInPlaceOfOurs() throws IOException {
         files.installConfiguration();
-        assertEquals(Optional.empty(), files.rival());
+        assertEquals(Optional.empty(), files.precedingConfiguration());
 
         Path other = Files.createFile(configurations.resolve("10-containerd-net.conflist"));
 
-        assertTrue(files.rival().orElseThrow().contains(other.toString()));
+        assertTrue(files.precedingConfiguration().orElseThrow().contains(other.toString()));
     }
 
     @Test
     void shouldSayWhatAWidespreadRuntimeLacks() throws IOException {
-        assertTrue(files.lack().orElseThrow().contains("no plugin loopback"));
+        assertTrue(files.missingPlugin().orElseThrow().contains("no plugin loopback"));
 
         install("loopback", "\"1.0.0\"");
 
-        assertFalse(files.lack().isPresent());
+        assertFalse(files.missingPlugin().isPresent());
     }
 }

@@ -125,7 +125,7 @@ class PluginSocketTest {
             calls.take();
             try (SocketChannel silent = connected()) {
                 while (calls.isEmpty()) {
-                    socket.hurry();
+                    socket.closeIdleCalls();
                     Thread.sleep(1);
                 }
                 assertEquals("", rest(silent));

@@ -20,11 +20,11 @@ class UnknownKeysTest {
                 "{master: eth0, ipam: {type: weave-ipam}} | false | ''",
                 "{master: eth0, ipam: {ranges: []}}      | false | ipam.ranges"
             })
-    void shouldNameAKeyWhenItIsUnknownInOurPart(String text, boolean isWholeOurs, String key)
+    void shouldNameAKeyWhenItIsUnknownInOurPart(String text, boolean isMain, String key)
             throws IOException {
         assertEquals(
                 key,
-                UnknownKeys.warning(new YAMLMapper().readTree(text), isWholeOurs)
+                UnknownKeys.warning(new YAMLMapper().readTree(text), isMain)
                         .map(warning -> warning.split("\"", -1)[1])
                         .orElse(""));
     }

@@ -78,6 +78,8 @@ class CniIT {
         String attached = one.weave("report", "-f", "{{.Host.Attached}}").orFail();
         assertTrue(attached.contains("a/web-1"), attached);
         assertTrue(one.weave("trace", "a/web-1", "two").orFail().contains("(two)"));
+        assertEquals(address + "/12", one.get("/ip/" + left.name()));
+        assertEquals("", one.get("/ip/" + left.name().substring(0, left.name().length() - 1)));
         runtime.delete(left).orFail();
         assertFalse(left.namespace().ip("link").contains("eth0"));
         assertFalse(one.get("/ip").contains(address), one.get("/ip"));
@@ -172,7 +174,7 @@ class CniIT {
         JsonNode result = CniRuntime.json(lent);
         assertTrue(result.at("/interfaces").isMissingNode(), lent.toString());
         String address = result.at("/ips/0/address").asText();
-        assertTrue(one.get("/ip").contains(address));
+        assertEquals(address, one.get("/ip/" + pod.name()));
         assertFalse(pod.namespace().ip("link").contains("eth0"));
         runtime.call("weave-ipam", "CHECK", pod, CniRuntime.CONFIGURATION).orFail();
         runtime.call("weave-ipam", "DEL", pod, CniRuntime.CONFIGURATION).orFail();
@@ -200,7 +202,7 @@ class CniIT {
                 "ADD | CNI_NETNS=/proc/1/ns/mnt | {} | 4 | CNI_NETNS is \"/proc/1/ns/mnt\": ",
                 "SUB | A=b | {} | 4 | CNI_COMMAND is \"SUB\": want ADD, DEL, CHECK",
                 "ADD | A=b | [ | 6 | the configuration on stdin: malformed JSON at line 1",
-                "ADD | A=b | [] | 6 | the configuration on stdin is no JSON object",
+                "ADD | A=b | [] | 6 | the configuration on stdin is not a JSON object",
                 "ADD | A=b | {\"cniVersion\":\"9\"} | 1 | incompatible CNI versions: cniVersion is",
                 "ADD | A=b | {\"mtu\":7} | 7 | mtu is \"7\": want 68 to 65535",
                 "ADD | A=b | {\"mtu\":\"x\"} | 7 | mtu is \"x\": want 68 to 65535",
@@ -355,6 +357,20 @@ class CniIT {
         assertTrue(one.get("/ip").contains(address));
         one.awaitConnectedTo(two);
         runtime.delete(stays).orFail();
+    }
+
+    @Test
+    void shouldServeWhenSetUpPrecedesTheLaunchOrAReset() {
+        Host early = lab.host("early");
+        CniRuntime waiting = new CniRuntime(early);
+        early.start();
+        waiting.add(new Box(lab, "first")).orFail();
+
+        early.weave("reset", "--force").orFail();
+        early.awaitExit();
+        early.start();
+        waiting.add(new Box(lab, "second")).orFail();
+        early.close();
     }
 
     /** What is in the way at a start may go later. */

@@ -10,15 +10,15 @@ import weave.tools.support.http.RefusalException;
 import weave.tools.support.http.Request;
 
 /**
- * A call of a runtime, as the plugin passes it on: the environment as parameters, the configuration
- * as body.
+ * A CNI call. The plugin forwards the environment as query parameters, and the configuration as the
+ * body.
  *
- * @param attachment {@code null} where none is meant
+ * @param attachment {@code null} for GC and STATUS
  * @param namespace the path as the runtime gave it; may be empty
- * @param arguments what else the runtime tells, such as {@code K8S_POD_NAME}
+ * @param arguments from {@code CNI_ARGS}, such as {@code K8S_POD_NAME}
  * @param configuration an object; empty if there was none
  */
-record CniCall(
+record CniRequest(
         Command command,
         Attachment attachment,
         String namespace,
@@ -26,7 +26,7 @@ record CniCall(
         SpecVersion version,
         JsonNode configuration) {
 
-    /** What can be asked for, beside VERSION, which the plugin answers by itself. */
+    /** All commands but VERSION, which the plugin handles itself. */
     enum Command {
         ADD(true),
         DEL(true),
@@ -34,41 +34,42 @@ record CniCall(
         GC(false),
         STATUS(false);
 
-        private final boolean isOfOne;
+        private final boolean hasAttachment;
 
-        Command(boolean isOfOne) {
-            this.isOfOne = isOfOne;
+        Command(boolean hasAttachment) {
+            this.hasAttachment = hasAttachment;
         }
     }
 
     /**
-     * Reads one.
+     * Parses the plugin's HTTP request.
      *
-     * @throws CniException if it is none
+     * @throws CniException if it is invalid
      */
-    static CniCall of(Request request) {
+    static CniRequest of(Request request) {
         Command command = command(first(request, "CNI_COMMAND"));
-        Attachment attachment =
-                command.isOfOne
-                        ? Attachment.of(
-                                first(request, "CNI_CONTAINERID"),
-                                first(request, "CNI_IFNAME"),
-                                isOurs(request.path()))
-                        : null;
+        Attachment attachment = command.hasAttachment ? attachment(request) : null;
         JsonNode configuration = configuration(request, command);
         String version = configuration.path("cniVersion").asText("");
-        return new CniCall(
+        return new CniRequest(
                 command,
                 attachment,
                 first(request, "CNI_NETNS"),
                 arguments(first(request, "CNI_ARGS")),
-                // A container ends by whatever configuration it came.
+                // DEL must succeed whatever the configuration says.
                 command == Command.DEL ? SpecVersion.V1_0_0 : SpecVersion.of(version),
                 configuration);
     }
 
-    /** Whether the interface is to be ours, too, by the plugin that is called. */
-    private static boolean isOurs(String path) {
+    private static Attachment attachment(Request request) {
+        return new Attachment(
+                Attachment.containerId("CNI_CONTAINERID", first(request, "CNI_CONTAINERID")),
+                Attachment.interfaceName("CNI_IFNAME", first(request, "CNI_IFNAME")),
+                createsInterface(request.path()));
+    }
+
+    /** The path is the name of the plugin. */
+    private static boolean createsInterface(String path) {
         return switch (path) {
             case "/weave-net" -> true;
             case "/weave-ipam" -> false;
@@ -98,7 +99,7 @@ record CniCall(
                 return configuration;
             }
             throw new CniException(
-                    CniException.UNREADABLE, "the configuration on stdin is no JSON object");
+                    CniException.UNREADABLE, "the configuration on stdin is not a JSON object");
         } catch (RefusalException malformed) {
             if (command == Command.DEL) {
                 return MissingNode.getInstance();
@@ -121,7 +122,7 @@ record CniCall(
         return arguments;
     }
 
-    /** Like {@code default/web-1}; Podman gives a name alone, others none, which is empty. */
+    /** Such as {@code default/web-1}. Podman passes no namespace; empty if there is no name. */
     String podName() {
         String namespace = arguments.getOrDefault("K8S_POD_NAMESPACE", "");
         String name = arguments.getOrDefault("K8S_POD_NAME", "");

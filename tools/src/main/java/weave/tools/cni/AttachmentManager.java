@@ -1,0 +1,377 @@
+package weave.tools.cni;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import weave.gossip.ipam.Cidr;
+import weave.kernel.link.Link;
+import weave.kernel.link.Links;
+import weave.kernel.link.Namespace;
+import weave.kernel.link.VethEnd;
+import weave.linux.Errno;
+import weave.linux.LinuxException;
+import weave.tools.host.firewall.PublishedPorts;
+import weave.tools.workload.AddressPool;
+import weave.tools.workload.AttachException;
+import weave.tools.workload.Cable;
+import weave.tools.workload.ContainerInterface;
+import weave.tools.workload.ContainerRoute;
+import weave.tools.workload.HostEnds;
+import weave.tools.workload.Workload;
+import weave.tools.workload.WorkloadRegistry;
+
+/**
+ * Creates and deletes attachments, and reports them to the workload registry. Thread-safe; calls
+ * about the same attachment are serialized. Failures are {@link CniException}s.
+ */
+final class AttachmentManager {
+    /** Runtimes retry for minutes, so failing with a reason is better than waiting longer. */
+    private static final Duration ALLOCATION_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Logger LOG = System.getLogger("weaved.cni");
+
+    private final CniServer.Bridge bridge;
+    private final HostEnds host;
+    private final AddressPool pool;
+    private final AddressPool poolWithTimeout;
+    private final WorkloadRegistry registry;
+    private final PublishedPorts publishedPorts;
+    private final AttachmentLocks locks = new AttachmentLocks();
+
+    /**
+     * A container's routes.
+     *
+     * @param gateway reported to the runtime
+     */
+    record Routing(Optional<InetAddress> gateway, List<ContainerRoute> routes) {}
+
+    /**
+     * A configured interface.
+     *
+     * @param routing without the routes whose destination the container already had a route to
+     */
+    record Attached(Cable veth, List<Cidr> addresses, Routing routing) {}
+
+    AttachmentManager(
+            CniServer.Bridge bridge,
+            AddressPool pool,
+            WorkloadRegistry registry,
+            PublishedPorts publishedPorts) {
+        this.bridge = bridge;
+        this.host = bridge.ports();
+        this.pool = pool;
+        this.poolWithTimeout = pool.within(ALLOCATION_TIMEOUT);
+        this.registry = registry;
+        this.publishedPorts = publishedPorts;
+    }
+
+    /**
+     * Opens a container's network namespace.
+     *
+     * @param parameter the path's name in the request, for error messages
+     */
+    static Namespace openNamespace(String parameter, String path) {
+        String problem = ": want the absolute path of a network namespace";
+        try {
+            if (path.startsWith("/")) {
+                Namespace namespace = Namespace.ofPath(Path.of(path));
+                if (!namespace.isOwn()) {
+                    return namespace;
+                }
+                namespace.close();
+                problem = ", the host's own: want a container's";
+            }
+        } catch (LinuxException refused) {
+            problem = ": " + refused.getMessage();
+        } catch (InvalidPathException _) {
+            // Reported like a relative path.
+        }
+        throw new CniException(
+                CniException.BAD_ENVIRONMENT, parameter + " is \"" + path + "\"" + problem);
+    }
+
+    /**
+     * Creates and configures an interface. On failure nothing is left of it.
+     *
+     * @param router computes the routes from the allocated addresses
+     * @param respond sends the result; if it returns false the plugin is gone, and all is undone
+     */
+    void attach(
+            InterfaceSpec spec,
+            Namespace namespace,
+            Function<List<Cidr>, Routing> router,
+            Predicate<Attached> respond) {
+        locked(
+                spec.attachment(),
+                () -> {
+                    removeStalePort(spec.attachment(), namespace);
+                    boolean isDone = false;
+                    try {
+                        isDone = create(spec, namespace, router, respond);
+                    } finally {
+                        if (!isDone) {
+                            remove(spec.attachment());
+                        }
+                    }
+                });
+    }
+
+    /** Only allocates addresses, for {@code weave-ipam}. A repeated call returns the same ones. */
+    void allocate(InterfaceSpec spec, Predicate<List<Cidr>> respond) {
+        locked(
+                spec.attachment(),
+                () -> {
+                    boolean isDone = !pool.all(spec.attachment().ident()).isEmpty();
+                    try {
+                        isDone |= respond.test(beginAllocation(spec).get());
+                    } finally {
+                        if (!isDone) {
+                            remove(spec.attachment());
+                        }
+                    }
+                });
+    }
+
+    private void locked(Attachment attachment, Runnable operation) {
+        locks.lock(attachment);
+        try {
+            operation.run();
+        } catch (LinuxException refused) {
+            throw new CniException(
+                    CniException.IO_FAILURE, "cannot attach: " + refused.getMessage(), refused);
+        } catch (AttachException refused) {
+            int code =
+                    refused.kind() == AttachException.Kind.FAILED
+                            ? CniException.TRY_AGAIN_LATER
+                            : CniException.TAKEN;
+            throw new CniException(code, refused.getMessage(), refused);
+        } finally {
+            locks.unlock(attachment);
+        }
+    }
+
+    /** The supplier blocks until the allocation is on disk; other work can be done meanwhile. */
+    private Supplier<List<Cidr>> beginAllocation(InterfaceSpec spec) {
+        String ident = spec.attachment().ident();
+        // After podman network reload, a static address is listed twice.
+        List<Supplier<Cidr>> pending =
+                spec.addresses().stream()
+                        .distinct()
+                        .map(one -> poolWithTimeout.begin(ident, one))
+                        .toList();
+        return () -> pending.stream().map(Supplier::get).toList();
+    }
+
+    /** If we missed a container's deletion, its old port still exists or is about to vanish. */
+    private void removeStalePort(Attachment attachment, Namespace namespace) {
+        try (Links links = new Links()) {
+            Optional<Link> port = links.byName(attachment.port());
+            if (port.isPresent()) {
+                if (port.get().peerNamespaceId() == links.idOf(namespace)) {
+                    throw interfaceExists(attachment);
+                }
+                remove(attachment);
+            }
+        }
+    }
+
+    private static CniException interfaceExists(Attachment attachment) {
+        return new CniException(
+                CniException.TAKEN,
+                "the container has an interface "
+                        + attachment.interfaceName()
+                        + " already: delete it first");
+    }
+
+    private boolean create(
+            InterfaceSpec spec,
+            Namespace namespace,
+            Function<List<Cidr>, Routing> router,
+            Predicate<Attached> respond) {
+        Supplier<List<Cidr>> allocation = beginAllocation(spec);
+        Cable veth = veth(spec, namespace);
+        Link port;
+        try {
+            port = host.plugIn(veth, spec.containerName());
+        } catch (LinuxException refused) {
+            throw refused.errno() == Errno.EEXIST ? interfaceExists(spec.attachment()) : refused;
+        }
+        ContainerInterface inside =
+                ContainerInterface.withoutRules(namespace, port.otherEnd(veth.member()));
+        List<Cidr> addresses = allocation.get();
+        Routing routing = router.apply(addresses);
+        List<ContainerRoute> added =
+                inside.begin(new ContainerInterface.Settings(addresses, routing.routes, false));
+        report(
+                spec.attachment(),
+                spec.containerName(),
+                port.index(),
+                veth.member().mac(),
+                addresses,
+                spec.dnsNames());
+        if (!respond.test(new Attached(veth, addresses, new Routing(routing.gateway, added)))) {
+            return false;
+        }
+        // The runtime does not wait for the gratuitous ARP: the container takes longer to start.
+        try {
+            host.awaitReady(port.index());
+            inside.announce(addresses);
+        } catch (LinuxException gone) {
+            LOG.log(Level.DEBUG, "no gratuitous ARP sent: {0}", gone.getMessage());
+        }
+        return true;
+    }
+
+    private Cable veth(InterfaceSpec spec, Namespace namespace) {
+        VethEnd random = new VethEnd(spec.attachment().interfaceName()).in(namespace);
+        VethEnd inside = random.withMac(spec.mac().orElse(random.mac()));
+        return new Cable(
+                new VethEnd(spec.attachment().port()).withMac(Attachment.peerMac(inside.mac())),
+                inside,
+                spec.mtu().orElse(bridge.mtu()),
+                spec.hairpin());
+    }
+
+    /**
+     * Takes over an attachment that an earlier daemon created, and confirms its addresses. The DNS
+     * service has kept its names.
+     */
+    void adopt(Attachment attachment, Link port) {
+        List<Cidr> addresses = pool.all(attachment.ident());
+        addresses.forEach(cidr -> pool.adopt(attachment.ident(), cidr));
+        report(
+                attachment,
+                port.alias(),
+                port.index(),
+                Attachment.peerMac(port.mac()),
+                addresses,
+                Set.of());
+    }
+
+    private void report(
+            Attachment attachment,
+            String name,
+            int port,
+            long mac,
+            List<Cidr> addresses,
+            Set<String> names) {
+        List<Cidr> named = names.isEmpty() ? List.of() : addresses;
+        registry.attached(
+                attachment.ident(),
+                name,
+                new Workload.Interface(Workload.Source.CNI, port, mac, addresses, named, names));
+    }
+
+    /** Removes the interface and frees its addresses. Idempotent. */
+    void delete(Attachment attachment) {
+        locked(attachment, () -> remove(attachment));
+    }
+
+    /**
+     * The same, if the port no longer exists and no other call is working on the attachment.
+     *
+     * @return whether it was deleted
+     */
+    boolean deleteIfPortIsGone(Attachment attachment) {
+        if (!locks.tryLock(attachment)) {
+            return false;
+        }
+        try {
+            boolean isGone =
+                    !pool.all(attachment.ident()).isEmpty() && !Links.isThere(attachment.port());
+            if (isGone) {
+                remove(attachment);
+            }
+            return isGone;
+        } finally {
+            locks.unlock(attachment);
+        }
+    }
+
+    private void remove(Attachment attachment) {
+        // An interrupt must not abort the clean-up.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            if (attachment.hasPort()) {
+                host.unplug(attachment.port());
+                // Before the address is freed, so that its next owner gets none of this traffic.
+                publishedPorts.withdraw(attachment.port());
+            }
+        } catch (LinuxException refused) {
+            throw new CniException(
+                    CniException.IO_FAILURE, "cannot detach: " + refused.getMessage(), refused);
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        registry.ended(attachment.ident());
+        pool.destroyed(attachment.ident());
+    }
+
+    /**
+     * Verifies that an attachment still has its addresses and, if we created it, its interface.
+     *
+     * @param namespace opens the container's
+     * @param routes that it must have
+     */
+    void check(Attachment attachment, Supplier<Namespace> namespace, List<ContainerRoute> routes) {
+        locks.lock(attachment);
+        try {
+            List<Cidr> addresses = pool.all(attachment.ident());
+            if (addresses.isEmpty()) {
+                throw broken("no address is allocated to it");
+            }
+            if (attachment.hasPort()) {
+                try (Namespace opened = namespace.get()) {
+                    check(attachment, opened, addresses, routes);
+                }
+            }
+        } catch (LinuxException refused) {
+            throw new CniException(CniException.IO_FAILURE, refused.getMessage(), refused);
+        } finally {
+            locks.unlock(attachment);
+        }
+    }
+
+    private void check(
+            Attachment attachment,
+            Namespace namespace,
+            List<Cidr> addresses,
+            List<ContainerRoute> routes) {
+        String name = attachment.interfaceName();
+        ContainerInterface inside = ContainerInterface.withoutRules(namespace, name);
+        Link link = inside.find().orElseThrow(() -> broken("it has no interface " + name));
+        if (!link.isUp()) {
+            throw broken(name + " is down");
+        }
+        List<Cidr> missing = new ArrayList<>(addresses);
+        missing.removeAll(inside.addresses());
+        if (!missing.isEmpty()) {
+            throw broken(name + " has no address " + missing.getFirst());
+        }
+        for (ContainerRoute route : routes) {
+            if (!inside.has(route)) {
+                throw broken("it has no route " + route);
+            }
+        }
+        if (!Links.isThere(attachment.port())) {
+            throw broken(name + " is not attached to " + bridge.name());
+        }
+    }
+
+    private static CniException broken(String reason) {
+        return new CniException(
+                CniException.MISSING, "the container's network is broken: " + reason);
+    }
+}

@@ -1,0 +1,143 @@
+package weave.tools.cni;
+
+import static weave.linux.netlink.RtnetlinkConstants.RT_TABLE_MAIN;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import weave.core.peer.PeerName;
+import weave.gossip.ipam.Cidr;
+import weave.kernel.link.Namespace;
+import weave.kernel.link.VethEnd;
+import weave.tools.cni.AttachmentManager.Attached;
+import weave.tools.cni.AttachmentManager.Routing;
+import weave.tools.workload.AddressPool;
+import weave.tools.workload.Cable;
+import weave.tools.workload.ContainerRoute;
+import weave.tools.workload.Exposures;
+
+/**
+ * Executes the commands of the CNI specification. Thread-safe.
+ *
+ * @param bridge the name of our bridge
+ * @param exposures the host's addresses, one of which is the containers' gateway
+ */
+record CniHandler(
+        String bridge,
+        AttachmentManager attachments,
+        DeferredDeletions deletions,
+        AttachmentReconciler reconciler,
+        AddressPool pool,
+        Exposures exposures,
+        AnnotationCheck annotations) {
+    private static final Logger LOG = System.getLogger("weaved.cni");
+
+    /**
+     * @param respond sends a result, and returns whether the plugin is still there to receive it
+     * @throws CniException if the command fails
+     */
+    void handle(CniRequest request, Predicate<String> respond) {
+        LOG.log(Level.DEBUG, "{0} {1}", request.command(), request.attachment());
+        switch (request.command()) {
+            case ADD -> add(request, result -> respond.test(result.json(request.version()) + "\n"));
+            case DEL -> attachments.delete(request.attachment());
+            case CHECK ->
+                    attachments.check(
+                            request.attachment(), () -> open(request), previousRoutes(request));
+            // The runtime's list of valid attachments is ignored: it omits other runtimes'.
+            case GC -> reconciler.reconcile();
+            case STATUS ->
+                    pool.trouble()
+                            .ifPresent(reason -> {
+                                throw new CniException(CniException.NOT_AVAILABLE, reason);
+                            });
+        }
+    }
+
+    private void add(CniRequest request, Predicate<CniResult> respond) {
+        deletions.replay();
+        CniConfig config = CniConfig.parse(request, bridge, pool.defaultSubnet());
+        annotations.require(request, config.spec().addresses(), pool.range());
+        if (!request.attachment().hasPort()) {
+            attachments.allocate(
+                    config.spec(), addresses -> respond.test(ipamResult(config, addresses)));
+            return;
+        }
+        try (Namespace namespace = open(request)) {
+            attachments.attach(
+                    config.spec(),
+                    namespace,
+                    addresses -> routing(config, addresses),
+                    attached -> respond.test(result(request, config, attached)));
+        }
+    }
+
+    private static Namespace open(CniRequest request) {
+        return AttachmentManager.openNamespace("CNI_NETNS", request.namespace());
+    }
+
+    /** The host gets an address only if it is needed as the gateway of the default route. */
+    private Routing routing(CniConfig config, List<Cidr> addresses) {
+        if (config.routes().isPresent()) {
+            return new Routing(
+                    config.gateway(),
+                    config.routes().get().stream()
+                            .map(route -> config.gateway().map(g -> via(route, g)).orElse(route))
+                            .toList());
+        }
+        Optional<InetAddress> gateway = config.gateway();
+        if (gateway.isEmpty() && addresses.stream().anyMatch(Cidr::isIpv4)) {
+            gateway = Optional.of(exposures.gateway(addresses));
+        }
+        return new Routing(gateway, gateway.map(ContainerRoute::byDefault).stream().toList());
+    }
+
+    private static ContainerRoute via(ContainerRoute route, InetAddress gateway) {
+        boolean isSameFamily = Cidr.ofOne(gateway).isIpv4() == route.destination().isIpv4();
+        return route.gateway() == null && isSameFamily
+                ? new ContainerRoute(route.destination(), gateway)
+                : route;
+    }
+
+    private static CniResult ipamResult(CniConfig config, List<Cidr> addresses) {
+        return new CniResult(
+                List.of(),
+                addresses,
+                config.gateway().orElse(null),
+                config.routes().orElse(List.of()),
+                config.dns());
+    }
+
+    private static CniResult result(CniRequest request, CniConfig config, Attached attached) {
+        Cable veth = attached.veth();
+        return new CniResult(
+                List.of(
+                        describe(veth.port(), veth.mtu(), ""),
+                        describe(veth.member(), veth.mtu(), request.namespace())),
+                attached.addresses(),
+                attached.routing().gateway().orElse(null),
+                attached.routing().routes(),
+                config.dns());
+    }
+
+    private static CniResult.Interface describe(VethEnd end, int mtu, String sandbox) {
+        return new CniResult.Interface(end.name(), PeerName.format(end.mac()), mtu, sandbox);
+    }
+
+    /** The routes that the last plugin of the chain reported, in the main table like ours. */
+    private static List<ContainerRoute> previousRoutes(CniRequest request) {
+        ArrayNode routes = JsonNodeFactory.instance.arrayNode();
+        for (JsonNode route : request.configuration().path("prevResult").path("routes")) {
+            if (route.path("table").asInt(RT_TABLE_MAIN) == RT_TABLE_MAIN) {
+                routes.add(route);
+            }
+        }
+        return CniConfig.routes("prevResult.routes", routes);
+    }
+}

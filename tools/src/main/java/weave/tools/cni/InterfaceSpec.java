@@ -1,0 +1,25 @@
+package weave.tools.cni;
+
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import weave.tools.workload.AddressRequest;
+
+/**
+ * The interface that a runtime requests, independent of the plugin protocol.
+ *
+ * @param containerName such as {@code default/web-1}; empty if the runtime passes none
+ * @param mtu the bridge's if empty
+ * @param mac 48 bits; random if empty
+ * @param hairpin whether the bridge may send a frame back to the port that it came from
+ * @param dnsNames to register; the DNS domain is appended to those without a dot
+ */
+record InterfaceSpec(
+        Attachment attachment,
+        String containerName,
+        OptionalInt mtu,
+        OptionalLong mac,
+        boolean hairpin,
+        List<AddressRequest> addresses,
+        Set<String> dnsNames) {}
