@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,6 +156,11 @@ public final class DnsService implements Service {
         } catch (SocketException _) {
             return Optional.empty();
         }
+    }
+
+    /** Empty while the server is not listening. */
+    public Optional<InetSocketAddress> listenAddress() {
+        return server.map(DnsServer::address);
     }
 
     @Override

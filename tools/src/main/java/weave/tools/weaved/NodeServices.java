@@ -16,7 +16,7 @@ import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
 import weave.tools.cni.CniOptions;
 import weave.tools.cni.CniService;
-import weave.tools.cni.PodNames;
+import weave.tools.cni.DnsListener;
 import weave.tools.daemon.Services;
 import weave.tools.daemon.StateService;
 import weave.tools.daemon.config.NodeConfig;
@@ -87,7 +87,6 @@ final class NodeServices {
     private final WorkloadRegistry workloads;
     private final ContainerListener legacyListener;
     private final Liveness liveness;
-    private final PodNames pods = new PodNames();
 
     /**
      * @param mesh has not started yet
@@ -143,7 +142,7 @@ final class NodeServices {
         var policy = services.require("policy", () -> policy(directory));
         Optional<LocalSwitch> target = localSwitch(policy);
         var attach = services.require("containers", () -> attach(target, pool, names));
-        services.add("cni", () -> attach.map(here -> cni(target.orElseThrow(), here, pool)));
+        services.add("cni", () -> attach.map(here -> cni(target.orElseThrow(), here, pool, dns)));
         services.add("plugin", () -> target.flatMap(local -> plugin(local, pool, names)));
         var autoAttach = services.add("docker", () -> attach.flatMap(to -> autoAttach(to, dns)));
         services.add("proxy", () -> autoAttach.flatMap(this::proxy));
@@ -168,7 +167,7 @@ final class NodeServices {
 
     /** The names of containers, by their MAC addresses. */
     Map<Long, String> namesByMac() {
-        return pods.byMac();
+        return CniService.namesByMac(workloads);
     }
 
     private Optional<IpamService> ipam(IdentityService identity) {
@@ -183,7 +182,7 @@ final class NodeServices {
                         liveness,
                         inventory(),
                         host.hasAdoptedBridge(),
-                        pods::in));
+                        CniService.displayNames(workloads)));
     }
 
     private BridgeInventory inventory() {
@@ -257,7 +256,8 @@ final class NodeServices {
                         workloads));
     }
 
-    private CniService cni(LocalSwitch target, AttachService attach, AddressPool pool) {
+    private CniService cni(
+            LocalSwitch target, AttachService attach, AddressPool pool, Optional<DnsService> dns) {
         return new CniService(
                 config.of(CniOptions.class),
                 node.isKubernetesNode(),
@@ -265,8 +265,10 @@ final class NodeServices {
                 store,
                 attach.exposures(),
                 pool,
-                pods,
-                legacyListener);
+                workloads,
+                () ->
+                        dns.flatMap(DnsService::listenAddress)
+                                .map(address -> new DnsListener(address, domain.orElseThrow())));
     }
 
     private Optional<PluginService> plugin(

@@ -77,7 +77,7 @@ class PluginCallFuzzTest {
             plugin.configureBlocking(false);
             plugin.write(ByteBuffer.wrap(request.getBytes(ISO_8859_1)));
             plugin.shutdownOutput();
-            CniCall.of(call.question());
+            CniRequest.of(call.question());
             return "";
         } catch (EOFException _) {
             return "";

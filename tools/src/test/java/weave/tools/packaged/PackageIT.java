@@ -66,6 +66,7 @@ class PackageIT {
         machine.run(
                 "weave setup-cni; weave setup-cni --bin-dir='/srv/my plugins'"
                         + " --conf-dir=/srv/net.d");
+        assertTrue(machine.run("/usr/libexec/netavark/weave info").contains("api_version"));
         machine.run("dpkg -r weaved; if command -v weave; then exit 1; fi");
         machine.run(PING + "-c 1 " + address);
         machine.run(INSTALL + "systemctl is-active weaved");

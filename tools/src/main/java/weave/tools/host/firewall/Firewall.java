@@ -138,6 +138,7 @@ public final class Firewall {
             return List.of();
         }
         isStale = true;
+        new PublishedPorts(bridge).clear();
         List<WantedTable> unwanted = new ArrayList<>();
         boolean isShared = false;
         for (String other : HostRules.bridges(present.get().save("filter"))) {
