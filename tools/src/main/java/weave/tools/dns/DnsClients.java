@@ -73,7 +73,7 @@ final class DnsClients implements Predicate<InetAddress> {
         } catch (LinuxException refused) {
             LOG.log(
                     Level.WARNING,
-                    "cannot tell whose questions to answer: " + refused.getMessage());
+                    "cannot list the subnets of DNS clients: " + refused.getMessage());
         }
         lookedNanos = System.nanoTime();
     }
@@ -84,9 +84,10 @@ final class DnsClients implements Predicate<InetAddress> {
             toldNanos = now;
             LOG.log(
                     Level.INFO,
-                    "refused a question of "
+                    "refused a DNS query from "
                             + client.getHostAddress()
-                            + ", which is no container here: --dns-allow=<subnet> admits others");
+                            + ", which is not a container on this host; to allow it, set"
+                            + " --dns-allow=<subnet>");
         }
     }
 

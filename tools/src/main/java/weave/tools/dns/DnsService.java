@@ -2,8 +2,10 @@ package weave.tools.dns;
 
 import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
@@ -22,11 +24,13 @@ import weave.gossip.store.StateStore;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.StartTrouble;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
 import weave.tools.host.ContainerNetworks;
 import weave.tools.host.DockerBridge;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
+import weave.tools.workload.EndpointListener;
 import weave.tools.workload.Liveness;
 import weave.tools.workload.NameRegistry;
 import weave.tools.workload.WorkloadRegistry;
@@ -40,7 +44,7 @@ public final class DnsService implements Service {
     private final Nameserver names;
     private final DnsConfig config;
     private final Liveness liveness;
-    private final DnsClients clients;
+    private final ClientTracker clients;
     private final String dockerBridge;
     private final List<String> gateways;
     private final NameRegistry registry;
@@ -80,8 +84,8 @@ public final class DnsService implements Service {
         this.liveness = liveness;
         List<Cidr> allowed = new ArrayList<>(config.allowed());
         range.ifPresent(allowed::add);
-        this.clients =
-                new DnsClients(new ContainerNetworks(node.bridge(), node.dockerBridge()), allowed);
+        var bridges = new ContainerNetworks(node.bridge(), node.dockerBridge());
+        this.clients = new ClientTracker(workloads, new DnsClients(bridges, allowed));
         this.dockerBridge = node.dockerBridge();
         this.gateways = List.of(node.dockerBridge(), node.bridge());
         this.registry = new NameserverRegistry(loop, names);
@@ -108,13 +112,14 @@ public final class DnsService implements Service {
         try {
             server =
                     Optional.of(
-                            DnsServer.listen(
+                            DnsServer.listenWithViews(
                                     config.address(),
                                     config.domain(),
                                     names.index(),
                                     upstream,
                                     config.upstreamTimeout(),
-                                    clients));
+                                    clients::view));
+            clients.begin(server.orElseThrow(), this::containerFacingAddresses);
             LOG.log(
                     Level.INFO,
                     "Listening for DNS at " + address().orElseThrow() + ", " + config.domain());
@@ -125,10 +130,33 @@ public final class DnsService implements Service {
             trouble =
                     Optional.of(
                             taken.getMessage()
-                                    + "; names are known, but no questions answered: choose another"
-                                    + " address with --dns-listen-address, or --no-dns");
+                                    + "; names are registered, but this host serves no DNS: set"
+                                    + " another --dns-listen-address, or --no-dns");
             LOG.log(Level.WARNING, trouble.get());
         }
+    }
+
+    /** The IPv4 addresses that {@code weave dns-args} may give to containers. */
+    private List<InetAddress> containerFacingAddresses() {
+        InetAddress listening = config.address().getAddress();
+        if (!listening.isAnyLocalAddress()) {
+            boolean isUsable = listening instanceof Inet4Address && !listening.isLoopbackAddress();
+            return isUsable ? List.of(listening) : List.of();
+        }
+        List<InetAddress> addresses = new ArrayList<>();
+        try {
+            for (String bridge : gateways) {
+                DockerBridge.address(bridge).map(InetAddress::ofLiteral).ifPresent(addresses::add);
+            }
+        } catch (SocketException e) {
+            throw new UncheckedIOException("cannot read the host's addresses", e);
+        }
+        return addresses;
+    }
+
+    /** For Docker's network driver. */
+    public EndpointListener endpoints() {
+        return clients;
     }
 
     /** What registers names on this host, for threads that may wait. */
@@ -190,6 +218,11 @@ public final class DnsService implements Service {
         return trouble;
     }
 
+    @Override
+    public List<Finding> findings() {
+        return clients.findings();
+    }
+
     /** Where questions are answered; empty if nowhere. */
     private Optional<String> address() {
         return server.map(dns -> NetUtil.toSocketAddressString(dns.address()));
@@ -197,6 +230,7 @@ public final class DnsService implements Service {
 
     @Override
     public void close() {
+        clients.close();
         server.ifPresent(DnsServer::close);
     }
 }

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -90,6 +92,33 @@ class DnsIT {
                         "a1           " + left.ip() + "       c1           " + one.peerName()),
                 page);
         assertTrue(one.get("/report").contains("\"Domain\": \"weave.local.\""));
+    }
+
+    @Test
+    void shouldPreferTheClientsSubnetWhenItWasAttachedByCommandOrByCni() {
+        Box near = new Box(lab, "near");
+        Box far = new Box(lab, "far");
+        Box client = new Box(lab, "client");
+        Box pod = new Box(lab, "pod");
+        two.weave("attach", "-h", "cache.weave.local", "10.44.1.1/24", near.name()).orFail();
+        two.weave("attach", "-h", "cache.weave.local", "10.44.1.3/12", far.name()).orFail();
+        one.weave("attach", "10.44.1.2/24", client.name()).orFail();
+        one.namespace().ip("addr add 10.44.1.254/24 dev weave");
+        new CniRuntime(one).addPod(pod, "a/web", Optional.of("10.44.2.2")).orFail();
+        for (String transport : List.of("+notcp", "+tcp")) {
+            awaitCache(client, "10.44.1.254", transport, "10.44.1.1");
+            awaitCache(pod, SERVER_ONE, transport, "10.44.1.3");
+        }
+        assertEquals(2, Dig.on(one, "+short", "cache").size());
+    }
+
+    private static void awaitCache(Box client, String server, String transport, String address) {
+        Supplier<List<String>> response =
+                () -> Dig.at(client.namespace(), server, "+short", transport, "cache");
+        Await.until(
+                () -> "cache is " + address + ": " + response.get(),
+                Host.SOON,
+                () -> response.get().equals(List.of(address)));
     }
 
     @Test

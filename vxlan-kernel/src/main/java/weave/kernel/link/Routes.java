@@ -7,12 +7,14 @@ import static weave.linux.netlink.RtnetlinkConstants.RTA_DST;
 import static weave.linux.netlink.RtnetlinkConstants.RTA_GATEWAY;
 import static weave.linux.netlink.RtnetlinkConstants.RTA_OIF;
 import static weave.linux.netlink.RtnetlinkConstants.RTA_SRC;
+import static weave.linux.netlink.RtnetlinkConstants.RTA_TABLE;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_GETROUTE;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_NEWROUTE;
 import static weave.linux.netlink.RtnetlinkConstants.RTN_UNICAST;
 import static weave.linux.netlink.RtnetlinkConstants.RTPROT_BOOT;
 import static weave.linux.netlink.RtnetlinkConstants.RT_SCOPE_LINK;
 import static weave.linux.netlink.RtnetlinkConstants.RT_SCOPE_UNIVERSE;
+import static weave.linux.netlink.RtnetlinkConstants.RT_TABLE_DEFAULT;
 import static weave.linux.netlink.RtnetlinkConstants.RT_TABLE_MAIN;
 import static weave.linux.socket.SocketConstants.AF_INET;
 import static weave.linux.socket.SocketConstants.AF_INET6;
@@ -97,6 +99,19 @@ public final class Routes implements AutoCloseable {
         return add(
                 name(link, destination, prefixLength, null),
                 addition(link, destination, prefixLength, null));
+    }
+
+    /**
+     * Adds an on-link IPv4 route to the table {@code default}, which the kernel consults only if
+     * the main table has no matching route. Nothing happens if it is there.
+     *
+     * @return whether it was not
+     */
+    public boolean addFallback(Link link, InetAddress destination, int prefixLength) {
+        return add(
+                name(link, destination, prefixLength, null) + " table default",
+                addition(link, destination, prefixLength, null)
+                        .putInt(RTA_TABLE, RT_TABLE_DEFAULT));
     }
 
     /**
