@@ -18,11 +18,11 @@ import weave.tools.workload.HostEntry;
 @Command(
         name = "attach",
         description = {
-            "Plugs a container into the switch and gives it addresses; prints them.",
+            "Attaches a container to the overlay network and prints its IP addresses.",
             "",
-            "A container is an id or name of Docker's, a process id, or the name or path of a"
-                    + " network namespace. An address is [ip:]<cidr>, net:<cidr> for any of a"
-                    + " subnet, or net:default, which is also meant if none is given."
+            "A container is a Docker ID or name, a process ID, or the name or path of a network"
+                + " namespace. An address is [ip:]<cidr>, net:<cidr> to allocate one in a subnet,"
+                + " or net:default, which is used if no address is given."
         },
         footer = {
             "",
@@ -37,39 +37,39 @@ final class AttachCommand implements Callable<Integer> {
 
     @Option(
             names = "--no-multicast-route",
-            description = "Leave multicast that the container sends to its other interfaces.")
+            description = "Do not add a multicast route through the overlay interface.")
     private boolean noMulticastRoute;
 
     @Option(
             names = "--rewrite-hosts",
-            description = "Let a Docker container's own name be its address here.")
+            description = "Map a Docker container's hostname to its overlay address in /etc/hosts.")
     private boolean rewriteHosts;
 
     @Option(
             names = "--add-host",
             paramLabel = "<name>:<address>",
-            description = "Write this into a Docker container's /etc/hosts; may be repeated.")
+            description = "Add an entry to a Docker container's /etc/hosts; may be repeated.")
     private List<String> hosts = List.of();
 
-    @Option(names = "--no-rewrite-hosts", description = "Leave /etc/hosts alone, as by default.")
+    @Option(names = "--no-rewrite-hosts", description = "Do not change /etc/hosts (the default).")
     private boolean noRewriteHosts;
 
     @Option(
             names = "--without-dns",
-            description = "Leave the name that Docker has given it out of weaveDNS.")
+            description = "Do not register the container's Docker hostname in weaveDNS.")
     private boolean withoutDns;
 
     @Option(
             names = "-h",
             paramLabel = "<fqdn>",
-            description = "A name for it in weaveDNS, such as db.weave.local.")
+            description = "DNS name to register for the container, such as db.weave.local.")
     private String name;
 
     @Parameters(
             arity = "1..*",
             paramLabel = "[<addr>...] <container>",
             hideParamSyntax = true,
-            description = "Addresses, if they are not to be chosen, and the container.")
+            description = "Optional IP addresses or subnets, then the container.")
     private List<String> arguments;
 
     @Override

@@ -17,15 +17,14 @@ import weave.tools.host.FileTrouble;
 /** {@code weave bugreport}. */
 @Command(
         name = "bugreport",
-        description = "Packs what helps to find a fault into one tar.gz.",
+        description = "Collects diagnostics into one tar.gz archive.",
         footer = {
             "",
-            "In it are the daemon's report, pages, metrics and log, weave check, versions, and what"
-                    + " this",
-            "host's kernel says of links, addresses, routes and firewall; the mesh's password is"
-                    + " not,",
-            "wherever it occurs. Addresses and names are: look through it before you publish it.",
-            "Exits with 1 if no daemon answers; what there is without one is packed all the same.",
+            "The archive contains the daemon's report, status pages, metrics and log, the output of"
+                + " weave check, versions, and this host's interfaces, addresses, routes and"
+                + " firewall rules. The mesh password is redacted wherever it occurs. Addresses and"
+                + " names are not: review the archive before you publish it.",
+            "Exits with 1 if the daemon does not respond; the rest is still collected.",
             "",
             "Examples:",
             "  weave bugreport",
@@ -40,14 +39,16 @@ final class BugreportCommand implements Callable<Integer> {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "<file>",
-            description = "Where to. [weave-bugreport-<time>.tar.gz here]")
+            description = "Output file. [./weave-bugreport-<time>.tar.gz]")
     private Path file;
 
     @Option(
             names = "--log",
             paramLabel = "<file>",
             description =
-                    "The daemon's log, as given to launch. [" + LaunchCommand.LOG_DEFAULT + "]")
+                    "The daemon's log file, as given to weave launch. ["
+                            + LaunchCommand.LOG_DEFAULT
+                            + "]")
     private Path log = Path.of(LaunchCommand.LOG_DEFAULT);
 
     @Override

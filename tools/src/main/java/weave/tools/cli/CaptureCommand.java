@@ -35,14 +35,13 @@ import weave.tools.support.http.BareHttp;
 /** {@code weave capture}. */
 @Command(
         name = "capture",
-        description =
-                "Writes the frames of this host's switch to a capture file, each once, whichever"
-                        + " way it goes.",
+        description = "Captures this host's overlay traffic in pcapng format.",
         footer = {
             "",
-            "Frames of the fast datapath are there, too, which tcpdump does not see at the bridge."
-                    + " Who",
-            "sent one is the capture's interface: the container, or the other host. ^C ends it.",
+            "Each frame is captured once, on any datapath, including fast datapath traffic that"
+                + " tcpdump does not see on the bridge. The interface name in the capture"
+                + " identifies the sender: a local container or a remote host. Ctrl-C stops the"
+                + " capture.",
             "",
             "Examples:",
             "  weave capture | tshark -r -",
@@ -62,33 +61,33 @@ final class CaptureCommand implements Callable<Integer> {
     @Option(
             names = "--peer",
             paramLabel = "<peer>",
-            description = "Only frames from or to this host: its name or nickname.")
+            description = "Capture only frames from or to this peer, given by name or nickname.")
     private String peer;
 
     @Option(
             names = "--container",
             paramLabel = "<container>",
             description =
-                    "Only frames from or to this container; see weave attach. Also one of its"
-                            + " addresses.")
+                    "Capture only frames from or to this container, given as for weave attach or by"
+                        + " IP address.")
     private String container;
 
     @Option(
             names = {"-w", "--write"},
             paramLabel = "<file>",
-            description = "Where to; - for stdout. [-]")
+            description = "Output file; - for stdout. [-]")
     private String file = "-";
 
     @Option(
             names = {"-c", "--count"},
             paramLabel = "<n>",
-            description = "How many frames; without end if 0. [0]")
+            description = "Stop after this number of frames; 0 for no limit. [0]")
     private long count;
 
     @Option(
             names = {"-s", "--snaplen"},
             paramLabel = "<bytes>",
-            description = "Of each frame at most, 14 or more. [all]")
+            description = "Snapshot length: maximum bytes captured per frame, 14 or more. [all]")
     private int length = LENGTH_MAX;
 
     @Override
@@ -97,19 +96,21 @@ final class CaptureCommand implements Callable<Integer> {
         check(length < LENGTH_MIN, "--snaplen: " + length + ": want 14 or more");
         check(
                 file.equals("-") && isTerminal(),
-                "stdout is a terminal: want -w <file>, or | tshark -r -");
+                "stdout is a terminal: use -w <file>, or pipe to tshark -r -");
         ReportClient report = weave.report();
         Optional<FrameFilter> selection = selection(report);
         if (selection.isEmpty()) {
             return WeaveCommand.FAILED;
         }
         String bridge = report.bridge().orElse("weave");
-        MacOwnerCache directory = new MacOwnerCache(new DaemonMacSource(weave.client(), report.name()));
+        MacOwnerCache directory =
+                new MacOwnerCache(new DaemonMacSource(weave.client(), report.name()));
         int wanted = Math.min(length, LENGTH_MAX);
         try (FileChannel out = open();
                 CaptureSession capture =
-                        new CaptureSession(bridge, report.port(), wanted, directory, selection.get())) {
-            weave.complain("capturing on " + bridge + "; ^C ends it");
+                        new CaptureSession(
+                                bridge, report.port(), wanted, directory, selection.get())) {
+            weave.complain("capturing on " + bridge + "; press Ctrl-C to stop");
             return run(capture, out);
         } catch (FileSystemException e) {
             weave.complain("cannot write " + file + ": " + FileTrouble.reason(e));
@@ -132,7 +133,8 @@ final class CaptureCommand implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(interrupted);
         try {
             boolean isWhole = write(capture, out);
-            weave.complain(capture.count() + " frames, " + capture.lost() + " lost by the kernel");
+            weave.complain(
+                    capture.count() + " frames, " + capture.lost() + " dropped by the kernel");
             return isWhole ? WeaveCommand.OK : WeaveCommand.FAILED;
         } finally {
             end.countDown();
@@ -156,7 +158,7 @@ final class CaptureCommand implements Callable<Integer> {
     private static void await(CountDownLatch end) {
         try {
             if (!end.await(END_SECONDS, TimeUnit.SECONDS)) {
-                System.err.println("weave: nobody reads the rest");
+                System.err.println("weave: timed out writing the remaining frames");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -190,7 +192,10 @@ final class CaptureCommand implements Callable<Integer> {
                 weave.complain(
                         names.isEmpty()
                                 ? "no such peer: " + peer
-                                : peer + " is " + String.join(" and ", names) + ": want one");
+                                : peer
+                                        + " is ambiguous ("
+                                        + String.join(" and ", names)
+                                        + "): use the peer name");
                 return Optional.empty();
             }
             selection = selection.and(FrameFilter.ofPeer(names.getFirst()));
@@ -207,7 +212,8 @@ final class CaptureCommand implements Callable<Integer> {
 
     /** Its MAC addresses; none if there is no such container here, which is said. */
     private Set<Long> macsOfContainer() throws IOException {
-        List<AttachedContainer> found = everyone().stream().filter(one -> one.has(container)).toList();
+        List<AttachedContainer> found =
+                everyone().stream().filter(one -> one.has(container)).toList();
         if (found.isEmpty()) {
             BareHttp.Reply answer = weave.client().attached(List.of(container));
             if (!answer.isSuccess()) {

@@ -17,10 +17,11 @@ import weave.tools.cli.check.HostCheckup;
 /** {@code weave check}. */
 @Command(
         name = "check",
-        description = "Looks whether this host is fit: a line each, ok, warn or fail.",
+        description = "Checks this host's kernel, ports, MTU and connections.",
         footer = {
             "",
-            "Exits with 1 if a line says fail. No daemon need run.",
+            "Prints one line per check, marked ok, warn or fail, and exits with 1 if a check fails."
+                    + " The daemon need not be running.",
             "",
             "Examples:",
             "  weave check",
@@ -35,17 +36,19 @@ final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--port",
             paramLabel = "<port>",
-            description = "Of the mesh, as given to weaved. [as installed, or 6783]")
+            description = "Mesh port, as given to weaved. [from weaved.conf, or 6783]")
     private Integer port;
 
     @Option(
             names = {"--interface", "--weave-bridge"},
             paramLabel = "<name>",
             description =
-                    "Where no daemon runs that could tell: its bridge. [as installed, or weave]")
+                    "Bridge to check if the daemon is not running. [from weaved.conf, or weave]")
     private String bridge;
 
-    @Parameters(paramLabel = "<peer>", description = "Hosts that should answer, host[:port].")
+    @Parameters(
+            paramLabel = "<peer>",
+            description = "Peers to test for reachability, as host[:port].")
     private List<String> peers = new ArrayList<>();
 
     @Override

@@ -13,9 +13,11 @@ import weave.tools.weaved.Flags;
 /** {@code weave completion}. */
 @Command(
         name = "completion",
-        description =
-                "Prints a script that has a shell complete commands, options, peers, containers and"
-                        + " names.",
+        description = {
+            "Prints a shell completion script for bash or zsh.",
+            "",
+            "It completes commands, options, peers, containers and DNS names."
+        },
         footer = {
             "",
             "Examples:",
@@ -28,7 +30,7 @@ final class CompletionCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    @Parameters(paramLabel = "bash|zsh", description = "The shell.")
+    @Parameters(paramLabel = "bash|zsh", description = "The shell to generate the script for.")
     private String shell;
 
     @Override

@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 /** {@code weave config}. */
 @Command(
         name = "config",
-        description = "Shows the flag with which docker asks by way of weave's proxy.",
+        description = "Prints the docker option that selects the Docker API proxy.",
         footer = {"", "Examples:", "  docker $(weave config) run -d nginx"})
 final class ConfigCommand implements Callable<Integer> {
     private final Map<String, String> environment;

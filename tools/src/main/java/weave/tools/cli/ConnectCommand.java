@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 /** {@code weave connect}. */
 @Command(
         name = "connect",
-        description = "Connects to peers, and reconnects when they come back.",
+        description = "Connects to peers, and reconnects when a connection is lost.",
         footer = {
             "",
             "Examples:",
@@ -26,7 +26,9 @@ final class ConnectCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;
     @Spec private CommandSpec spec;
 
-    @Option(names = "--replace", description = "Forget all other peers.")
+    @Option(
+            names = "--replace",
+            description = "Replace the list of connection targets instead of adding to it.")
     private boolean replace;
 
     @Parameters(paramLabel = "<peer>", description = "host[:port]")

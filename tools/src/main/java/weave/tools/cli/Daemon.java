@@ -30,7 +30,7 @@ final class Daemon {
      */
     static int awaitEnd(WeaveCommand weave, String pid) throws IOException {
         if (!pid.strip().matches("[0-9]{1,18}")) {
-            throw new IOException("the daemon did not say which process it is");
+            throw new IOException("the daemon did not report its process ID");
         }
         long number = Long.parseLong(pid.strip());
         long deadline = System.nanoTime() + END_WITHIN.toNanos();
@@ -41,9 +41,9 @@ final class Daemon {
             pause();
         }
         weave.complain(
-                "weaved, process "
+                "weaved (process "
                         + number
-                        + ", still runs after "
+                        + ") is still running after "
                         + END_WITHIN.toSeconds()
                         + " s");
         return WeaveCommand.FAILED;

@@ -81,10 +81,10 @@ record Desktop(UnaryOperator<String> environment, String user) {
             boolean hasFailed =
                     opener.waitFor(OPEN_SECONDS, TimeUnit.SECONDS) && opener.exitValue() != 0;
             return hasFailed
-                    ? Optional.of("no browser takes it: open the address yourself")
+                    ? Optional.of("cannot start a browser: open the URL manually")
                     : Optional.empty();
         } catch (IOException missing) {
-            return Optional.of("there is no xdg-open: open the address yourself");
+            return Optional.of("xdg-open is not installed: open the URL manually");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Optional.empty();

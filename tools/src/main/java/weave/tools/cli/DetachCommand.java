@@ -14,10 +14,13 @@ import weave.tools.workload.AddressRequest;
 /** {@code weave detach}. */
 @Command(
         name = "detach",
-        description =
-                "Takes addresses away from a container, all if none is given; prints them. Without"
-                        + " any left the container is unplugged. Addresses and containers are as"
-                        + " for weave attach, but the prefix length may be left out.",
+        description = {
+            "Removes IP addresses from a container and prints them.",
+            "",
+            "Without an address, all are removed. A container with no address left is detached from"
+                + " the overlay network. Addresses and containers are given as for weave attach;"
+                + " the prefix length is optional."
+        },
         footer = {"", "Examples:", "  weave detach box", "  weave detach 10.32.0.1 box"})
 final class DetachCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;
@@ -27,7 +30,7 @@ final class DetachCommand implements Callable<Integer> {
             arity = "1..*",
             paramLabel = "[<addr>...] <container>",
             hideParamSyntax = true,
-            description = "Addresses, if not all are meant, and the container.")
+            description = "Optional IP addresses to remove, then the container.")
     private List<String> arguments;
 
     @Override

@@ -15,7 +15,7 @@ import weave.tools.support.http.BareHttp.Reply;
 /** {@code weave dns-add}. */
 @Command(
         name = "dns-add",
-        description = "Gives a container, or what is none, a name.",
+        description = "Adds a DNS record for a container or an external address.",
         footer = {
             "",
             "Examples:",
@@ -45,7 +45,7 @@ final class DnsAddCommand implements Callable<Integer> {
         if (given.isEmpty() && records.isEmpty()) {
             addresses.addAll(client.addressesOf(container));
             if (addresses.isEmpty()) {
-                weave.complain("container " + container + " has no addresses: give one\n");
+                weave.complain("container " + container + " has no IP address: specify one\n");
                 return WeaveCommand.FAILED;
             }
         }

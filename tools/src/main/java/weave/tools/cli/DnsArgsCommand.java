@@ -16,7 +16,7 @@ import weave.tools.support.http.BareHttp.Reply;
 /** {@code weave dns-args}: nothing where names are switched off. */
 @Command(
         name = "dns-args",
-        description = "Shows the flags with which docker run has containers use weave's DNS.",
+        description = "Prints the docker run options that make a container use weaveDNS.",
         footer = {"", "Examples:", "  docker run $(weave dns-args) -d nginx"})
 final class DnsArgsCommand implements Callable<Integer> {
     private static final String EVERYWHERE = "0.0.0.0";
@@ -71,7 +71,8 @@ final class DnsArgsCommand implements Callable<Integer> {
         if (!namesAreKept) {
             return WeaveCommand.OK;
         }
-        weave.complain("the daemon answers no questions: " + DnsLookupCommand.COULD_NOT_LISTEN);
+        weave.complain(
+                "the daemon's DNS server is not running: " + DnsLookupCommand.COULD_NOT_LISTEN);
         return WeaveCommand.FAILED;
     }
 }

@@ -19,17 +19,16 @@ import weave.tools.support.http.BareHttp.Reply;
 /** {@code weave dns-lookup}: an answer a line; none is no failure, as with dig, but is said. */
 @Command(
         name = "dns-lookup",
-        description = "Shows what weave's DNS has for a name.",
+        description = "Looks up a name in weaveDNS and prints its addresses.",
         footer = {"", "Examples:", "  weave dns-lookup db", "  weave dns-lookup db.weave.local"})
 final class DnsLookupCommand implements Callable<Integer> {
     static final String COULD_NOT_LISTEN =
-            "it could not listen, as port 53 was taken; choose another with weaved"
-                    + " --dns-listen-address";
+            "port 53 was already in use; choose another address with weaved --dns-listen-address";
 
     @ParentCommand private WeaveCommand weave;
     @Spec private CommandSpec spec;
 
-    @Parameters(paramLabel = "<name>", description = "A name, with or without its domain.")
+    @Parameters(paramLabel = "<name>", description = "DNS name, with or without its domain.")
     private String name;
 
     @Override
@@ -39,7 +38,7 @@ final class DnsLookupCommand implements Callable<Integer> {
         }
         Reply reply = weave.names().dnsAddressAndPort();
         if (reply.status() == NameClient.NOT_FOUND) {
-            weave.complain("the daemon answers no questions: " + whyNot(weave.names()));
+            weave.complain("the daemon's DNS server is not running: " + whyNot(weave.names()));
             return WeaveCommand.FAILED;
         }
         if (!reply.isSuccess()) {
@@ -54,7 +53,7 @@ final class DnsLookupCommand implements Callable<Integer> {
         try {
             answers = DnsLookup.ask(server.get(), name);
         } catch (IOException e) {
-            weave.complain("no answer from " + reply.body() + ": " + e.getMessage() + "\n");
+            weave.complain("no DNS response from " + reply.body() + ": " + e.getMessage() + "\n");
             return WeaveCommand.FAILED;
         }
         answers.forEach(spec.commandLine().getOut()::println);
@@ -67,6 +66,6 @@ final class DnsLookupCommand implements Callable<Integer> {
 
     /** A daemon that keeps names tells their domain. */
     private static String whyNot(NameClient names) throws IOException {
-        return names.domain().isSuccess() ? COULD_NOT_LISTEN : "it runs with --no-dns";
+        return names.domain().isSuccess() ? COULD_NOT_LISTEN : "it is disabled by --no-dns";
     }
 }

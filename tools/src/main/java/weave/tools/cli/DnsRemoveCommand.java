@@ -16,7 +16,7 @@ import weave.tools.support.http.BareHttp.Reply;
 /** {@code weave dns-remove}: what is not said matches everything. */
 @Command(
         name = "dns-remove",
-        description = "Takes names that were added on this host away again: those that match.",
+        description = "Removes matching DNS records that were added on this host.",
         footer = {
             "",
             "Examples:",

@@ -14,7 +14,7 @@ import weave.tools.host.DockerBridge;
 @Command(
         name = "docker-bridge-ip",
         hidden = true,
-        description = "Shows the address of Docker's bridge.",
+        description = "Prints the IP address of Docker's bridge.",
         footer = {"", "Examples:", "  weave docker-bridge-ip"})
 final class DockerBridgeIpCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;
@@ -24,7 +24,7 @@ final class DockerBridgeIpCommand implements Callable<Integer> {
             names = "--docker-bridge",
             paramLabel = "<bridge>",
             defaultValue = "${DOCKER_BRIDGE:-docker0}",
-            description = "Its name. [DOCKER_BRIDGE or docker0]")
+            description = "Name of Docker's bridge. [DOCKER_BRIDGE or docker0]")
     private String bridge;
 
     @Override

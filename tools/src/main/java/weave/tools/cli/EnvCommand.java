@@ -14,9 +14,11 @@ import picocli.CommandLine.Spec;
 /** {@code weave env}: a line for the shell to run. */
 @Command(
         name = "env",
-        description =
-                "Shows what has docker ask by way of weave's proxy: run it with eval, and docker"
-                        + " run attaches containers.",
+        description = {
+            "Prints shell commands that point DOCKER_HOST at the Docker API proxy.",
+            "",
+            "Run them with eval; docker run then attaches containers to the overlay network."
+        },
         footer = {"", "Examples:", "  eval $(weave env)", "  eval $(weave env --restore)"})
 final class EnvCommand implements Callable<Integer> {
     private static final String HOST = "DOCKER_HOST";
@@ -30,7 +32,9 @@ final class EnvCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;
     @Spec private CommandSpec spec;
 
-    @Option(names = "--restore", description = "Shows what takes that back.")
+    @Option(
+            names = "--restore",
+            description = "Print the commands that restore the previous DOCKER_HOST.")
     private boolean restore;
 
     EnvCommand() {

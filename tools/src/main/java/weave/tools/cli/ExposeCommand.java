@@ -15,9 +15,12 @@ import weave.tools.workload.AddressRequest;
 /** {@code weave expose}. */
 @Command(
         name = "expose",
-        description =
-                "Plugs the host itself into the switch and gives it addresses; prints them. The"
-                        + " host stands in for the containers outside, and for others inside.",
+        description = {
+            "Gives the host IP addresses on the overlay network and prints them.",
+            "",
+            "Traffic between the exposed subnet and other networks is masqueraded (NAT) in both"
+                    + " directions."
+        },
         footer = {
             "",
             "Examples:",
@@ -30,13 +33,14 @@ final class ExposeCommand implements Callable<Integer> {
 
     @Option(
             names = "--without-masquerade",
-            description = "Do not stand in: containers are seen outside by their own addresses.")
+            description = "Disable masquerading (NAT): containers keep their own source addresses.")
     private boolean withoutMasquerade;
 
     @Option(
             names = "-h",
             paramLabel = "<fqdn>",
-            description = "A name for the host's addresses, such as host1.weave.local.")
+            description =
+                    "DNS name to register for the host's addresses, such as host1.weave.local.")
     private String name;
 
     @Parameters(

@@ -11,7 +11,7 @@ import weave.tools.support.http.BareHttp;
 /** {@code weave forget}. */
 @Command(
         name = "forget",
-        description = "Connects to peers no more; a connection that stands is left alone.",
+        description = "Stops reconnecting to peers; established connections stay open.",
         footer = {"", "Examples:", "  weave forget host2", "  weave forget host3:6783"})
 final class ForgetCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;
@@ -20,8 +20,8 @@ final class ForgetCommand implements Callable<Integer> {
             arity = "1..*",
             paramLabel = "<peer>",
             description =
-                    "host[:port], as given to connect or as weave status targets shows it. Exit"
-                            + " status 1 if it is no target.")
+                    "host[:port], as given to weave connect or shown by weave status targets. Exits"
+                            + " with 1 if it is not a connection target.")
     private List<String> peers;
 
     @Override

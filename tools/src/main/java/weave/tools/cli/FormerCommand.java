@@ -18,7 +18,7 @@ import weave.tools.workload.AddressRequest;
  * What early releases of Weave Net had, and articles still show: answered with the line that does
  * the same today.
  */
-@Command(hidden = true, description = "Shows what to type instead.")
+@Command(hidden = true, description = "Prints the command that replaces this one.")
 final class FormerCommand implements Callable<Integer> {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_.,:/@%+=-]+");
 
@@ -67,7 +67,7 @@ final class FormerCommand implements Callable<Integer> {
             int options = (int) all.stream().takeWhile(AddressRequest::looksLikeOne).count();
             all.addAll(options, List.of("-h", hostName));
         }
-        weave.complain("there is no 'weave " + name + "' any more; type: " + today(name, all));
+        weave.complain("'weave " + name + "' has been removed; use: " + today(name, all));
         return WeaveCommand.FAILED;
     }
 

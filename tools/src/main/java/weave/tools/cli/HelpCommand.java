@@ -10,12 +10,12 @@ import picocli.CommandLine.Spec;
 /** {@code weave help}. */
 @Command(
         name = "help",
-        description = "Shows this, or how to use one command.",
+        description = "Prints the list of commands, or the help for one command.",
         footer = {"", "Examples:", "  weave help", "  weave help attach"})
 final class HelpCommand implements Runnable {
     @Spec private CommandSpec spec;
 
-    @Parameters(arity = "0..1", paramLabel = "<command>", description = "The command.")
+    @Parameters(arity = "0..1", paramLabel = "<command>", description = "The command to describe.")
     private String command;
 
     @Override

@@ -14,7 +14,11 @@ import weave.tools.workload.AddressRequest;
 /** {@code weave hide}. */
 @Command(
         name = "hide",
-        description = "Takes addresses of the host away, all if none is given; prints them.",
+        description = {
+            "Removes the host's exposed IP addresses and prints them.",
+            "",
+            "Without an address, all are removed."
+        },
         footer = {"", "Examples:", "  weave hide", "  weave hide 10.32.0.99"})
 final class HideCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;
@@ -23,7 +27,7 @@ final class HideCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "<addr>",
-            description = "As for weave expose; the prefix length may be left out.")
+            description = "Addresses as for weave expose; the prefix length is optional.")
     private List<String> addresses = new ArrayList<>();
 
     @Override

@@ -12,7 +12,7 @@ import weave.tools.support.http.BareHttp;
 /** {@code weave ipam}. */
 @Command(
         name = "ipam",
-        description = "Compares what the peers think who owns which addresses, and mends it.",
+        description = "Checks and repairs IP address allocation (IPAM) across peers.",
         footer = {"", "Examples:", "  weave ipam check", "  weave ipam repair --dry-run"})
 final class IpamCommand implements Runnable {
     @ParentCommand private WeaveCommand weave;
@@ -26,7 +26,8 @@ final class IpamCommand implements Runnable {
 
     @Command(
             name = "check",
-            description = "Shows where peers contradict each other. Exit status 1 if they do.",
+            description =
+                    "Lists conflicts between the peers' IPAM rings; exits with 1 if there are any.",
             footer = {"", "Examples:", "  weave ipam check"})
     int check() throws IOException {
         return outcome(weave.client().checkIpam());
@@ -34,12 +35,14 @@ final class IpamCommand implements Runnable {
 
     @Command(
             name = "repair",
-            description =
-                    "Has all peers take the same view; addresses in use stay where they are in"
-                            + " use.",
+            description = {
+                "Resolves IPAM conflicts by giving all peers the same ring.",
+                "",
+                "Addresses in use stay with the hosts that use them."
+            },
             footer = {"", "Examples:", "  weave ipam repair --dry-run", "  weave ipam repair"})
     int repair(
-            @Option(names = "--dry-run", description = "Only show what would change.")
+            @Option(names = "--dry-run", description = "Print the changes without applying them.")
                     boolean dryRun)
             throws IOException {
         return outcome(weave.client().repairIpam(dryRun));

@@ -39,11 +39,13 @@ import weave.tools.weaved.SecretSyntax;
         customSynopsis =
                 "weave launch [--no-restart] [--log=<file>] [<flag of weaved>...] [<peer>...]",
         description = {
-            "Starts the daemon in the background, waits until it is ready, and prints the id of the"
-                    + " process that looks after it. See weaved --help for its flags.",
+            "Starts the daemon in the background and waits until it is ready.",
             "",
-            "Where the service is installed, the flags of /etc/weave/weaved.conf come first;"
-                    + " WEAVE_CONFIG names another file, or none if it is empty.",
+            "Prints the process ID of the daemon's supervisor. See weaved --help for the daemon's"
+                    + " flags.",
+            "",
+            "If the service is installed, the flags in /etc/weave/weaved.conf are applied first."
+                    + " WEAVE_CONFIG selects another file, or none if it is empty.",
             ""
         },
         footer = {
@@ -72,13 +74,13 @@ final class LaunchCommand implements Callable<Integer> {
 
     @Option(
             names = "--no-restart",
-            description = "Do not start the daemon again if it is killed or crashes.")
+            description = "Do not restart the daemon if it crashes or is killed.")
     private boolean noRestart;
 
     @Option(
             names = "--log",
             paramLabel = "<file>",
-            description = "Where the daemon's log goes, at the end. [" + LOG_DEFAULT + "]")
+            description = "File to append the daemon's log to. [" + LOG_DEFAULT + "]")
     private Path log = Path.of(LOG_DEFAULT);
 
     @Unmatched private List<String> flags = new ArrayList<>();
@@ -139,9 +141,9 @@ final class LaunchCommand implements Callable<Integer> {
             Daemon.pause();
         }
         weave.complain(
-                "weaved runs, but is not ready after "
+                "weaved is running but not ready after "
                         + READY_WITHIN.toSeconds()
-                        + " s: see weave status, and "
+                        + " s: see weave status and "
                         + log);
         return WeaveCommand.FAILED;
     }
@@ -171,7 +173,8 @@ final class LaunchCommand implements Callable<Integer> {
                 Files.isReadable(file)
                         ? installation
                                 .unitOverride()
-                                .map(unit -> "the service has further settings in " + unit)
+                                .map(unit ->
+                                        "the systemd service has additional settings in " + unit)
                         : Optional.of("cannot read " + file + ", which configures this host");
         if (obstacle.isPresent()) {
             String remedy =
@@ -221,7 +224,7 @@ final class LaunchCommand implements Callable<Integer> {
                         + range
                         + " overlaps with existing route on host.");
         weave.complain(
-                (allowed ? "Unless that is meant, pick" : "You must pick")
+                (allowed ? "Unless this is deliberate, pick" : "You must pick")
                         + " another range and set it on all hosts.");
         return allowed;
     }
@@ -321,7 +324,7 @@ final class LaunchCommand implements Callable<Integer> {
 
     private int failed(Process process, long logStart) throws IOException {
         String said = Files.exists(log) ? tail(logStart) : "";
-        weave.complain(said.isEmpty() ? "weaved ended; see " + log : said);
+        weave.complain(said.isEmpty() ? "weaved exited; see " + log : said);
         return process.exitValue() == WeaveCommand.WRONG_USAGE
                 ? WeaveCommand.WRONG_USAGE
                 : WeaveCommand.FAILED;
@@ -359,7 +362,10 @@ final class LaunchCommand implements Callable<Integer> {
                     spec.commandLine(), "launch: " + HTTP_ADDRESS + ": " + e.getMessage());
         }
         throw new ParameterException(
-                spec.commandLine(), "launch: " + HTTP_ADDRESS + ": weave has to find the daemon");
+                spec.commandLine(),
+                "launch: "
+                        + HTTP_ADDRESS
+                        + ": must not be empty, because weave needs the daemon's HTTP API");
     }
 
     /** For a configuration that turns TCP off, which launch must not turn on. */

@@ -13,7 +13,7 @@ import weave.tools.weaved.Flags;
 @Command(
         name = "manual",
         hidden = true,
-        description = "Prints a manual page, for man to show.",
+        description = "Prints a manual page in man (roff) format.",
         footer = {
             "",
             "Examples:",
@@ -23,7 +23,7 @@ import weave.tools.weaved.Flags;
 final class ManualCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
-    @Parameters(paramLabel = "weave|weaved", description = "The program.")
+    @Parameters(paramLabel = "weave|weaved", description = "The program whose page is printed.")
     private String program;
 
     @Override

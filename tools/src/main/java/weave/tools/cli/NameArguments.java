@@ -20,26 +20,26 @@ final class NameArguments {
             arity = "0..*",
             paramLabel = "<ip>... [<container>]",
             description =
-                    "Addresses, IPv4 or IPv6, and the container they belong to. Without an address,"
-                            + " those of the container.")
+                    "IPv4 or IPv6 addresses, and the container they belong to. Without an address,"
+                            + " the container's addresses are used.")
     private List<String> arguments = new ArrayList<>();
 
     @Option(
             names = {"-h", "--hostname"},
             paramLabel = "<fqdn>",
-            description = "The name, such as db.weave.local.")
+            description = "DNS name of the record, such as db.weave.local.")
     String hostname;
 
     @Option(
             names = "--cname",
             paramLabel = "<name>",
-            description = "Instead of an address: what the name is another name of.")
+            description = "Target of a CNAME record, instead of an address.")
     private List<String> aliases = new ArrayList<>();
 
     @Option(
             names = "--srv",
             paramLabel = "<port>:<name>[:<priority>[:<weight>]]",
-            description = "Instead of an address: where the service of the name is to be had.")
+            description = "Port and target of an SRV record, instead of an address.")
     private List<String> services = new ArrayList<>();
 
     /** The container's id; what stands for none if there is none. */

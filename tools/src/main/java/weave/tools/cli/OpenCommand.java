@@ -15,12 +15,11 @@ import weave.tools.support.http.HttpAddress;
 /** {@code weave open}. */
 @Command(
         name = "open",
-        description = "Shows the whole mesh in a browser, live.",
+        description = "Opens the live status page of the mesh in a browser.",
         footer = {
             "",
-            "Prints the page's address, and opens it where there is a desktop. Over SSH it says how"
-                    + " to",
-            "get there from your own machine.",
+            "Prints the page's URL, and opens it if there is a desktop session. Over SSH it prints"
+                    + " the port forwarding command to run on your own machine.",
             "",
             "Examples:",
             "  weave open",
@@ -36,7 +35,7 @@ final class OpenCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;
     @Spec private CommandSpec spec;
 
-    @Option(names = "--print", description = "Print the address only.")
+    @Option(names = "--print", description = "Print the URL without opening a browser.")
     private boolean isPrinted;
 
     @Override
@@ -69,19 +68,19 @@ final class OpenCommand implements Callable<Integer> {
         BareHttp.Reply reply = weave.client().file(ICON);
         if (!reply.isSuccess()) {
             weave.complain(
-                    "this weaved does not show its page at "
+                    "weaved does not serve the live page at "
                             + address
-                            + "; start it with --page=loopback, or --page=everywhere where its"
-                            + " address is not a loopback one");
+                            + "; start it with --page=loopback, or with --page=everywhere for a"
+                            + " non-loopback address");
             return Optional.empty();
         }
         if (address instanceof HttpAddress.Tcp tcp) {
             return Optional.of(tcp);
         }
         weave.complain(
-                "browsers do not open "
+                "browsers cannot open "
                         + address
-                        + "; this is the page's address unless weaved has another --status-addr:");
+                        + "; the page is at this URL unless weaved has another --status-addr:");
         return Optional.of((HttpAddress.Tcp) HttpAddress.parse(STATUS_ADDRESS));
     }
 }

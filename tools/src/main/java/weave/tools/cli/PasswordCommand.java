@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 /** {@code weave password}. */
 @Command(
         name = "password",
-        description = "Generates a password, or shows which peers depend on which.",
+        description = "Generates a mesh password, or shows which passwords the peers use.",
         footer = {
             "",
             "Examples:",

@@ -56,7 +56,7 @@ final class Patience {
                                     .formatted(ipam.paxos().quorum(), ipam.paxos().knownNodes()));
             case PRIMING -> Optional.of("waiting for consensus of the other peers");
             case OWNERS_UNREACHABLE, SHORT_OF_ADDRESSES ->
-                    Optional.of("waiting for addresses: " + IpamPage.state(ipam));
+                    Optional.of("waiting for IP address allocation: " + IpamPage.state(ipam));
         };
     }
 }

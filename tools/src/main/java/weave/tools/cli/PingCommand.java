@@ -14,12 +14,11 @@ import picocli.CommandLine.Spec;
 /** {@code weave ping}. */
 @Command(
         name = "ping",
-        description = "Measures the way that frames take to a peer, and back.",
+        description = "Measures round-trip time and packet loss to a peer over the overlay.",
         footer = {
             "",
-            "The daemons' bridges answer, no container need be there. Weave Net peers pass echoes"
-                    + " on",
-            "and answer none. Exits with 1 if none came back.",
+            "The remote daemon replies from its bridge, so no container is needed. Weave Net peers"
+                    + " relay echo frames but do not reply. Exits with 1 if no reply arrives.",
             "",
             "Examples:",
             "  weave ping host3",
@@ -39,30 +38,30 @@ final class PingCommand implements Callable<Integer> {
     @Option(
             names = {"-c", "--count"},
             paramLabel = "<n>",
-            description = "How many; without end if 0. [5]")
+            description = "Number of echo requests; 0 for no limit. [5]")
     private int count = 5;
 
     @Option(
             names = {"-i", "--interval"},
             paramLabel = "<seconds>",
-            description = "Between two, 0.01 to 60. [1]")
+            description = "Interval between requests in seconds, 0.01 to 60. [1]")
     private double interval = 1;
 
     @Option(
             names = {"-s", "--size"},
             paramLabel = "<bytes>",
-            description = "Of what the frame carries, as the MTU counts it: 18 to 65521. [64]")
+            description = "Payload size in bytes, counted like the MTU: 18 to 65521. [64]")
     private int size = 64;
 
     @Option(
             names = {"-W", "--timeout"},
             paramLabel = "<seconds>",
-            description = "To wait for each, 0.01 to 60. [1]")
+            description = "Timeout for each reply in seconds, 0.01 to 60. [1]")
     private double timeout = 1;
 
     @Parameters(
             paramLabel = "<peer>",
-            description = "Its name, nickname, or the address of a connection to it.")
+            description = "Peer name, nickname, or the address of a connection to the peer.")
     private String peer;
 
     @Override

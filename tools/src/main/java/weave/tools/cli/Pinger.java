@@ -121,7 +121,7 @@ final class Pinger {
         for (String line : body.lines().toList()) {
             int colon = line.indexOf(": ");
             if (colon < 0) {
-                throw new IOException("the answer is no weaved's");
+                throw new IOException("the response is not from weaved");
             }
             fields.put(line.substring(0, colon), line.substring(colon + 2));
         }

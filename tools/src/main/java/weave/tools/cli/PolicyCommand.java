@@ -16,7 +16,7 @@ import weave.tools.support.http.BareHttp;
 /** {@code weave policy}. */
 @Command(
         name = "policy",
-        description = "Tells who may talk to whom, and why not.",
+        description = "Inspects and validates network policies.",
         footer = {
             "",
             "Examples:",
@@ -43,7 +43,7 @@ final class PolicyCommand implements Runnable {
 
     @Command(
             name = "status",
-            description = "Lists the containers of this host with the policies about each.",
+            description = "Lists this host's containers and the policies that select each.",
             footer = {"", "Examples:", "  weave policy status"})
     int status() throws IOException {
         return print(weave.client().policies());
@@ -51,27 +51,31 @@ final class PolicyCommand implements Runnable {
 
     @Command(
             name = "explain",
-            description = "Says whether a connection passes, and which policies decide.",
+            description = "Shows whether a connection is allowed, and which policies decide.",
             footer = {
                 "",
                 "Examples:",
                 "  weave policy explain web db 5432",
                 "  weave policy explain shop/web-1 10.32.0.7 udp/53",
-                "  weave policy explain web db              every port that passes"
+                "  weave policy explain web db              # all allowed ports"
             })
     int explain(
             @Parameters(
                             index = "0",
                             paramLabel = "<from>",
-                            description = "Who connects: a container's name or an IP address.")
+                            description = "Source: a container name or an IP address.")
                     String from,
-            @Parameters(index = "1", paramLabel = "<to>", description = "To whom.") String to,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "<to>",
+                            description = "Destination: a container name or an IP address.")
+                    String to,
             @Parameters(
                             index = "2",
                             arity = "0..1",
                             paramLabel = "<port>",
                             defaultValue = "",
-                            description = "Such as 5432 or udp/53.")
+                            description = "Destination port, such as 5432 or udp/53.")
                     String port)
             throws IOException {
         return print(weave.client().explainPolicy(from, to, port));
@@ -79,7 +83,7 @@ final class PolicyCommand implements Runnable {
 
     @Command(
             name = "log",
-            description = "Shows what is blocked while it happens. Ctrl-C ends that.",
+            description = "Streams the traffic that policies block, until Ctrl-C.",
             footer = {"", "Examples:", "  weave policy log"})
     int log() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
@@ -91,7 +95,7 @@ final class PolicyCommand implements Runnable {
                                 out.flush();
                             }
                         });
-        weave.complain(status == NOT_FOUND ? NONE : "the daemon has ended");
+        weave.complain(status == NOT_FOUND ? NONE : "the daemon has exited");
         return WeaveCommand.FAILED;
     }
 
@@ -117,7 +121,9 @@ final class PolicyCommand implements Runnable {
     int check(
             @Option(names = "--strict", description = "Exit with 1 on warnings, too.")
                     boolean isStrict,
-            @Parameters(paramLabel = "<file>", description = "With NetworkPolicy objects.")
+            @Parameters(
+                            paramLabel = "<file>",
+                            description = "YAML or JSON file with NetworkPolicy objects.")
                     Path file) {
         PrintWriter out = spec.commandLine().getOut();
         try {

@@ -9,7 +9,7 @@ import weave.tools.cli.client.WeaveClient;
 /** {@code weave prime}. */
 @Command(
         name = "prime",
-        description = "Waits until addresses can be handed out.",
+        description = "Waits until IPAM is ready to allocate IP addresses.",
         footer = {"", "Examples:", "  weave prime && weave attach box"})
 final class PrimeCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;

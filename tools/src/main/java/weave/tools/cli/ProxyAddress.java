@@ -28,13 +28,12 @@ final class ProxyAddress {
         BareHttp.Reply reply = weave.client().proxyAddresses();
         if (reply.status() == NOT_FOUND || reply.isSuccess() && reply.body().isBlank()) {
             weave.complain(
-                    "the daemon has no proxy in front of Docker: "
+                    "the daemon's Docker API proxy is not running: "
                             + weave.installation()
                                     .file()
                                     .map(file -> "add --proxy to " + file + " and restart it")
                                     .orElse("launch it with --proxy")
-                            + ", or see"
-                            + " weave status why it does not serve");
+                            + ", or see weave status for the reason");
             return Optional.empty();
         }
         if (!reply.isSuccess()) {

@@ -11,9 +11,11 @@ import picocli.CommandLine.ParentCommand;
 /** {@code weave ps}. */
 @Command(
         name = "ps",
-        description =
-                "Shows who is attached on this host: id, MAC and addresses, one a line. The host"
-                        + " itself is weave:expose.",
+        description = {
+            "Lists this host's attached containers with ID, MAC and IP addresses.",
+            "",
+            "The host itself is listed as weave:expose."
+        },
         footer = {"", "Examples:", "  weave ps", "  weave ps box weave:expose"})
 final class PsCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;
@@ -21,7 +23,7 @@ final class PsCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "<container>",
-            description = "These only; see weave attach.")
+            description = "List only these containers, given as for weave attach.")
     private List<String> containers = new ArrayList<>();
 
     @Override

@@ -9,12 +9,12 @@ import picocli.CommandLine.ParentCommand;
 /** {@code weave report}. */
 @Command(
         name = "report",
-        description = "Shows everything the daemon knows, in JSON or by a template.",
+        description = "Prints the daemon's full state as JSON or through a template.",
         footer = {
             "",
-            "Templates have the syntax of Go's text/template, as docker's have. Known are fields,",
-            "variables, pipelines, if, with, range, and the functions json, len, index, printf,",
-            "print, println, eq, ne, lt, le, gt, ge, and, or, not.",
+            "Templates use Go's text/template syntax, as in docker. Supported are fields,"
+                    + " variables, pipelines, if, with, range, and the functions json, len, index,"
+                    + " printf, print, println, eq, ne, lt, le, gt, ge, and, or, not.",
             "",
             "Examples:",
             "  weave report",
@@ -31,7 +31,7 @@ final class ReportCommand implements Callable<Integer> {
     @Option(
             names = {"-f", "--format"},
             paramLabel = "<template>",
-            description = "How to print it: a template, or json. [json]")
+            description = "Output format: a Go template, or json. [json]")
     private String format = JSON;
 
     @Override

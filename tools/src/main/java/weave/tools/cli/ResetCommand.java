@@ -18,10 +18,12 @@ import weave.tools.support.http.BareHttp;
 /** {@code weave reset}. */
 @Command(
         name = "reset",
-        description =
-                "Leaves the network for good: hands the addresses of this host to another peer,"
-                        + " ends the daemon, unplugs all containers, and removes bridge, rules and"
-                        + " state.",
+        description = {
+            "Removes this host from the network permanently.",
+            "",
+            "Transfers the host's IP address ranges to another peer, stops the daemon, detaches all"
+                    + " containers, and removes the bridge, the iptables rules and the state."
+        },
         footer = {"", "Examples:", "  weave reset", "  weave reset --force --interface=weave1"})
 final class ResetCommand implements Callable<Integer> {
     private static final int NOT_FOUND = 404;
@@ -30,19 +32,22 @@ final class ResetCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Clean this host up even if no daemon runs to hand its addresses over.")
+            description =
+                    "Clean up even if the daemon is not running and cannot transfer its address"
+                            + " ranges.")
     private boolean force;
 
     @Option(
             names = {"--interface", "--weave-bridge"},
             paramLabel = "<name>",
-            description = "Where no daemon runs: the bridge it had. [as installed, or weave]")
+            description =
+                    "Bridge to remove if the daemon is not running. [from weaved.conf, or weave]")
     private String bridge;
 
     @Option(
             names = "--db-prefix",
             paramLabel = "<path>",
-            description = "Where no daemon runs: as for weaved.")
+            description = "State file prefix, as given to weaved, if the daemon is not running.")
     private String databasePrefix;
 
     @Override
@@ -60,7 +65,7 @@ final class ResetCommand implements Callable<Integer> {
                 return cleanUp();
             }
             if (absent instanceof SocketException && isFresh()) {
-                weave.complain("weaved is not running, and has left nothing here");
+                weave.complain("weaved is not running, and there is nothing to remove");
                 return WeaveCommand.OK;
             }
             weave.complain(

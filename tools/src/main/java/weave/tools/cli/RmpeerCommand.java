@@ -10,9 +10,11 @@ import picocli.CommandLine.ParentCommand;
 /** {@code weave rmpeer}. */
 @Command(
         name = "rmpeer",
-        description =
-                "Takes over the addresses of peers that are gone for good. To be run on one host"
-                        + " only.",
+        description = {
+            "Reclaims the IP address ranges of permanently removed peers.",
+            "",
+            "Run it on one host only."
+        },
         footer = {"", "Examples:", "  weave rmpeer host4", "  weave rmpeer 7a:2f:9e:01:02:03"})
 final class RmpeerCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;
@@ -20,7 +22,7 @@ final class RmpeerCommand implements Callable<Integer> {
     @Parameters(
             arity = "1..*",
             paramLabel = "<peer>",
-            description = "The nickname or the name of a peer, as weave status ipam shows it.")
+            description = "Peer name or nickname, as shown by weave status ipam.")
     private List<String> peers;
 
     @Override

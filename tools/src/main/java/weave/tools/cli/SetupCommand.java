@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "setup",
         hidden = true,
-        description = "Does nothing: there is nothing to be set up.",
+        description = "Does nothing; accepted for compatibility with Weave Net's scripts.",
         footer = {"", "Examples:", "  weave setup && weave launch host2"})
 final class SetupCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;

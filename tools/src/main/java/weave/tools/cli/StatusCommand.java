@@ -15,7 +15,7 @@ import weave.tools.support.http.BareHttp;
 /** {@code weave status}: one of the daemon's pages, whether it is ready yet or not. */
 @Command(
         name = "status",
-        description = "Shows the state, or one page of it.",
+        description = "Shows the daemon's status, or one status page.",
         footer = {"", "Examples:", "  weave status", "  weave status connections"})
 final class StatusCommand implements Callable<Integer> {
     private static final List<String> PAGES =
@@ -28,7 +28,7 @@ final class StatusCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "connections|peers|targets|dns|ipam|dataplane",
-            description = "The page; an overview if not given.")
+            description = "Status page to show; an overview by default.")
     private String page = "";
 
     @Override

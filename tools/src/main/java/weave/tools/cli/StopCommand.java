@@ -11,9 +11,12 @@ import weave.tools.support.http.BareHttp;
 /** {@code weave stop}. */
 @Command(
         name = "stop",
-        description =
-                "Ends the daemon. Containers stay attached and talk to those of their host; the"
-                        + " next start takes them over. Where none runs, nothing is to do.",
+        description = {
+            "Stops the daemon; containers stay attached.",
+            "",
+            "Containers on this host can still reach each other, and the next start adopts them."
+                    + " Succeeds if no daemon is running."
+        },
         footer = {"", "Examples:", "  weave stop", "  weave --http-addr=/run/weaved.sock stop"})
 final class StopCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;

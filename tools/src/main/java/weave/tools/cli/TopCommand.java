@@ -20,7 +20,7 @@ import weave.tools.support.http.BareHttp;
 /** {@code weave top}. */
 @Command(
         name = "top",
-        description = "Shows what each connection carries, live.",
+        description = "Shows live throughput per connection or per container.",
         footer = {
             "",
             "Examples:",
@@ -38,24 +38,27 @@ final class TopCommand implements Callable<Integer> {
     @Option(
             names = {"-i", "--interval"},
             paramLabel = "<seconds>",
-            description = "Between two pages. [1]")
+            description = "Refresh interval in seconds. [1]")
     private double interval = 1;
 
     @Option(
             names = {"-c", "--count"},
             paramLabel = "<n>",
-            description = "How many pages; without end if 0. [0]")
+            description = "Number of refreshes; 0 for no limit. [0]")
     private int count;
 
     @Option(
             names = "--containers",
-            description = "Show what each container on this host sends and receives instead.")
+            description =
+                    "Show the traffic of each container on this host instead of each connection.")
     private boolean containers;
 
     @Option(
             names = "--db-prefix",
             paramLabel = "<prefix>",
-            description = "As given to weaved. [as installed, or /var/lib/weave/weave]")
+            description =
+                    "State file prefix, as given to weaved. [from weaved.conf, or"
+                            + " /var/lib/weave/weave]")
     private String databasePrefix;
 
     @Override

@@ -12,15 +12,13 @@ import picocli.CommandLine.Spec;
 /** {@code weave trace}. */
 @Command(
         name = "trace",
-        description = "Shows the hops of frames between two places of the overlay, and why.",
+        description = "Shows the overlay route between two endpoints, hop by hop.",
         footer = {
             "",
-            "A place is a peer's name, nickname or address, a container of this host by its name or"
-                    + " an",
-            "address, the MAC address of any container, or an IP address that this host has talked"
-                    + " to.",
-            "Computed from what the mesh tells; sends nothing.",
-            "Exits with 1 if there is no way, naming the connections that are missing.",
+            "An endpoint is a peer (name, nickname or address), a container (name, IP address or"
+                    + " MAC address), or an IP address that this host has communicated with.",
+            "The route is computed from the mesh topology; no packets are sent.",
+            "Exits with 1 if there is no route, and lists the missing connections.",
             "",
             "Examples:",
             "  weave trace host1 host3",
@@ -31,17 +29,18 @@ final class TraceCommand implements Callable<Integer> {
     @ParentCommand private WeaveCommand weave;
     @Spec private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "<from>", description = "Where frames begin.")
+    @Parameters(index = "0", paramLabel = "<from>", description = "Source endpoint.")
     private String from;
 
-    @Parameters(index = "1", paramLabel = "<to>", description = "Where they are to get.")
+    @Parameters(index = "1", paramLabel = "<to>", description = "Destination endpoint.")
     private String to;
 
     @Override
     public Integer call() throws IOException {
         if (from.isBlank() || to.isBlank()) {
             throw new ParameterException(
-                    spec.commandLine(), "trace: want a peer, container, MAC or IP address twice");
+                    spec.commandLine(),
+                    "trace: want two endpoints, each a peer, container, MAC or IP address");
         }
         return weave.print(weave.client().trace(from, to));
     }

@@ -12,7 +12,7 @@ import weave.tools.support.Version;
 /** {@code weave version}: of this command and, if one is running, of the daemon. */
 @Command(
         name = "version",
-        description = "Shows the versions of this command and of the daemon.",
+        description = "Prints the versions of this command and of the daemon.",
         footer = {
             "",
             "Examples:",

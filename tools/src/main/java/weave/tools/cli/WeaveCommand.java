@@ -34,7 +34,7 @@ import weave.tools.weaved.WholeWords;
         sortOptions = false,
         customSynopsis = "weave [--http-addr=<address>] <command> [<argument>...]",
         descriptionHeading = "%n",
-        description = "Talks to the weaved of this host.",
+        description = "Controls and inspects the weaved daemon on this host.",
         optionListHeading = "%n",
         commandListHeading = "%nCommands:%n",
         footer = {
@@ -107,8 +107,8 @@ public final class WeaveCommand implements Callable<Integer> {
             names = HTTP_ADDRESS,
             paramLabel = "<address>",
             description =
-                    "Where the daemon listens: host:port or the path of a unix socket."
-                            + " [WEAVE_HTTP_ADDR, that of /etc/weave/weaved.conf, or"
+                    "Address of the daemon's HTTP API: host:port or the path of a unix socket."
+                            + " [WEAVE_HTTP_ADDR, the address in /etc/weave/weaved.conf, or"
                             + " 127.0.0.1:6784]")
     private String httpAddress;
 
@@ -116,7 +116,7 @@ public final class WeaveCommand implements Callable<Integer> {
             names = "--help",
             usageHelp = true,
             scope = CommandLine.ScopeType.INHERIT,
-            description = "Print this and exit.")
+            description = "Print this help and exit.")
     boolean help;
 
     /** Here only: some commands take a name by it. */
@@ -228,7 +228,7 @@ public final class WeaveCommand implements Callable<Integer> {
             spec.commandLine().getOut().print(whole);
             return OK;
         }
-        complain(whole.isEmpty() ? "the daemon refused\n" : whole);
+        complain(whole.isEmpty() ? "the daemon refused the request\n" : whole);
         boolean isMisuse = reply.status() == BAD_REQUEST && !body.startsWith(NOT_RESOLVED);
         return isMisuse ? WRONG_USAGE : FAILED;
     }
@@ -242,13 +242,13 @@ public final class WeaveCommand implements Callable<Integer> {
 
     /** That nobody answers, why, and what to do. */
     String absence(String reason) {
-        return "no weaved answers at "
+        return "cannot reach weaved at "
                 + address()
                 + " ("
                 + oneLine(reason)
                 + "); start it with: "
                 + installation.startCommand()
-                + ", or say where it listens with --http-addr or WEAVE_HTTP_ADDR";
+                + ", or set its address with --http-addr or WEAVE_HTTP_ADDR";
     }
 
     Installation installation() {

@@ -65,7 +65,7 @@ public final class Bugreport {
             addDaemon(tar);
             progress.accept("checking this host");
             add(tar, "check", checkup());
-            progress.accept("asking kernel and programs");
+            progress.accept("collecting kernel and network state");
             HostFacts.collect((name, text) -> add(tar, name, text));
         }
     }
@@ -79,7 +79,8 @@ public final class Bugreport {
         // Made anew: who has an old file open does not get the new one.
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-                throw new FileSystemException(file.toString(), null, "it is there, and no file");
+                throw new FileSystemException(
+                        file.toString(), null, "exists and is not a regular file");
             }
             Files.delete(file);
         }
@@ -91,7 +92,7 @@ public final class Bugreport {
     }
 
     private void addDaemon(TarWriter tar) throws IOException {
-        progress.accept("asking the daemon");
+        progress.accept("querying the daemon");
         addReply(tar, "daemon/report.json", client::report);
         for (String page : PAGES) {
             String name = page.isEmpty() ? "daemon/status" : "daemon/status-" + page;

@@ -91,8 +91,8 @@ final class DaemonChecks {
             case "pending" ->
                     CheckLine.warn(
                             subject,
-                            address + " is pending: TCP passes, no datagram has yet",
-                            "let UDP %d and %d through between the hosts, both ways"
+                            address + " is pending: TCP is connected, but no UDP has arrived yet",
+                            "allow UDP %d and %d between the hosts in both directions"
                                     .formatted(port, port + VxlanLayout.PORT_OFFSET));
             case "connecting" ->
                     CheckLine.warn(subject, address + " is connecting", "is weaved running there?");

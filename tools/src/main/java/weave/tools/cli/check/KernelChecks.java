@@ -63,14 +63,14 @@ final class KernelChecks {
         String release = text("proc/sys/kernel/osrelease");
         Matcher matcher = RELEASE.matcher(release);
         if (!matcher.matches()) {
-            return CheckLine.warn("kernel", "release " + release, "not understood");
+            return CheckLine.warn("kernel", "release " + release, "unknown version format");
         }
         int version =
                 Integer.parseInt(matcher.group(1)) * MINOR_BASE
                         + Integer.parseInt(matcher.group(2));
         if (version < UDP_GRO_SINCE) {
             return CheckLine.warn(
-                    "kernel", release + " does not join UDP segments", "5.0 and later are faster");
+                    "kernel", release + " has no UDP GRO", "5.0 and later are faster");
         }
         if (version < TAP_USO_SINCE) {
             return CheckLine.ok(
@@ -88,7 +88,7 @@ final class KernelChecks {
                 ? CheckLine.ok("TAP", device.toString())
                 : CheckLine.warn(
                         "TAP",
-                        device + " is not ours to open",
+                        device + " cannot be opened",
                         "run weaved as root; in a service or container, also allow the device");
     }
 
@@ -111,7 +111,7 @@ final class KernelChecks {
                 ? CheckLine.ok("bridge filter", "on; FORWARD accepts frames between containers")
                 : CheckLine.warn(
                         "bridge filter",
-                        "frames between containers go through iptables",
+                        "frames between containers traverse iptables",
                         "accept them in FORWARD"
                                 + (isOptional
                                         ? ", or sysctl net.bridge.bridge-nf-call-iptables=0"

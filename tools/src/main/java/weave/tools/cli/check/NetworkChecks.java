@@ -39,7 +39,7 @@ final class NetworkChecks {
     private static CheckLine meshPort(int port, boolean isOurs) {
         String subject = "port " + port;
         if (isOurs) {
-            return CheckLine.ok(subject, "weaved has it");
+            return CheckLine.ok(subject, "in use by weaved");
         }
         try (ServerSocket _ = new ServerSocket(port);
                 DatagramSocket _ = new DatagramSocket(port)) {
@@ -48,7 +48,8 @@ final class NetworkChecks {
             return CheckLine.fail(
                     subject,
                     "taken",
-                    "end what listens there (ss -tulpn), or weaved --port on every host");
+                    "stop the process that listens there (ss -tulpn), or set weaved --port on every"
+                            + " host");
         }
     }
 
@@ -59,8 +60,8 @@ final class NetworkChecks {
         if (port > PORT_MAX) {
             return CheckLine.warn(
                     subject,
-                    "is none: there is no fast datapath beside " + meshPort,
-                    "weaved --port below " + PORT_MAX + " on every host");
+                    "is out of range: no fast datapath with mesh port " + meshPort,
+                    "set weaved --port below " + PORT_MAX + " on every host");
         }
         try (DatagramSocket _ = new DatagramSocket(port)) {
             return isOurs
@@ -68,12 +69,13 @@ final class NetworkChecks {
                     : CheckLine.ok(subject, "free for UDP, for the fast datapath");
         } catch (IOException e) {
             if (isOurs || Links.isThere(VxlanDatapath.deviceNames(port).getFirst())) {
-                return CheckLine.ok(subject, "the fast datapath has it");
+                return CheckLine.ok(subject, "in use by the fast datapath");
             }
             return CheckLine.warn(
                     subject,
-                    "taken: there will be no fast datapath, frames go through user space",
-                    "end what listens there (ss -ulpn), or weaved --port on every host");
+                    "already in use: no fast datapath, traffic will go through user space",
+                    "stop the process that listens there (ss -ulpn), or set weaved --port on every"
+                            + " host");
         }
     }
 
@@ -113,10 +115,10 @@ final class NetworkChecks {
                 : CheckLine.warn(
                         "MTU",
                         text
-                                + " makes full packets of "
+                                + " is too small: full packets of "
                                 + containerMtu
-                                + " bytes two datagrams, by the slower way",
-                        "weaved --mtu=" + FastMtu.advised(mtu) + " on every host");
+                                + " bytes need two datagrams on the slower sleeve datapath",
+                        "set weaved --mtu=" + FastMtu.advised(mtu) + " on every host");
     }
 
     /**
@@ -137,14 +139,15 @@ final class NetworkChecks {
             }
             return datagrams(peer, address);
         } catch (UnknownHostException e) {
-            return CheckLine.fail(subject, peer + " has no address", "is the name right?");
+            return CheckLine.fail(subject, peer + " does not resolve", "check the hostname");
         } catch (IllegalArgumentException e) {
-            return CheckLine.fail(subject, peer + " is no host[:port]", "write host or host:port");
+            return CheckLine.fail(
+                    subject, peer + " is not a valid host[:port]", "write host or host:port");
         } catch (IOException e) {
             return CheckLine.fail(
                     subject,
                     peer + " does not answer (" + e.getMessage() + ")",
-                    "is weaved running there, and does a firewall let TCP and UDP through?");
+                    "check that weaved is running there and that firewalls allow TCP and UDP");
         }
     }
 
@@ -158,13 +161,14 @@ final class NetworkChecks {
             return CheckLine.fail(
                     "peer",
                     peer + " answers, but refuses UDP " + mesh.getPort(),
-                    "let it through between the hosts, both ways");
+                    "allow it between the hosts in both directions");
         }
         if (fastPort <= PORT_MAX && isRefused(new InetSocketAddress(mesh.getAddress(), fastPort))) {
             return CheckLine.warn(
                     "peer",
                     peer + " answers, but refuses UDP " + fastPort + ": no fast datapath to it",
-                    "let it through between the hosts, both ways, unless it is switched off there");
+                    "allow it between the hosts in both directions, unless the fast datapath is"
+                            + " disabled there");
         }
         return CheckLine.ok(
                 "peer",

@@ -58,7 +58,7 @@ public final class DnsLookup {
             throw e;
         } catch (Exception malformed) {
             // The library declares no narrower one.
-            throw new IOException("the answer is malformed", malformed);
+            throw new IOException("malformed response", malformed);
         }
     }
 
@@ -108,7 +108,7 @@ public final class DnsLookup {
             byte[] answer = new byte[in.readUnsignedShort()];
             in.readFully(answer);
             if (!isAnswer(answer, answer.length, query)) {
-                throw new IOException("the answer is to another question");
+                throw new IOException("the response does not match the query");
             }
             return Unpooled.wrappedBuffer(answer);
         }

@@ -181,6 +181,6 @@ final class JsonReader {
     }
 
     private IOException wrong() {
-        return new IOException("the answer is no JSON, from its character " + (at + 1) + " on");
+        return new IOException("invalid JSON in the response at character " + (at + 1));
     }
 }

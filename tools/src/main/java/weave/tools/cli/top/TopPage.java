@@ -33,7 +33,7 @@ final class TopPage {
                         si(sum(all, Rates.Connection::datagramsReceived))));
         page.append(drops(rates));
         page.append(
-                isWhole ? "\n" : "without what the kernel carries: the daemon tells nothing\n\n");
+                isWhole ? "\n" : "kernel traffic is not included: the daemon does not respond\n\n");
         page.append(
                 line(
                         "%-37s %11s %11s %11s %11s%n",
