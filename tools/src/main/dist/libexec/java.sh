@@ -24,7 +24,7 @@ find_java_home() {
     if [ -n "${WEAVED_JAVA_HOME:-}" ]; then
         home=$WEAVED_JAVA_HOME
         is_new_enough "$home" && return 0
-        echo "$program: WEAVED_JAVA_HOME=$home holds no JDK $JAVA_FEATURE_MIN or later" >&2
+        echo "$program: WEAVED_JAVA_HOME=$home is not a JDK $JAVA_FEATURE_MIN or later" >&2
         exit 1
     fi
     home=$home_of_all/runtime

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Runs a program and starts it again when it was killed, or failed after it had worked for a while.
-# Ends with its exit status otherwise: 0, when it was told to stop, or when it never got going.
-# Started by `weave launch`; the arguments are the program and its own.
+# Runs a program and restarts it if it is killed, or fails after running for a while. Otherwise exits
+# with the program's status: after a clean stop, a usage error or a failure at start-up.
+# Started by `weave launch`; the arguments are the program and its arguments.
 
 AT_WORK_AFTER=10
 PAUSE=1
@@ -31,6 +31,6 @@ while :; do
             exit "$status"
         fi
     fi
-    echo "weaved ended with status $status after $lasted s; starting it again in $PAUSE s" >&2
+    echo "weaved exited with status $status after $lasted s; restarting it in $PAUSE s" >&2
     sleep "$PAUSE"
 done

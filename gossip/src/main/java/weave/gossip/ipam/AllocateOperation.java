@@ -24,7 +24,7 @@ final class AllocateOperation implements PendingOperation {
 
     private final boolean isContainer;
     private final CompletableFuture<Cidr> answer = new CompletableFuture<>();
-    private String waitingFor = "its turn";
+    private String waitingFor = "earlier requests to complete";
 
     AllocateOperation(
             Estate estate,
@@ -62,7 +62,7 @@ final class AllocateOperation implements PendingOperation {
     @Override
     public String waitingFor() {
         Optional<String> trouble = estate.journal().trouble();
-        return trouble.isPresent() ? "the disk: " + trouble.get() : waitingFor;
+        return trouble.isPresent() ? "the state file to be written: " + trouble.get() : waitingFor;
     }
 
     @Override
@@ -127,7 +127,7 @@ final class AllocateOperation implements PendingOperation {
     }
 
     private void succeed(Cidr cidr) {
-        waitingFor = "the disk";
+        waitingFor = "the state file to be written";
         estate.journal()
                 .then(
                         () -> answer.complete(cidr),
@@ -180,7 +180,7 @@ final class AllocateOperation implements PendingOperation {
             return frozen.get();
         }
         if (!willing.isEmpty()) {
-            return "space from " + estate.display(willing.getFirst());
+            return "address space from " + estate.display(willing.getFirst());
         }
         AddressRange range = subnet().range();
         Optional<AddressRange> held =
@@ -194,15 +194,15 @@ final class AllocateOperation implements PendingOperation {
                     + ", which another peer claims: see weave ipam check";
         }
         if (estate.recovery().unverified().stream().anyMatch(range::overlaps)) {
-            return "all its peers, to confirm the ranges of this host: see weave check";
+            return "all its peers to confirm this host's address ranges: see weave check";
         }
         if (donors.isEmpty()) {
             return "an address of " + subnet() + " to become free: all are in use";
         }
         List<String> names = donors.keySet().stream().map(estate::display).toList();
         return donors.keySet().stream().anyMatch(estate.mesh()::isReachable)
-                ? "space that peers hold back: " + Phrases.list(names)
-                : "space of unreachable peers: " + Phrases.list(names);
+                ? "address space that peers are withholding: " + Phrases.list(names)
+                : "address space owned by unreachable peers: " + Phrases.list(names);
     }
 
     private String noRing() {

@@ -28,9 +28,9 @@ final class AllocationGate {
     /** What every allocation and grant waits for; empty if they may go ahead. */
     Optional<String> whyClosed() {
         if (isChecking) {
-            return mesh.hold().or(() -> Optional.of("its peers, to confirm the saved addresses"));
+            return mesh.hold().or(() -> Optional.of("its peers to confirm the saved addresses"));
         }
-        return isRepairing ? Optional.of("the end of a repair") : mesh.hold();
+        return isRepairing ? Optional.of("an IPAM repair to finish") : mesh.hold();
     }
 
     void repairing(boolean value) {

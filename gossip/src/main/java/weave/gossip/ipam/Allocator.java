@@ -414,7 +414,7 @@ public final class Allocator {
     /** Called when there is a ring, or another one than before. */
     void ringUpdated() {
         if (election.isWaiting()) {
-            LOG.log(Level.INFO, "IPAM: the ring is there");
+            LOG.log(Level.INFO, "IPAM: the ring is initialized");
         }
         election.over();
         retry();
@@ -483,6 +483,7 @@ public final class Allocator {
     }
 
     private static IpamException left() {
-        return new IpamException("this peer has left and handed its addresses over: restart it");
+        return new IpamException(
+                "this peer has left the mesh and transferred its address ranges: restart it");
     }
 }

@@ -16,7 +16,8 @@ import java.util.Optional;
 public record Cidr(InetAddress address, int prefixLength) {
     public Cidr {
         if (prefixLength < 0 || prefixLength > bits(address)) {
-            throw new IllegalArgumentException(text(address) + "/" + prefixLength + " is no CIDR");
+            throw new IllegalArgumentException(
+                    text(address) + "/" + prefixLength + " is not a valid CIDR");
         }
     }
 
@@ -132,11 +133,11 @@ public record Cidr(InetAddress address, int prefixLength) {
                         && !address.isAnyLocalAddress()
                         && (address.getAddress()[0] != 0 || !isIpv4());
         if (!isOne) {
-            return Optional.of(this + ": want an address that a container can have");
+            return Optional.of(this + ": not a usable host address");
         }
         boolean isBroadcast = isIpv4() && size() > 2 && number() == start() + size() - 1;
         return isBroadcast
-                ? Optional.of(this + ": that is the network's broadcast address: want another")
+                ? Optional.of(this + ": is the subnet's broadcast address: choose another")
                 : Optional.empty();
     }
 

@@ -20,7 +20,7 @@ final class ClaimOperation implements PendingOperation {
     private final boolean isContainer;
     private final boolean patient;
     private final CompletableFuture<Void> answer = new CompletableFuture<>();
-    private String waitingFor = "its turn";
+    private String waitingFor = "earlier requests to complete";
     private int attempts;
 
     /** Whether the claim was answered before it was granted, so that the address is in use. */
@@ -75,7 +75,7 @@ final class ClaimOperation implements PendingOperation {
         }
         return estate.mesh().isReachable(owner)
                 ? "the address from " + estate.display(owner)
-                : estate.display(owner) + ", which has the address, to become reachable";
+                : estate.display(owner) + ", which owns the address, to become reachable";
     }
 
     @Override
@@ -85,7 +85,10 @@ final class ClaimOperation implements PendingOperation {
 
     @Override
     public String waitingFor() {
-        return estate.journal().trouble().map(t -> "the disk: " + t).orElse(waitingFor);
+        return estate.journal()
+                .trouble()
+                .map(t -> "the state file to be written: " + t)
+                .orElse(waitingFor);
     }
 
     @Override

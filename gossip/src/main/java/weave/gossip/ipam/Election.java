@@ -108,7 +108,7 @@ final class Election {
     /** Says for people how far the election has come. */
     String progress() {
         if (deferred) {
-            return "this host has no saved ring, and asks all its peers for one first";
+            return "this host has no saved ring and is requesting one from all its peers";
         }
         return "quorum " + estate.paxos().quorum() + ", known " + estate.paxos().known().size();
     }

@@ -110,8 +110,7 @@ final class IpamChannel implements GossipChannel {
     }
 
     private void merge(Ring theirs) {
-        RingMerge.Result result =
-                RingMerge.merge(estate.ring(), theirs, estate::isAnyInUse);
+        RingMerge.Result result = RingMerge.merge(estate.ring(), theirs, estate::isAnyInUse);
         PeerName teller = theirs.self();
         boolean isAgreed =
                 result.refusal() == RingMerge.Refusal.NONE && result.disputes().isEmpty();
@@ -126,7 +125,7 @@ final class IpamChannel implements GossipChannel {
     /** Notes that a peer's whole ring does not contradict ours. */
     void agreed(PeerName teller) {
         if (estate.conflicts().settled(teller)) {
-            LOG.log(Level.INFO, "IPAM conflict with " + estate.display(teller) + " is over");
+            LOG.log(Level.INFO, "IPAM conflict with " + estate.display(teller) + " is resolved");
         }
     }
 
@@ -153,19 +152,19 @@ final class IpamChannel implements GossipChannel {
                             + estate.display(teller)
                             + " "
                             + reason
-                            + "; data keeps flowing, see weave ipam check");
+                            + "; traffic is still forwarded, see weave ipam check");
         }
     }
 
     private String reason(Ring theirs, RingMerge.Result result) {
         return switch (result.refusal()) {
-            case INCONSISTENT -> "sent a ring that contradicts itself";
+            case INCONSISTENT -> "sent an inconsistent ring";
             case OTHER_RANGE ->
                     "has --ipalloc-range " + theirs.universe() + ", we have " + estate.universe();
             case OTHER_SEEDS ->
-                    "has a ring first divided among "
+                    "has a ring seeded by "
                             + theirs.seeds()
-                            + ", ours was among "
+                            + ", but ours was seeded by "
                             + estate.ring().seeds();
             case NONE -> says(result.disputes());
         };
@@ -174,12 +173,12 @@ final class IpamChannel implements GossipChannel {
     private String says(List<Dispute> disputes) {
         Dispute first = disputes.getFirst();
         String more = disputes.size() > 1 ? " and " + (disputes.size() - 1) + " more" : "";
-        return "says that "
+        return "claims that "
                 + estate.display(first.claimant())
                 + " owns "
                 + first.range()
                 + more
-                + ", which is ours";
+                + ", which this host owns";
     }
 
     private void spaceRequested(PeerName asker, AddressRange wanted) {

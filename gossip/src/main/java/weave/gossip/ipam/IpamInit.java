@@ -52,7 +52,7 @@ public record IpamInit(Mode mode, int count, List<PeerName> seeds) {
         if (!text.matches("[0-9]{1,4}")
                 || Integer.parseInt(text) < 1
                 || Integer.parseInt(text) > COUNT_MAX) {
-            throw new IllegalArgumentException("no number of peers");
+            throw new IllegalArgumentException("invalid peer count");
         }
         return Integer.parseInt(text);
     }
@@ -62,7 +62,7 @@ public record IpamInit(Mode mode, int count, List<PeerName> seeds) {
         for (String name : text.split(",", -1)) {
             PeerName seed = PlainText.peerName(name);
             if (seed.equals(PeerName.NONE)) {
-                throw new IllegalArgumentException("nobody's name");
+                throw new IllegalArgumentException("invalid peer name");
             }
             seeds.add(seed);
         }

@@ -40,7 +40,7 @@ final class Ipv4 {
     /** The four octets, the first one first. */
     static byte[] octets(long address) {
         if (address < 0 || address >= COUNT) {
-            throw new IllegalArgumentException(address + " is no IP address");
+            throw new IllegalArgumentException(address + " is not an IP address");
         }
         return ByteBuffer.allocate(OCTETS).putInt((int) address).array();
     }

@@ -184,7 +184,7 @@ final class PeerCheck {
             if (!haveAllAnswered) {
                 LOG.log(
                         Level.INFO,
-                        "IPAM: resuming without an answer from " + Phrases.list(silentPeers()));
+                        "IPAM: resuming without a response from " + Phrases.list(silentPeers()));
             }
             estate.gate().checking(false);
             onChecked.run();

@@ -132,7 +132,7 @@ final class ProblemFinder {
                 "ClaimDenied",
                 false,
                 text,
-                "%s uses %s, which its owner %s does not give up"
+                "%s uses %s, which its owner %s does not release"
                         .formatted(estate.describe(holder), text, estate.display(owner)),
                 "find the other holder with weave ps there, and detach one of the two");
     }
@@ -154,11 +154,12 @@ final class ProblemFinder {
                         "AllocationHeld",
                         hasNoRing,
                         estate.config().universe().toString(),
-                        ("this host started without a saved ring, so %s allocated without an"
-                                        + " answer from %s")
+                        ("this host started without a saved ring, so %s allocated without a"
+                                        + " response from %s")
                                 .formatted(held, Phrases.list(silent)),
-                        "start weaved there; if a host is gone for good, weave forget its address"
-                                + " here, and weave rmpeer its name on a host that has the ring"));
+                        "start weaved there; if a host was removed permanently, weave forget its"
+                                + " address here, and weave rmpeer its name on a host that has the"
+                                + " ring"));
     }
 
     private List<IpamProblem> conflicts() {
@@ -169,7 +170,8 @@ final class ProblemFinder {
                 .forEach(conflict -> reasons.put(conflict.teller(), conflict.reason()));
         contested.keySet().stream()
                 .filter(contesting::contains)
-                .forEach(peer -> reasons.putIfAbsent(peer, "allocates from a range of ours"));
+                .forEach(peer ->
+                        reasons.putIfAbsent(peer, "allocates from a range that this host owns"));
         return reasons.entrySet().stream()
                 .limit(LISTED_MAX)
                 .map(one -> conflict(one.getKey(), one.getValue(), contested.get(one.getKey())))

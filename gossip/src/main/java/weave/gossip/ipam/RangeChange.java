@@ -86,7 +86,7 @@ final class RangeChange {
                         .toList();
         return peers.isEmpty()
                 ? Optional.empty()
-                : Optional.of("containers on " + Phrases.list(peers) + " have addresses of it");
+                : Optional.of("containers on " + Phrases.list(peers) + " have addresses in it");
     }
 
     /** Without a record, the ring's counts must do; one address may be the bridge's. */

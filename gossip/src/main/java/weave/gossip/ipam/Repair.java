@@ -82,7 +82,7 @@ final class Repair implements GossipChannel {
     CompletableFuture<RepairReport> begin(boolean dryRun) {
         if (running != null) {
             return CompletableFuture.failedFuture(
-                    new IpamException("a repair is going on: try again in a few seconds"));
+                    new IpamException("a repair is in progress: try again in a few seconds"));
         }
         Running begun = new Running(random.nextLong(), dryRun);
         running = begun;
@@ -226,12 +226,12 @@ final class Repair implements GossipChannel {
         if (!isUsable || !isInformed) {
             LOG.log(
                     Level.WARNING,
-                    "IPAM: the repair by "
+                    "IPAM: rejected the repair by "
                             + estate.display(source)
-                            + " is not taken: "
+                            + ": "
                             + (isUsable
-                                    ? "addresses in use here were not known to it"
-                                    : "its ring is not for our range"));
+                                    ? "it omits addresses that are in use on this host"
+                                    : "its ring is for a different range"));
             unfreeze();
             return;
         }

@@ -66,12 +66,13 @@ final class Restrictions {
             String remedy =
                     estate.mesh().isReachable(user.get().origin())
                             ? ""
-                            : ", which is unreachable: weave rmpeer if it is gone for good";
+                            : ", which is unreachable: run weave rmpeer if it was removed"
+                                    + " permanently";
             return Optional.of(
                     "address " + cidr + " is in use on " + user.get().display() + remedy);
         }
         return owns(cidr.number()) && !usable.contains(cidr.number())
-                ? Optional.of("address " + cidr + " is held back: weave check says why")
+                ? Optional.of("address " + cidr + " is held back: see weave check for the reason")
                 : Optional.empty();
     }
 

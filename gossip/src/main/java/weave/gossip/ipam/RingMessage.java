@@ -232,14 +232,14 @@ sealed interface RingMessage {
                         case 2 -> new News(name(in), in.getLong(), items(in));
                         case 3 -> new Want(sums(in));
                         case 4 -> new Whole(rest(in));
-                        default -> throw new GossipException("IPAM: no delta is a " + kind);
+                        default -> throw new GossipException("IPAM: unknown delta type " + kind);
                     };
             if (in.hasRemaining()) {
-                throw new GossipException("IPAM: more behind a delta");
+                throw new GossipException("IPAM: trailing data after a delta");
             }
             return message;
         } catch (BufferUnderflowException e) {
-            throw new GossipException("IPAM: a delta is cut off");
+            throw new GossipException("IPAM: truncated delta");
         }
     }
 
@@ -247,7 +247,8 @@ sealed interface RingMessage {
         List<Item> items = new ArrayList<>();
         while (in.hasRemaining()) {
             if (items.size() == News.ITEMS_MAX) {
-                throw new GossipException("IPAM: more news than " + News.ITEMS_MAX);
+                throw new GossipException(
+                        "IPAM: more than " + News.ITEMS_MAX + " updates in a delta");
             }
             items.add(Item.decode(in));
         }

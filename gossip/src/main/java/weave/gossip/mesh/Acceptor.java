@@ -54,7 +54,7 @@ final class Acceptor {
     /** Counts a connection as a stranger's, which begins its introduction. */
     void watch(MeshConnection stranger) {
         if (strangers.size() >= STRANGERS_MAX) {
-            strangers.getFirst().close("too many connections without introduction");
+            strangers.getFirst().close("too many connections are waiting for a handshake");
         }
         strangers.add(stranger);
     }

@@ -159,7 +159,11 @@ final class DirectPeers {
         for (DirectPeer peer : at(target)) {
             peer.metOurselves();
             if (peer.isOurselves()) {
-                LOG.log(Level.INFO, peer.given() + " is this host itself: no target any more");
+                LOG.log(
+                        Level.INFO,
+                        peer.given()
+                                + " is this host's own address: removed from the connection"
+                                + " targets");
             }
         }
     }
@@ -214,7 +218,9 @@ final class DirectPeers {
         if (wasLost && peer.address() == null && isNews) {
             LOG.log(Level.WARNING, peer.whyLost() + "; trying again every 10 s");
         } else if (!wasLost && !after.equals(before)) {
-            LOG.log(Level.INFO, peer.given() + " is at " + after + " now, was at " + before);
+            LOG.log(
+                    Level.INFO,
+                    peer.given() + " now resolves to " + after + " instead of " + before);
         }
         onAnswer.accept(peer, before);
     }

@@ -39,7 +39,7 @@ interface HostNames {
             return new Answer(
                     List.of(),
                     message.contains("Temporary failure")
-                            ? "no nameserver answers"
+                            ? "no response from the DNS server"
                             : "no such host");
         }
     }

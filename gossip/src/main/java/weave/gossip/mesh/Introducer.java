@@ -227,7 +227,7 @@ final class Introducer {
 
     private void goOn() throws MeshException {
         if (length > LENGTH_MAX) {
-            throw new MeshException("introduction longer than any peer's");
+            throw new MeshException("the handshake message is too long");
         }
         if (!headerAccepted && introduction.pastHeader()) {
             headerAccepted = true;

@@ -145,7 +145,7 @@ public final class MeshRouter implements Mesh {
         });
         String at =
                 address.getAddress().isAnyLocalAddress()
-                        ? "port " + address.getPort() + " of every address"
+                        ? "port " + address.getPort() + " on all addresses"
                         : AddressText.of(address);
         LOG.log(Level.INFO, "Our name is " + peers.self() + "; listening on " + at);
         return address;

@@ -56,8 +56,7 @@ final class NettyWire extends ChannelInboundHandlerAdapter implements Wire {
         }
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
         if (pending != null && pending.totalPendingWriteBytes() > PENDING_MAX) {
-            channel.eventLoop()
-                    .execute(() -> end("peer does not read: too much is waiting for it"));
+            channel.eventLoop().execute(() -> end("send buffer overflow: the peer is not reading"));
         }
     }
 

@@ -89,7 +89,7 @@ final class StateFormat {
             entries.put(text(key), bytes(file, file.getInt()));
         }
         if (entries.size() != count || file.hasRemaining()) {
-            throw new DamagedStateException("its entries do not add up");
+            throw new DamagedStateException("its entries do not match its length");
         }
         return entries;
     }

@@ -276,7 +276,7 @@ public final class StateStore {
             case AccessDeniedException _ -> "Permission denied";
             case NoSuchFileException _ -> "No such file or directory";
             case FileSystemException named when named.getReason() != null -> named.getReason();
-            case FileSystemException named -> named.getFile() + " is in the way";
+            case FileSystemException named -> named.getFile() + " already exists";
             default -> String.valueOf(e.getMessage());
         };
     }

@@ -98,10 +98,10 @@ final class DeltaCodec {
                 case RECORDS ->
                         new DeltaMessage.Records(
                                 TopologyCodec.decode(Arrays.copyOfRange(data, 1, data.length)));
-                default -> throw new WireException("topology deltas: no message is a " + kind);
+                default -> throw new WireException("topology deltas: unknown message type " + kind);
             };
         } catch (BufferUnderflowException e) {
-            throw new WireException("topology deltas: a message is cut off", e);
+            throw new WireException("topology deltas: truncated message", e);
         }
     }
 
@@ -181,7 +181,7 @@ final class DeltaCodec {
             long version = in.getLong();
             int form = in.get();
             if (form != 0 && form != 1) {
-                throw new WireException("topology deltas: no item has the form " + form);
+                throw new WireException("topology deltas: unknown item type " + form);
             }
             news.add(
                     new PeerNews(
@@ -197,7 +197,7 @@ final class DeltaCodec {
         long base = in.getLong();
         int shortId = Short.toUnsignedInt(in.getShort());
         if (shortId > SHORT_ID_MAX && shortId != NO_SHORT_ID) {
-            throw new WireException("topology deltas: no short id is " + shortId);
+            throw new WireException("topology deltas: invalid short ID " + shortId);
         }
         boolean hasShortId = shortId != NO_SHORT_ID;
         long hash = in.getLong();
@@ -216,7 +216,7 @@ final class DeltaCodec {
         PeerName remote = name(in);
         int flags = in.get();
         if ((flags & ~(OUTBOUND | ESTABLISHED | TEXT)) != 0) {
-            throw new WireException("topology deltas: no connection has the flags " + flags);
+            throw new WireException("topology deltas: invalid connection flags " + flags);
         }
         String address;
         if ((flags & TEXT) != 0) {
@@ -244,7 +244,7 @@ final class DeltaCodec {
         in.get(bytes);
         PeerName name = PeerName.fromBytes(bytes);
         if (name.equals(PeerName.NONE)) {
-            throw new WireException("topology deltas: somebody has the name of nobody");
+            throw new WireException("topology deltas: a peer has the all-zero name");
         }
         return name;
     }

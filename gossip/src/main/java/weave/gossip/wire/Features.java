@@ -157,7 +157,7 @@ public record Features(
         } catch (IllegalArgumentException e) {
             throw new WireException("invalid peer name format: " + quoted(text), e);
         }
-        throw new WireException("peer name " + PeerName.NONE + " means nobody");
+        throw new WireException("peer name " + PeerName.NONE + " is reserved");
     }
 
     /** Reads a number that consists of digits only: no sign, no blanks, no prefix. */

@@ -125,14 +125,14 @@ class CidrTest {
 
     @ParameterizedTest
     @CsvSource({
-        "127.0.0.5/8, want an address that a container can have",
-        "0.0.0.0/8, want an address that a container can have",
-        "0.1.2.3/8, want an address that a container can have",
-        "224.0.0.1/4, want an address that a container can have",
-        "::1/64, want an address that a container can have",
-        "ff02::1/16, want an address that a container can have",
-        "10.47.255.255/12, that is the network's broadcast address: want another",
-        "10.32.0.3/30, that is the network's broadcast address: want another"
+        "127.0.0.5/8, not a usable host address",
+        "0.0.0.0/8, not a usable host address",
+        "0.1.2.3/8, not a usable host address",
+        "224.0.0.1/4, not a usable host address",
+        "::1/64, not a usable host address",
+        "ff02::1/16, not a usable host address",
+        "10.47.255.255/12, is the subnet's broadcast address: choose another",
+        "10.32.0.3/30, is the subnet's broadcast address: choose another"
     })
     void shouldSayWhyNoInterfaceCanHaveIt(String text, String reason) {
         assertEquals(text + ": " + reason, Cidr.parse(text).objection().orElseThrow());

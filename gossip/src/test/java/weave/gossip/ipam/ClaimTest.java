@@ -114,7 +114,7 @@ class ClaimTest {
             ipam.allocator.tick();
         }
         assertEquals(
-                "00:00:00:00:00:02(), which has the address, to become reachable",
+                "00:00:00:00:00:02(), which owns the address, to become reachable",
                 ipam.allocator.status().claims().getFirst().reason());
         assertEquals(List.of(), ipam.sender.said);
         ipam.reachable.add(OTHER);

@@ -52,7 +52,7 @@ class PartsOfTheRingTest {
         ask(UNIVERSE.range());
         assertEquals(List.of(RING), kinds());
         CompletableFuture<Cidr> answer = ipam.allocator.allocate("c1", UNIVERSE, true);
-        assertEquals("the end of a repair", reason());
+        assertEquals("an IPAM repair to finish", reason());
         assertEquals(List.of(RING), kinds(), "nobody is asked");
         ipam.estate.gate().repairing(false);
         ipam.allocator.tick();
@@ -68,7 +68,7 @@ class PartsOfTheRingTest {
         assertEquals(List.of(SPACE_REQUEST), kinds());
         ipam.reachable.remove(OTHER);
         ipam.allocator.tick();
-        assertEquals("space of unreachable peers: 00:00:00:00:00:02()", reason());
+        assertEquals("address space owned by unreachable peers: 00:00:00:00:00:02()", reason());
         assertEquals(List.of(SPACE_REQUEST), kinds(), "nobody else is asked");
     }
 
@@ -82,7 +82,10 @@ class PartsOfTheRingTest {
         ipam.reachable.clear();
         ipam.allocator.allocate("c1", UNIVERSE, true);
         String reason = reason();
-        assertTrue(reason.startsWith("space of unreachable peers: 00:00:00:00:00:02(), "), reason);
+        assertTrue(
+                reason.startsWith(
+                        "address space owned by unreachable peers: 00:00:00:00:00:02(), "),
+                reason);
         assertTrue(reason.endsWith("(), 00:00:00:00:00:04() and 2 more"), reason);
     }
 
@@ -152,7 +155,7 @@ class PartsOfTheRingTest {
         Ring told = IpamCodec.decodeGossip(ipam.sender.said.getFirst().data()).ring();
         assertEquals(List.of(), told.ownedBy(SELF));
         assertEquals(
-                "this peer has left and handed its addresses over: restart it",
+                "this peer has left the mesh and transferred its address ranges: restart it",
                 outcome(ipam.allocator.allocate("c3", UNIVERSE, true)));
         assertFalse(ipam.allocator.all().containsKey("c3"));
     }

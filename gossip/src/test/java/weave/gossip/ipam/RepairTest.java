@@ -81,7 +81,7 @@ class RepairTest {
     void shouldWaitSomeSecondsForTheSilent() {
         CompletableFuture<RepairReport> answer = ipam.allocator.repair(true);
         assertEquals(
-                "a repair is going on: try again in a few seconds",
+                "a repair is in progress: try again in a few seconds",
                 outcome(ipam.allocator.repair(true)));
         loop.runSeconds(2.9);
         assertEquals("waiting", outcome(answer));

@@ -44,7 +44,8 @@ class RingsOfOthersTest {
                 List.of(
                         new IpamStatus.ConflictText(
                                 "00:00:00:00:00:02()",
-                                "says that 00:00:00:00:00:03() owns 10.32.0.0/25, which is ours",
+                                "claims that 00:00:00:00:00:03() owns 10.32.0.0/25, which this host"
+                                        + " owns",
                                 List.of("10.32.0.0/25"))),
                 ipam.allocator.status().conflicts());
         ipam.reachable.remove(OTHER);
@@ -65,13 +66,12 @@ class RingsOfOthersTest {
                 "has --ipalloc-range 10.33.0.0/24, we have 10.32.0.0/24",
                 Ring.divided(elsewhere, OTHER, List.of(OTHER)));
         assertConflict(
-                "has a ring first divided among [00:00:00:00:00:02, 00:00:00:00:00:03], ours was"
-                        + " among [00:00:00:00:00:01, 00:00:00:00:00:02]",
+                "has a ring seeded by [00:00:00:00:00:02, 00:00:00:00:00:03], but ours was seeded"
+                        + " by [00:00:00:00:00:01, 00:00:00:00:00:02]",
                 Ring.divided(UNIVERSE.range(), OTHER, List.of(OTHER, THIRD)),
                 "10.32.0.0/25");
         assertConflict(
-                "sent a ring that contradicts itself",
-                ring(OTHER, new RingEntry(START, OTHER, 1, 300)));
+                "sent an inconsistent ring", ring(OTHER, new RingEntry(START, OTHER, 1, 300)));
     }
 
     private void assertConflict(String reason, Ring theirs, String... heldBack)

@@ -101,7 +101,8 @@ class IpamConflictTest {
         loop.runSeconds(20);
         assertFalse(waiting.isDone());
         String reason = hosts.getFirst().allocator().status().allocations().getFirst().reason();
-        assertEquals("space of unreachable peers: " + dead.name() + "(host2)", reason);
+        assertEquals(
+                "address space owned by unreachable peers: " + dead.name() + "(host2)", reason);
         hosts.getFirst().allocator().takeOver("host2");
         loop.runSeconds(1);
         assertTrue(waiting.isDone());

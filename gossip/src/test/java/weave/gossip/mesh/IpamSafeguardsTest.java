@@ -229,7 +229,7 @@ class IpamSafeguardsTest {
                 assertThrows(CompletionException.class, () -> claim.getNow(null))
                         .getCause()
                         .getMessage();
-        assertTrue(refusal.endsWith("weave rmpeer if it is gone for good"), refusal);
+        assertTrue(refusal.endsWith("weave rmpeer if it was removed permanently"), refusal);
     }
 
     @Test

@@ -254,7 +254,7 @@ class NettyMeshTest {
                 for (int i = 0; i < 64 && !end.isDone(); i++) {
                     loop.execute(() -> wire.write(new byte[1 << 20]));
                 }
-                assertEquals("peer does not read: too much is waiting for it", end.get());
+                assertEquals("send buffer overflow: the peer is not reading", end.get());
                 assertTrue(deaf.isConnected());
             }
             listener.close();

@@ -193,7 +193,7 @@ class StateStoreTest {
         Path obstacle = obstructWrites();
         assertThrows(IOException.class, () -> store.put("key", bytes("new")));
         assertEquals(
-                Optional.of("cannot write " + file() + ": " + file() + ".new is in the way"),
+                Optional.of("cannot write " + file() + ": " + file() + ".new already exists"),
                 store.writeFailure());
         Files.delete(obstacle);
         store.put("key", bytes("new"));

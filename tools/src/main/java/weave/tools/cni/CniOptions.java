@@ -12,9 +12,10 @@ public final class CniOptions implements FlagGroup<Optional<AnnotationLimits>> {
             names = AnnotationLimits.FLAG,
             paramLabel = "<list>",
             description =
-                    "Addresses and subnets that pods may choose by annotation: none, or a list of"
-                            + " range, any and CIDRs, each for all pods or after <namespace>=. For"
-                            + " example: range,infra=198.51.100.0/24 [any]")
+                    "IP addresses and subnets that pods may request by annotation: none, or a list"
+                        + " of range, any and CIDRs. Each item applies to all pods, or to one"
+                        + " namespace as <namespace>=<item>. Example: range,infra=198.51.100.0/24"
+                        + " [any]")
     String annotations;
 
     @Override

@@ -40,7 +40,7 @@ public final class Closer implements AutoCloseable {
             try {
                 undoing.pop().run();
             } catch (RuntimeException e) {
-                LOG.log(Level.WARNING, "while giving up: " + e.getMessage());
+                LOG.log(Level.WARNING, "while cleaning up after a failed start: " + e.getMessage());
             }
         }
     }

@@ -42,10 +42,9 @@ public final class NodeName {
         if (owner.isAnother() && former != null && !former.equals(name)) {
             LOG.log(
                     Level.WARNING,
-                    "the state is that of peer "
+                    "ignoring the saved state: it belongs to peer "
                             + former
-                            + " on another machine, from which this one was copied: it is left"
-                            + " aside");
+                            + " on the machine that this one was cloned from");
             owner.dropWhatIsAnothers();
         }
         owner.claim();
@@ -60,7 +59,7 @@ public final class NodeName {
         try {
             return PeerName.parse(new String(text, StandardCharsets.US_ASCII));
         } catch (IllegalArgumentException e) {
-            LOG.log(Level.WARNING, "the peer name in the state is damaged and left aside");
+            LOG.log(Level.WARNING, "ignoring the peer name in the state file: it is damaged");
             return null;
         }
     }

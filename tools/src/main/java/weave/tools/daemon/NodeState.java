@@ -119,7 +119,7 @@ public final class NodeState {
             }
             throw FileTrouble.explained("cannot write", OPTION, e);
         }
-        LOG.log(Level.INFO, "made the folder " + folder);
+        LOG.log(Level.INFO, "created the directory " + folder);
     }
 
     /** Stores the peer's name for the next run, at once or when the disk is writable again. */

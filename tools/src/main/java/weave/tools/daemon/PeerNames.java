@@ -32,7 +32,7 @@ public final class PeerNames {
             Supplier<PeerName> persisted,
             Supplier<PeerName> ofMachine) {
         if (given != null) {
-            return new Found(given, "as given");
+            return new Found(given, "set by --name");
         }
         PeerName name = ofBridge.get();
         if (isReal(name)) {
@@ -40,13 +40,13 @@ public final class PeerNames {
         }
         name = persisted.get();
         if (isReal(name)) {
-            return new Found(name, "as in the last run");
+            return new Found(name, "from the previous run");
         }
         name = ofMachine.get();
         if (isReal(name)) {
-            return new Found(name, "made of the machine's id");
+            return new Found(name, "derived from the machine ID");
         }
-        return new Found(random(new SecureRandom()), "random: this machine has no id");
+        return new Found(random(new SecureRandom()), "random: this machine has no machine ID");
     }
 
     static PeerName random(SecureRandom random) {

@@ -218,7 +218,7 @@ public final class Services implements AutoCloseable {
                         "the required service " + name + " did not start: " + reason(failure),
                         failure);
             }
-            LOG.log(Level.ERROR, name + " does not start; the daemon goes on without it", failure);
+            LOG.log(Level.ERROR, name + " did not start; the daemon continues without it", failure);
             failed.put(name, "did not start: " + reason(failure));
             return otherwise;
         }
@@ -304,7 +304,10 @@ public final class Services implements AutoCloseable {
             try {
                 service.containers().ifPresent(news);
             } catch (RuntimeException failure) {
-                LOG.log(Level.ERROR, service.name() + " did not hear of a container", failure);
+                LOG.log(
+                        Level.ERROR,
+                        service.name() + " failed to handle a container event",
+                        failure);
             }
         }
     }
@@ -320,8 +323,8 @@ public final class Services implements AutoCloseable {
     }
 
     private static String unreported(Service service, RuntimeException failure) {
-        LOG.log(Level.DEBUG, service.name() + " cannot tell of itself", failure);
-        return "cannot tell of itself: " + reason(failure);
+        LOG.log(Level.DEBUG, service.name() + " failed to report its status", failure);
+        return "failed to report its status: " + reason(failure);
     }
 
     private static String reason(Throwable failure) {
@@ -336,7 +339,9 @@ public final class Services implements AutoCloseable {
         for (Thread retry : retries) {
             try {
                 if (!retry.join(RETRY_MAX)) {
-                    LOG.log(Level.WARNING, "while stopping: " + retry.getName() + " still runs");
+                    LOG.log(
+                            Level.WARNING,
+                            "while stopping: " + retry.getName() + " is still running");
                 }
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();

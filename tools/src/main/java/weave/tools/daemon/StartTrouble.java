@@ -23,7 +23,9 @@ public final class StartTrouble {
         String reason = refused.getMessage();
         String advice;
         if (reason.endsWith("address already in use")) {
-            advice = "another program has it, maybe another weaved: choose another with " + flag;
+            advice =
+                    "another program, possibly another weaved, is using it: choose another with "
+                            + flag;
         } else if (reason.endsWith("cannot assign requested address")) {
             advice = "want an address of this host";
         } else if (reason.endsWith("permission denied")) {
@@ -45,7 +47,7 @@ public final class StartTrouble {
                     case Errno.EPERM, Errno.EACCES -> "run weaved as root, or with CAP_NET_ADMIN";
                     case Errno.EBUSY, Errno.EADDRINUSE -> "is another weaved running?";
                     case Errno.ENOENT, Errno.ENODEV -> "is the kernel module tun loaded?";
-                    default -> "the kernel refused";
+                    default -> "the kernel rejected the request";
                 };
         return new HostException(what + ": " + hint + " (" + refused.getMessage() + ")", refused);
     }
@@ -73,7 +75,8 @@ public final class StartTrouble {
     public static HostException ofSockets(NodeConfig config, LinuxException refused) {
         if (refused.errno() == Errno.EADDRNOTAVAIL) {
             String host = config.host().getHostAddress();
-            return new HostException("--host: " + host + " is no address of this host", refused);
+            return new HostException(
+                    "--host: " + host + " is not an address of this host", refused);
         }
         return explained("--port: UDP port " + config.port(), refused);
     }

@@ -57,7 +57,7 @@ public final class ConfinementService implements Service {
         } catch (FirewallException refused) {
             left = List.of(refused.getMessage());
         }
-        return left.stream().map(line -> "packet filter: " + line).toList();
+        return left.stream().map(line -> "iptables: " + line).toList();
     }
 
     Transport screening(Transport transport) {

@@ -91,7 +91,7 @@ final class DatapathArguments {
                                         ? "--xdp-force"
                                         : hasChunkSize ? "--xdp-chunk-size" : "--xdp-mode";
                 throw new UsageException(
-                        flag + against(options, choice) + ": want --datapath=xdp with it");
+                        flag + against(options, choice) + ": requires --datapath=xdp");
             }
             return Optional.empty();
         }
@@ -100,7 +100,8 @@ final class DatapathArguments {
             throw new UsageException(
                     "--xdp-mode="
                             + options.xdpMode
-                            + ": auto takes xdp with zero copy only; want --datapath=xdp with it");
+                            + ": --datapath=auto uses AF_XDP only in zero-copy mode; add"
+                            + " --datapath=xdp");
         }
         return Optional.of(
                 new UplinkSettings(

@@ -11,35 +11,37 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             names = "--datapath",
             paramLabel = "<which>",
             description =
-                    "What carries frames: auto for the best that this kernel has, vxlan for VXLAN"
-                            + " devices with BPF programs, odp for Open vSwitch, xdp for user space"
-                            + " with AF_XDP at a network card, sleeve for user space alone, or the"
-                            + " name of Open vSwitch's device. [auto]")
+                    "Datapath that forwards traffic between hosts: auto (the best that the kernel"
+                        + " supports), vxlan (kernel VXLAN with BPF), odp (Open vSwitch), xdp (user"
+                        + " space with AF_XDP on a NIC), sleeve (user space with UDP sockets), or"
+                        + " the name of an Open vSwitch datapath. [auto]")
     String datapath;
 
     @Option(
             names = "--uplink",
             paramLabel = "<interface>",
             description =
-                    "The network card for --datapath=xdp; auto then takes xdp, too, if that card"
-                            + " has zero copy. [that of the default route, for xdp]")
+                    "NIC for --datapath=xdp. With --datapath=auto, selects xdp if the NIC supports"
+                            + " AF_XDP zero copy. [for xdp: the interface of the default route]")
     String uplink;
 
     @Option(
             names = "--xdp-mode",
             paramLabel = "zero-copy|copy|generic",
             description =
-                    "Force an AF_XDP mode: the NIC writes our memory, its driver copies, or the"
-                        + " kernel does all without the driver. Losses are then only reported. [the"
-                        + " best mode that loses no traffic]")
+                    "Force an AF_XDP mode: zero-copy (DMA by the NIC), copy (native XDP in the"
+                            + " driver) or generic (no driver support needed). Packet loss is then"
+                            + " reported but does not change the mode. [the best mode that loses no"
+                            + " traffic]")
     String xdpMode;
 
     @Option(
             names = "--xdp-chunk-size",
             paramLabel = "2048|4096",
             description =
-                    "Bytes of each AF_XDP buffer. 2048 halves the memory of zero copy, but Intel's"
-                        + " igb then truncates frames. [the size that is safe with every driver]")
+                    "Size of each AF_XDP buffer (UMEM chunk) in bytes. 2048 halves the memory for"
+                        + " zero copy, but Intel's igb driver then truncates frames. [the size that"
+                        + " is safe with every driver]")
     String xdpChunkSize;
 
     @Option(
@@ -47,7 +49,7 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Take the XDP program of somebody else off the uplink.")
+            description = "Detach another program's XDP program from the uplink NIC.")
     boolean xdpForce;
 
     @Option(
@@ -55,7 +57,9 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "The same as --datapath=sleeve; with xdp, have all frames go by sleeve.")
+            description =
+                    "Disable the fast datapath (VXLAN); the same as --datapath=sleeve. With xdp,"
+                            + " all traffic uses sleeve encapsulation.")
     Boolean noFastdp;
 
     @Option(
@@ -64,8 +68,8 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Have containers be ports of Open vSwitch's datapath, without a bridge, where"
-                            + " this kernel has it.")
+                    "Attach containers directly to the Open vSwitch datapath, without a Linux"
+                            + " bridge, if the kernel supports it.")
     Boolean noBridgedFastdp;
 
     @Option(
@@ -74,14 +78,15 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Have every frame pass the bridge, and VXLAN the packet filter, even while"
-                            + " nobody is seen to filter there.")
+                    "Disable the bridge and netfilter bypass: all frames cross the bridge, and"
+                        + " VXLAN packets traverse iptables, even if no filter rules are detected.")
     boolean noBypass;
 
     @Option(
             names = "--esp-rekey",
             paramLabel = "<time>",
-            description = "How old the keys of the encrypted fast datapath get, 10s to 24h. [1h]")
+            description =
+                    "Rekey interval for IPsec ESP on the encrypted fast datapath, 10s to 24h. [1h]")
     String espRekey;
 
     @Override

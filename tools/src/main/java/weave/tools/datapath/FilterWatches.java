@@ -22,8 +22,8 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
         implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved");
 
-    private static final String ON_BRIDGE = "containers stay on the bridge: ";
-    private static final String THROUGH_IP = "VXLAN leaves through this host's IP: ";
+    private static final String ON_BRIDGE = "bridge bypass is off: ";
+    private static final String THROUGH_IP = "VXLAN is sent through the host's IP stack: ";
 
     static FilterWatches ofVxlan(DatapathConfig config, VxlanDatapath vxlan) {
         FilterWatch bridge = watchBridge(config, vxlan);
@@ -61,7 +61,7 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
         LOG.log(
                 Level.INFO,
                 reason.isEmpty()
-                        ? "frames of containers pass the bridge by: nobody filters there"
+                        ? "bridge bypass is on: no filter rules apply"
                         : ON_BRIDGE + reason);
         bypass.bypass(reason.isEmpty());
     }
@@ -70,7 +70,7 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
         LOG.log(
                 Level.INFO,
                 reason.isEmpty()
-                        ? "VXLAN leaves past this host's IP: nobody filters there"
+                        ? "VXLAN bypasses the host's IP stack: no filter rules apply"
                         : THROUGH_IP + reason);
         vxlan.direct(reason.isEmpty());
     }

@@ -47,9 +47,7 @@ public final class NodeBridge {
         if (config.datapath().choice() == DatapathSettings.Choice.ODP) {
             throw new HostException("--no-bridged-fastdp: " + reason);
         }
-        LOG.log(
-                Level.WARNING,
-                "--no-bridged-fastdp: " + reason + ": containers are on a bridge all the same");
+        LOG.log(Level.WARNING, "--no-bridged-fastdp: " + reason + ": using a bridge instead");
         return false;
     }
 

@@ -84,9 +84,13 @@ public record NodeDatapath(
         removeOdp(config);
         String reason = String.join("; ", refusals);
         switch (choice) {
-            case XDP -> LOG.log(Level.INFO, "Datapath: user space, by AF_XDP where that leads");
-            case SLEEVE -> LOG.log(Level.INFO, "Datapath: sleeve, as told");
-            case AUTO -> LOG.log(Level.WARNING, "Datapath: sleeve alone: " + reason);
+            case XDP ->
+                    LOG.log(
+                            Level.INFO,
+                            "Datapath: user space, with AF_XDP for peers reached through the"
+                                    + " uplink");
+            case SLEEVE -> LOG.log(Level.INFO, "Datapath: sleeve, as configured");
+            case AUTO -> LOG.log(Level.WARNING, "Datapath: sleeve only: " + reason);
             default -> throw new HostException("--datapath: " + reason);
         }
         return bridged(
@@ -103,7 +107,7 @@ public record NodeDatapath(
                 Level.INFO,
                 "Datapath: "
                         + datapath.kernel.orElseThrow().name()
-                        + ", and sleeve where that does not lead");
+                        + ", with sleeve as the fallback");
         return datapath;
     }
 
@@ -247,7 +251,9 @@ public record NodeDatapath(
         try {
             VxlanDatapath.remove(config.bridge());
         } catch (LinuxException refused) {
-            LOG.log(Level.DEBUG, "cannot look for a VXLAN datapath: " + refused.getMessage());
+            LOG.log(
+                    Level.DEBUG,
+                    "cannot check for an existing VXLAN datapath: " + refused.getMessage());
         }
     }
 
@@ -255,7 +261,9 @@ public record NodeDatapath(
         try {
             takeOdpAway(config);
         } catch (LinuxException refused) {
-            LOG.log(Level.DEBUG, "cannot look for Open vSwitch: " + refused.getMessage());
+            LOG.log(
+                    Level.DEBUG,
+                    "cannot check for an existing Open vSwitch datapath: " + refused.getMessage());
         }
     }
 

@@ -26,7 +26,7 @@ public final class NodeEncryption {
     /** What encrypts the frames that go by sleeve. */
     public static NegotiatedFrameCiphers ciphers(DatapathConfig config) {
         if (!config.node().isEncrypted()) {
-            LOG.log(Level.INFO, "Encryption: off, without a password");
+            LOG.log(Level.INFO, "Encryption: off, no password is set");
             return NegotiatedFrameCiphers.unused();
         }
         SecretBoxes secretBoxes = SecretBoxes.suited();
@@ -93,7 +93,7 @@ public final class NodeEncryption {
                     Level.WARNING,
                     "Encryption of fastdp: "
                             + esp.trouble()
-                            + "; encrypted connections go by sleeve");
+                            + "; encrypted connections use sleeve");
         }
         return Optional.of(esp);
     }
@@ -101,7 +101,10 @@ public final class NodeEncryption {
     /** What a predecessor with a password has left would encrypt what nobody decrypts. */
     public static void clear(DatapathConfig config) {
         remove(config.bridge())
-                .forEach(line -> LOG.log(Level.WARNING, "what encrypted before is left: " + line));
+                .forEach(line ->
+                        LOG.log(
+                                Level.WARNING,
+                                "cannot remove the previous run's IPsec state: " + line));
     }
 
     /**
@@ -119,7 +122,7 @@ public final class NodeEncryption {
         try {
             left.addAll(new EspFirewall(bridge).remove());
         } catch (FirewallException | LinuxException refused) {
-            left.add("packet filter: " + refused.getMessage());
+            left.add("iptables: " + refused.getMessage());
         }
         return left;
     }

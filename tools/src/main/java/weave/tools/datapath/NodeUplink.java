@@ -51,12 +51,12 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
                                 + device.name()
                                 + ": "
                                 + obstacle
-                                + "; without --xdp-mode the kernel's sockets carry");
+                                + "; remove --xdp-mode to fall back to UDP sockets");
             }
             return none(obstacle);
         }
         if (isAuto && !device.isCard()) {
-            return none(device.name() + " is no network card on the PCI bus");
+            return none(device.name() + " is not a PCI NIC");
         }
         try {
             return new NodeUplink(
@@ -131,16 +131,16 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
     /** With whom frames go in VXLAN. */
     private static String vxlan(DatapathConfig config) {
         if (!config.datapath().fastdp()) {
-            return "off, as told";
+            return "off, as configured";
         }
         if (!NodeDatapath.isPortAbove(config)) {
             return "off, there is no port above " + config.node().port();
         }
         if (!config.node().isEncrypted()) {
-            return "with hosts whose kernels carry theirs";
+            return "used with peers that have a kernel datapath";
         }
-        return (hasTrustedSubnets(config) ? "in trusted subnets alone" : "off")
-                + ": ESP is the kernel's, which AF_XDP goes past";
+        return (hasTrustedSubnets(config) ? "in trusted subnets only" : "off")
+                + ": AF_XDP bypasses the kernel's ESP encryption";
     }
 
     /** What reports tell of it; empty for nothing. On the control thread. */

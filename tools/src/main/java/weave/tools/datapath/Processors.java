@@ -50,14 +50,14 @@ final class Processors {
         }
         if (number >= Scheduling.CPU_SETSIZE || !isUsable(number)) {
             throw new UsageException(
-                    "%s: processor %d does not exist, is offline or is not allowed to weaved"
+                    "%s: CPU %d does not exist, is offline or is outside weaved's CPU affinity"
                             .formatted(FLAG, number));
         }
         numbers.add(number);
     }
 
     private static UsageException wrong(String given) {
-        return Arguments.wrong(FLAG, given, "processors, each once, like 2,3 or 4-7");
+        return Arguments.wrong(FLAG, given, "a list of CPUs without duplicates, like 2,3 or 4-7");
     }
 
     /** Only the kernel knows: a thread that lives no longer than the question tries it. */

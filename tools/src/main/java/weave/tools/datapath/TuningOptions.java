@@ -12,42 +12,41 @@ public final class TuningOptions implements FlagGroup<Tuning> {
             names = "--batch",
             paramLabel = "<count>",
             description =
-                    "Frames and messages taken at a time, 1 to 1024. [32 from the bridge, 64 from"
-                            + " the network]")
+                    "Batch size: frames or UDP messages read at a time, 1 to 1024. [32 from the"
+                            + " bridge, 64 from the network]")
     String batch;
 
     @Option(
             names = "--queues",
             paramLabel = "<count>",
             description =
-                    "How many times over the dataplane runs, 1 to 8; each connection belongs to"
-                            + " one. [one per 4 processors]")
+                    "Number of parallel dataplane queues (multiqueue), 1 to 8. Each connection uses"
+                            + " one queue. [one per 4 CPUs]")
     String queues;
 
     @Option(
             names = "--idle",
             paramLabel = "block|yield|spin",
             description =
-                    "What the dataplane does while there is nothing to do: sleep, or use up a"
-                            + " processor for a quicker answer, letting others go first or not."
-                            + " [block]")
+                    "Idle strategy of the dataplane threads: block sleeps; yield and spin busy-wait"
+                            + " for lower latency, with or without yielding the CPU. [block]")
     String idle;
 
     @Option(
             names = "--threads",
             paramLabel = "auto|shared|dedicated|adaptive",
             description =
-                    "One dataplane thread for both directions, one for each, or a second one"
-                            + " while there is much to do. [auto: adaptive from 4 processors on,"
-                            + " else shared]")
+                    "Dataplane threads per queue: shared (one for both directions), dedicated (one"
+                        + " per direction) or adaptive (a second one under load). [auto: adaptive"
+                        + " with 4 or more CPUs, else shared]")
     String threads;
 
     @Option(
             names = "--cpus",
             paramLabel = "<list>",
             description =
-                    "The processors for the dataplane's threads, like 2,3 or 4-7, dealt out to"
-                            + " them in turn. [any]")
+                    "CPU affinity: pin the dataplane threads to these CPUs, round-robin, such as"
+                            + " 2,3 or 4-7. [any]")
     String cpus;
 
     @Option(
@@ -56,23 +55,23 @@ public final class TuningOptions implements FlagGroup<Tuning> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Keep frames in reserved pages of 2 MB, or in transparent ones where too few"
-                            + " are reserved.")
+                    "Keep packet buffers in reserved 2 MB huge pages, or in transparent huge pages"
+                            + " if too few are reserved.")
     boolean hugePages;
 
     @Option(
             names = "--busy-poll",
             paramLabel = "<microseconds>",
             description =
-                    "How long the kernel looks for datagrams in the network card itself, 0 to"
-                            + " 10000. [0: it waits for interrupts]")
+                    "Time in microseconds that the kernel busy-polls the NIC (SO_BUSY_POLL), 0 to"
+                            + " 10000. [0: wait for interrupts]")
     String busyPoll;
 
     @Option(
             names = "--socket-buffers",
             paramLabel = "<bytes>",
             description =
-                    "Of the kernel's queues before the dataplane, each way, 65536 to 1073741823."
+                    "Size of the UDP socket receive and send buffers in bytes, 65536 to 1073741823."
                             + " [8388608]")
     String socketBuffers;
 
@@ -80,16 +79,16 @@ public final class TuningOptions implements FlagGroup<Tuning> {
             names = "--offloads",
             paramLabel = "on|off",
             description =
-                    "Whether to leave cutting, joining and checksums to the kernel, as far as"
-                            + " that is possible. [on]")
+                    "Use the kernel's segmentation (TSO, GSO), receive (GRO) and checksum offloads"
+                            + " where available. [on]")
     String offloads;
 
     @Option(
             names = "--arp-answers",
             paramLabel = "on|off",
             description =
-                    "Whether ARP requests are answered on this host when the answer is known."
-                            + " [on]")
+                    "ARP suppression: reply to ARP requests locally if the MAC address is known,"
+                            + " instead of flooding them. [on]")
     String arpAnswers;
 
     @Override

@@ -61,7 +61,7 @@ record WatchedBypass(
                 throw failure;
             }
         } catch (LinuxException refused) {
-            LOG.log(Level.DEBUG, "containers stay on the bridge: " + refused.getMessage());
+            LOG.log(Level.DEBUG, "bridge bypass is off: " + refused.getMessage());
             return off(refused.getMessage());
         }
     }
@@ -93,7 +93,7 @@ record WatchedBypass(
         paths.put(
                 CONTAINERS,
                 bridge.isEmpty()
-                        ? "past the bridge: nobody filters there"
+                        ? "past the bridge: no filter rules apply"
                         : "over the bridge: " + bridge);
         if (programs.filter(VxlanDatapath.class::isInstance).isPresent()) {
             String output =
@@ -103,8 +103,8 @@ record WatchedBypass(
             paths.put(
                     "Sending",
                     output.isEmpty()
-                            ? "past this host's IP what is in clear: nobody filters there"
-                            : "through this host's IP: " + output);
+                            ? "past this host's IP stack if unencrypted: no filter rules apply"
+                            : "through this host's IP stack: " + output);
         }
         List<String> exceptions = sleeve().map(SleeveBypass::exceptions).orElse(List.of());
         if (!exceptions.isEmpty()) {

@@ -14,54 +14,57 @@ public final class DnsOptions implements FlagGroup<DnsConfig> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Neither know names nor answer questions about them.")
+            description = "Disable the DNS server and name registration.")
     boolean noDns;
 
     @Option(
             names = "--dns-listen-address",
             paramLabel = "<address>",
-            description = "Where questions are answered, by UDP and TCP. [0.0.0.0:53]")
+            description = "Listen address of the DNS server, for UDP and TCP. [0.0.0.0:53]")
     String listenAddress;
 
     @Option(
             names = "--dns-allow",
             paramLabel = "<cidr>,...",
             description =
-                    "Whose questions are answered besides those of containers and this host;"
-                            + " 0.0.0.0/0 for everybody's.")
+                    "Client subnets that may query the DNS server, besides containers and this"
+                            + " host; 0.0.0.0/0 allows all.")
     List<String> allowed = new ArrayList<>();
 
     @Option(
             names = "--dns-domain",
             paramLabel = "<domain>",
-            description = "Of the names; the same on every host. [weave.local.]")
+            description =
+                    "DNS domain for container names; must be the same on every host."
+                            + " [weave.local.]")
     String domain;
 
     @Option(
             names = "--dns-ttl",
             paramLabel = "<seconds>",
-            description = "How long others may remember an answer. [1]")
+            description = "TTL of DNS responses, in seconds. [1]")
     String ttl;
 
     @Option(
             names = "--dns-upstream",
             paramLabel = "<address>,...",
             description =
-                    "Who is asked about other names, address[:port] one after the other. [those"
-                            + " of --resolv-conf]")
+                    "Upstream DNS servers for other domains, as address[:port], tried in order."
+                            + " [the nameservers in --resolv-conf]")
     List<String> upstream = new ArrayList<>();
 
     @Option(
             names = "--dns-fallback-timeout",
             paramLabel = "<time>",
-            description = "How long each of them is waited for, such as 500ms. [5s]")
+            description = "Timeout for each upstream DNS server, such as 500ms. [5s]")
     String fallbackTimeout;
 
     @Option(
             names = "--resolv-conf",
             paramLabel = "<path>",
             description =
-                    "The file that names them; read again when it changes. [/etc/resolv.conf]")
+                    "File that lists the upstream DNS servers; reloaded when it changes."
+                            + " [/etc/resolv.conf]")
     String resolvConf;
 
     @Override

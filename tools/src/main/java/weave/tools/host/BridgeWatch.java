@@ -96,7 +96,8 @@ public final class BridgeWatch implements AutoCloseable {
             off.stream()
                     .filter(link -> kernel.byIndex(link.index()).isPresent())
                     .forEach(kernel::setUp);
-            damage.ifPresent(_ -> LOG.log(Level.INFO, "bridge restored, " + port + " is its port"));
+            damage.ifPresent(
+                    _ -> LOG.log(Level.INFO, "bridge restored, " + port + " is attached to it"));
             trouble = "";
         } catch (HostException | LinuxException refused) {
             trouble = refused.getMessage();
@@ -108,9 +109,9 @@ public final class BridgeWatch implements AutoCloseable {
         String names = off.stream().map(Link::name).collect(Collectors.joining(", "));
         return names
                 + (off.size() == 1 ? " is" : " are")
-                + " down: somebody switched "
+                + " down: another process set "
                 + (off.size() == 1 ? "it" : "them")
-                + " off; switching on again";
+                + " down; setting up again";
     }
 
     /** Once, however often somebody does it. */

@@ -19,7 +19,7 @@ final class ProcSettings {
         try (FileOutputStream setting = new FileOutputStream(file)) {
             setting.write(value.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "{0} stays as it is: {1}", file, FileTrouble.reason(e));
+            LOG.log(Level.DEBUG, "cannot set {0}: {1}", file, FileTrouble.reason(e));
         }
     }
 }

@@ -122,20 +122,19 @@ public final class WeaveBridge implements ContainerSwitch {
             Optional<Link> port = links.byName(tap);
             if (port.isEmpty()) {
                 return isOfPair(tap)
-                        ? Optional.of(tap + " is gone: somebody deleted it; making it again")
+                        ? Optional.of(tap + " is gone: another process deleted it; recreating it")
                         : Optional.empty();
             }
             if (bridge.isEmpty()) {
                 return Optional.of(
                         "bridge "
                                 + name
-                                + " is gone: somebody deleted it; making it again, containers"
-                                + " follow");
+                                + " is gone: another process deleted it; recreating it and"
+                                + " reattaching containers");
             }
             return port.get().masterIndex() == bridge.get().index()
                     ? Optional.empty()
-                    : Optional.of(
-                            tap + " is no port of bridge " + name + " any more: putting it back");
+                    : Optional.of(tap + " was removed from bridge " + name + "; reattaching it");
         } catch (LinuxException refused) {
             throw explained(name, refused);
         }

@@ -81,7 +81,7 @@ public final class WeaveDatapath implements ContainerSwitch {
     public Optional<String> damage(String port) {
         return isThere(name)
                 ? Optional.empty()
-                : Optional.of("datapath " + name + " is gone: somebody deleted it");
+                : Optional.of("datapath " + name + " is gone: another process deleted it");
     }
 
     /** Its flows and ports are gone with it; a new start makes all anew. */

@@ -163,7 +163,7 @@ final class AllocatorPool implements AddressPool {
                 Thread.sleep(CHECK_POLL);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new AttachException(Kind.FAILED, "given up", e);
+                throw new AttachException(Kind.FAILED, "the request was cancelled", e);
             }
         }
         return ask(allocator::formerRange);
@@ -180,7 +180,7 @@ final class AllocatorPool implements AddressPool {
                 .filter(waiting -> waiting.ident().equals(ident))
                 .map(IpamStatus.Waiting::reason)
                 .findFirst()
-                .orElse("an answer of the address pool");
+                .orElse("a response from the IP address allocator");
     }
 
     /**
@@ -191,7 +191,7 @@ final class AllocatorPool implements AddressPool {
     public Optional<String> trouble() {
         Optional<String> held = ask(hold);
         if (held.isPresent()) {
-            return held.map(reason -> "weaved waits for " + reason);
+            return held.map(reason -> "weaved is waiting for " + reason);
         }
         IpamStatus before = ask(allocator::status);
         if (before.trouble() != null) {
@@ -208,7 +208,7 @@ final class AllocatorPool implements AddressPool {
         return hostWide(ask(allocator::status)).stream()
                 .filter(before.allocations()::contains)
                 .findFirst()
-                .map(waiting -> "an address is waited for: " + waiting.reason());
+                .map(waiting -> "an IP address allocation is waiting for " + waiting.reason());
     }
 
     private static List<IpamStatus.Waiting> hostWide(IpamStatus status) {
@@ -225,7 +225,8 @@ final class AllocatorPool implements AddressPool {
     private Cidr subnet(Optional<Cidr> subnet) {
         if (subnet.isPresent() && !subnet.get().isIpv4()) {
             throw new AttachException(
-                    Kind.MISUSE, subnet.get() + ": addresses of IPv6 are not handed out");
+                    Kind.MISUSE,
+                    subnet.get() + ": IPv6 addresses cannot be allocated automatically");
         }
         return subnet.orElseGet(allocator::defaultSubnet);
     }
@@ -252,11 +253,12 @@ final class AllocatorPool implements AddressPool {
         } catch (TimeoutException _) {
             String reason = waitingFor(ident);
             begun.thenAcceptAsync(answer -> answer.cancel(false), loop);
-            throw new AttachException(Kind.FAILED, "no address yet: weaved waits for " + reason);
+            throw new AttachException(
+                    Kind.FAILED, "no address yet: weaved is waiting for " + reason);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             begun.thenAcceptAsync(answer -> answer.cancel(false), loop);
-            throw new AttachException(Kind.FAILED, "given up");
+            throw new AttachException(Kind.FAILED, "the request was cancelled");
         } catch (ExecutionException e) {
             throw switch (e.getCause()) {
                 case IpamException refused ->

@@ -31,8 +31,8 @@ public final class FreeRange {
                                     + overlap.range()
                                     + " overlaps with existing "
                                     + overlap.other()
-                                    + " on host: unless that is meant, pick another range and set"
-                                    + " it on all hosts";
+                                    + " on host: unless this is deliberate, pick another range and"
+                                    + " set it on all hosts";
                     if (!overlap.allowed()) {
                         throw new HostException("default " + what);
                     }

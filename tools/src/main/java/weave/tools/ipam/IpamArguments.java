@@ -25,7 +25,7 @@ final class IpamArguments {
         boolean isOff = options.range != null && options.range.isBlank();
         if (isOff) {
             if (!Arguments.isEmpty(options.defaultSubnet)) {
-                throw new UsageException(SUBNET + ": want " + RANGE + ", too");
+                throw new UsageException(SUBNET + ": requires " + RANGE);
             }
             return Optional.empty();
         }

@@ -12,22 +12,24 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
             names = {"--ipalloc-range", "--iprange", "-iprange"},
             paramLabel = "<cidr>",
             description =
-                    "The addresses to hand out, the same on every host; nothing hands out none."
-                            + " [10.32.0.0/12]")
+                    "IP address range (CIDR) that IPAM allocates from; must be the same on every"
+                            + " host. Empty disables IPAM. [10.32.0.0/12]")
     String range;
 
     @Option(
             names = "--ipalloc-default-subnet",
             paramLabel = "<cidr>",
-            description = "Where to take addresses from if nobody says. [all of the range]")
+            description =
+                    "Subnet (CIDR) that IPAM allocates from if a request names none. [the whole"
+                            + " range]")
     String defaultSubnet;
 
     @Option(
             names = "--ipalloc-init",
             paramLabel = "<mode>",
             description =
-                    "How the range is first divided: consensus[=<count>], seed=<name>,... or"
-                            + " observer. [consensus]")
+                    "How IPAM first divides the range among peers: consensus[=<count>],"
+                            + " seed=<name>,... or observer. [consensus]")
     String init;
 
     @Option(
@@ -36,14 +38,14 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Show containers of this host who calls them from outside, instead of the"
-                            + " host's address.")
+                    "Preserve the client's source IP address: do not masquerade (SNAT) external"
+                            + " traffic to this host's containers.")
     boolean noMasqLocal;
 
     @Option(
             names = "--init-peer-count",
             paramLabel = "<count>",
-            description = "The older form of --ipalloc-init=consensus=<count>.",
+            description = "Older form of the IPAM flag --ipalloc-init=consensus=<count>.",
             hidden = true)
     String initPeerCount;
 
@@ -52,7 +54,7 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "The older form of --ipalloc-init=observer.",
+            description = "Older form of the IPAM flag --ipalloc-init=observer.",
             hidden = true)
     boolean observer;
 

@@ -29,7 +29,7 @@ public final class IpamPage {
                         .formatted(state(ipam), ipam.range(), ipam.defaultSubnet())
                 + (ipam.conflicts().isEmpty()
                         ? ""
-                        : "      Conflicts: %d (weave ipam check tells more)\n"
+                        : "      Conflicts: %d (see weave ipam check)\n"
                                 .formatted(ipam.conflicts().size()));
     }
 

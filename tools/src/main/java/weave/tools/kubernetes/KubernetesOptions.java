@@ -14,22 +14,24 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Serve a node of Kubernetes: peers are its other nodes, as the API server has"
-                            + " them.")
+                    "Run on a Kubernetes node: discover the other nodes from the API server and"
+                            + " connect to them as peers.")
     public boolean isOn;
 
     @Option(
             names = "--kubeconfig",
             paramLabel = "<file>",
-            description = "Where the API server is, and who asks it. [what every pod is told]")
+            description =
+                    "Kubeconfig file with the Kubernetes API server's address and credentials. [the"
+                            + " pod's service account]")
     String kubeconfig;
 
     @Option(
             names = "--reclaim-after",
             paramLabel = "<time>",
             description =
-                    "How long a node that is not removed may be away before the others take over"
-                            + " its addresses. [for ever]")
+                    "Timeout after which peers reclaim the IP address ranges of a Kubernetes node"
+                            + " that is unreachable but not deleted. [never]")
     String reclaimAfter;
 
     @Option(
@@ -38,9 +40,8 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Apply the security flags that the cluster's installation began with, as"
-                            + " recorded in the ConfigMap weave-net. Flags given here override"
-                            + " them.")
+                    "Apply the security flags recorded in the Kubernetes ConfigMap weave-net when"
+                            + " the cluster was first installed. Flags given here override them.")
     boolean hasSafeguards;
 
     @Override

@@ -24,7 +24,7 @@ public final class IdentityService implements Service {
                                         + " the bridge and %sstate.db, and start weaved; or"
                                         + " restart it with a --name that no other host has")
                                 .formatted(node.databasePrefix());
-        this.remedy = rename + ". If that host is gone for good, restart weaved here";
+        this.remedy = rename + ". If that host was removed permanently, restart weaved here";
     }
 
     @Override
@@ -55,7 +55,7 @@ public final class IdentityService implements Service {
         IdentityStatus status = mesh.identity();
         if (status.yieldedTo().isPresent()) {
             String incumbent = status.yieldedTo().get().describe();
-            return Optional.of("a peer name of its own: " + incumbent + " has the same");
+            return Optional.of("a unique peer name: " + incumbent + " has the same one");
         }
         return status.verifying()
                 ? Optional.of("a peer to verify that no other running host has its name")
@@ -91,6 +91,6 @@ public final class IdentityService implements Service {
                 Reasons.DUPLICATE_PEER_NAME,
                 clone.name().toString(),
                 clone.describe() + " has the name of the running peer " + clone.name(),
-                "give that host a peer name of its own; 'weave status' there shows how");
+                "give that host a unique peer name; 'weave status' there shows how");
     }
 }

@@ -35,10 +35,9 @@ public final class KeyLog implements SessionListener, AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved");
 
     private static final String TITLE =
-            """
-            # Keys of weaved's connections, for Wireshark: see docs/operating/wireshark.md. Who has
-            # them can read what was said between these hosts.
-            """;
+            "# Session keys of weaved's connections, for Wireshark: see"
+                    + " docs/operating/wireshark.md.\n"
+                    + "# Anyone who has them can decrypt the traffic between these hosts.\n";
 
     /** While a disk hangs; with a line for each of 200 neighbours there is room for more. */
     private static final int WAITING_MAX = 1000;
@@ -137,7 +136,7 @@ public final class KeyLog implements SessionListener, AutoCloseable {
             failure = null;
         } catch (IOException e) {
             if (failure == null) {
-                LOG.log(Level.WARNING, "keys are missing in " + file + ": " + e.getMessage());
+                LOG.log(Level.WARNING, "cannot write keys to " + file + ": " + e.getMessage());
             }
             failure = e.getMessage();
         }
@@ -147,7 +146,7 @@ public final class KeyLog implements SessionListener, AutoCloseable {
     public String warning() {
         return "the keys of all connections are written to "
                 + file
-                + ": who has it can read what this host sends and receives"
+                + ": anyone who can read it can decrypt this host's traffic"
                 + Optional.ofNullable(failure).map(why -> "; some are missing: " + why).orElse("");
     }
 

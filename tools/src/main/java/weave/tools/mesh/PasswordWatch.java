@@ -114,8 +114,8 @@ public final class PasswordWatch implements AutoCloseable {
                         Level.WARNING,
                         "password "
                                 + password.label()
-                                + " begins or ends with a newline, blanks or quotes: they count,"
-                                + " so every host needs them");
+                                + " begins or ends with a newline, spaces or quotes: they are part"
+                                + " of it and must match on every host");
             }
         }
     }

@@ -45,7 +45,7 @@ final class SecretFile {
                 FileChannel.open(file, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);
         try {
             if (!requireOurs(file).fileKey().equals(before)) {
-                throw refusal(file, "somebody replaces it");
+                throw refusal(file, "was replaced while it was being opened");
             }
             return channel;
         } catch (IOException e) {
@@ -58,7 +58,8 @@ final class SecretFile {
         PosixFileAttributes found =
                 Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         if (!found.isRegularFile()) {
-            throw refusal(file, found.isSymbolicLink() ? "is a link" : "is no ordinary file");
+            throw refusal(
+                    file, found.isSymbolicLink() ? "is a symbolic link" : "is not a regular file");
         }
         Path self = Path.of("/proc/self");
         if (!found.owner().equals(Files.getOwner(self))) {
@@ -67,7 +68,7 @@ final class SecretFile {
         Set<PosixFilePermission> others = EnumSet.copyOf(found.permissions());
         others.removeAll(OWNER_ONLY);
         if (!others.isEmpty()) {
-            throw refusal(file, "is open to others; chmod 600 it, or choose another");
+            throw refusal(file, "is accessible to other users; chmod 600 it, or choose another");
         }
         return found;
     }

@@ -11,8 +11,8 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
             names = "--policy",
             paramLabel = "<file>",
             description =
-                    "Who may talk to whom: NetworkPolicy objects in YAML. Read again when it"
-                            + " changes. [everybody may]")
+                    "Enforce the network policies in this YAML file of NetworkPolicy objects;"
+                            + " reloaded when it changes. [all traffic is allowed]")
     String file;
 
     @Option(
@@ -20,7 +20,9 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "With --kubernetes: enforce the cluster's network policies.")
+            description =
+                    "Enforce the Kubernetes cluster's NetworkPolicy objects. Requires"
+                            + " --kubernetes.")
     boolean ofCluster;
 
     @Override

@@ -39,7 +39,7 @@ public final class AbsentOptions {
      */
     public void check() {
         if (awsvpc) {
-            throw new UsageException("--awsvpc: there is no routing by AWS VPC: leave it out");
+            throw new UsageException("--awsvpc: AWS VPC routing is not supported: remove the flag");
         }
     }
 }

@@ -10,11 +10,11 @@ import java.util.TreeMap;
  * on working, and named, so that nobody waits for their effect.
  */
 public final class AbsentServices {
-    private static final String BUFFERS = "there is --socket-buffers instead";
-    private static final String CLOUD = "peers are not looked up in Weave Cloud";
-    private static final String CLUSTER = "there is no --kubernetes";
-    private static final String NO_CONTAINER = "the daemon runs on the host itself";
-    private static final String DEBUGGING = "there are counters and logs instead";
+    private static final String BUFFERS = "--socket-buffers replaces it";
+    private static final String CLOUD = "Weave Cloud peer discovery is not supported";
+    private static final String CLUSTER = "--kubernetes is not set";
+    private static final String NO_CONTAINER = "the daemon runs directly on the host";
+    private static final String DEBUGGING = "counters and logs replace it";
 
     private static final Map<String, String> VALUES =
             Map.ofEntries(

@@ -85,7 +85,7 @@ final class HardeningService implements Service {
                             "--password",
                             "--password or WEAVE_PASSWORD is given but empty, so it protects"
                                     + " nothing",
-                            "give it its value, or remove it"));
+                            "set the password, or remove the empty setting"));
         }
         if (!config.isEncrypted()) {
             open.add(noPassword());

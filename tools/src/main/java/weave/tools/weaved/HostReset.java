@@ -74,10 +74,10 @@ public final class HostReset {
      */
     public static List<String> runAlone(DaemonConfig config) throws IOException {
         String prefix = config.node().databasePrefix();
-        String advice = "end it first: weave stop, with the --http-addr that it has";
+        String advice = "stop it first: run weave stop with its --http-addr";
         if (WeaveBridge.isAtWork(config.node().bridge())) {
             throw new HostException(
-                    "weaved is at work on bridge " + config.node().bridge() + "; " + advice);
+                    "weaved is running on bridge " + config.node().bridge() + "; " + advice);
         }
         if (!Files.isDirectory(leftFile(config.node()).getParent())) {
             return run(config);
@@ -167,10 +167,10 @@ public final class HostReset {
     private static List<String> removeRules(NodeConfig config) {
         try {
             return AttachService.firewall(config).remove().stream()
-                    .map(line -> "packet filter: " + line)
+                    .map(line -> "iptables: " + line)
                     .toList();
         } catch (FirewallException | LinuxException refused) {
-            return List.of("packet filter: " + refused.getMessage());
+            return List.of("iptables: " + refused.getMessage());
         }
     }
 

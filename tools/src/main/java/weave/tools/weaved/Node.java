@@ -230,7 +230,7 @@ public final class Node implements AutoCloseable {
     }
 
     private void loseTap(String deleted) {
-        endForWantOf("TAP " + deleted + " is gone: somebody deleted it");
+        endForWantOf("TAP " + deleted + " is gone: another process deleted it");
     }
 
     private void endForWantOf(String what) {
@@ -323,7 +323,11 @@ public final class Node implements AutoCloseable {
 
     /** Told by an operator; what was asked is answered before the end comes. */
     private void stop(boolean reset) {
-        LOG.log(Level.INFO, reset ? "told to stop and remove everything" : "told to stop");
+        LOG.log(
+                Level.INFO,
+                reset
+                        ? "stopping and removing all state on request (weave reset)"
+                        : "stopping on request (weave stop)");
         if (reset) {
             findings.announceReset();
         }

@@ -61,7 +61,7 @@ final class NodeHttp {
             Routes status = withPage(config.statusAddress(), pages);
             listen(config.statusAddress(), status, "--status-addr", "status");
         } else if (!(config.statusAddress() instanceof HttpAddress.Off)) {
-            LOG.log(Level.INFO, "--status-addr is --http-addr: the one serves both");
+            LOG.log(Level.INFO, "--status-addr equals --http-addr: one listener serves both");
         }
         listen(config.metricsAddress(), numbers, "--metrics-addr", "metrics");
     }

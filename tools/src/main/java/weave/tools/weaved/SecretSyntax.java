@@ -146,7 +146,7 @@ public final class SecretSyntax {
         Argument flag = arguments.get(at);
         Argument value = arguments.get(at + 1);
         if (value.text().startsWith("=") && !value.isQuoted()) {
-            throw mistake(flag, "--password: no blank may precede the =");
+            throw mistake(flag, "--password: no space may precede the =");
         }
         if (flag.word() != null && !value.continuesLine()) {
             if (flag.word().isBeforeComment()) {
@@ -182,9 +182,9 @@ public final class SecretSyntax {
             throw mistake(
                     value,
                     password.isEmpty()
-                            ? "--password: no blank may follow the ="
-                            : "--password: the next word is neither a flag nor a host, and"
-                                    + " a password with blanks needs quotes");
+                            ? "--password: no space may follow the ="
+                            : "--password: the next word is neither a flag nor a host, and a"
+                                    + " password with spaces needs quotes");
         }
         warnings.add(
                 value.located(

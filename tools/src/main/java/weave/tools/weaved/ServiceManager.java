@@ -75,7 +75,9 @@ final class ServiceManager {
                 if (isThere) {
                     tell("WATCHDOG=1");
                 } else if (wasThere) {
-                    LOG.log(Level.ERROR, "the daemon hangs: the service manager may end it");
+                    LOG.log(
+                            Level.ERROR,
+                            "the daemon is unresponsive: the systemd watchdog may kill it");
                 }
                 wasThere = isThere;
                 Thread.sleep(pause);
@@ -90,7 +92,7 @@ final class ServiceManager {
      */
     private boolean tell(String message) {
         CallState state = new CallState();
-        String operation = "tell the service manager at " + socket;
+        String operation = "notify the service manager at " + socket;
         int type = SocketConstants.SOCK_DGRAM | SocketConstants.SOCK_CLOEXEC;
         try (Arena arena = Arena.ofConfined();
                 FileDescriptor file =

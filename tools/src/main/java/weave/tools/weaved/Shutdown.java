@@ -114,7 +114,7 @@ final class Shutdown {
         } catch (ExecutionException refused) {
             // A start that fails closes what it has opened.
         } catch (TimeoutException | InterruptedException e) {
-            LOG.log(Level.WARNING, "the start did not come to an end");
+            LOG.log(Level.WARNING, "timed out waiting for start-up to finish");
         }
     }
 }

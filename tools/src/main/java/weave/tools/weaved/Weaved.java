@@ -101,7 +101,7 @@ public final class Weaved {
         } catch (HostException | IOException e) {
             log.log(Level.ERROR, e.getMessage());
         } catch (RuntimeException | InterruptedException e) {
-            log.log(Level.ERROR, "cannot go on", e);
+            log.log(Level.ERROR, "fatal error", e);
         }
         return FAILED;
     }
@@ -141,8 +141,8 @@ public final class Weaved {
         if (config.isPasswordDoubtful()) {
             log.log(
                     Level.WARNING,
-                    "the password begins or ends with blanks or quotes: they count, so every host"
-                            + " needs them");
+                    "the password begins or ends with whitespace or quotes: they are part of it and"
+                            + " must match on every host");
         }
     }
 }

@@ -31,33 +31,36 @@ import weave.tools.policy.PolicyOptions;
         name = "weaved",
         sortOptions = false,
         usageHelpWidth = 80,
-        header = "Joins this host to a weave network: one Ethernet switch across all its hosts.%n",
+        header =
+                "Connects this host to a weave overlay network: a virtual Ethernet switch across"
+                        + " hosts.%n",
         customSynopsis = "weaved [<flag>...] [<peer>...]",
         descriptionHeading = "%n",
         description =
-                "Containers attached to the bridge talk to those on the other hosts as if plugged"
-                        + " into one switch. A peer is host[:port], with port 6783 by default; one"
-                        + " that is up is enough, the others are found through it.",
+                "Containers attached to the bridge reach containers on the other hosts at layer 2."
+                        + " A peer is host[:port], with port 6783 by default. One reachable peer is"
+                        + " enough; the others are discovered through it. Defaults are shown in"
+                        + " brackets.",
         parameterListHeading = "%n",
         optionListHeading = "%nFlags:%n",
         footer = {
             "",
-            "In the environment, WEAVE_PASSWORD, CONN_LIMIT, WEAVE_PORT, WEAVE_MTU and"
-                    + " WEAVE_KEY_LOG stand in for --password, --conn-limit, --port, --mtu and"
-                    + " --key-log, WEAVE_NO_FASTDP and WEAVE_NO_BRIDGED_FASTDP for --no-fastdp and"
-                    + " --no-bridged-fastdp.",
+            "Environment variables: WEAVE_PASSWORD, CONN_LIMIT, WEAVE_PORT, WEAVE_MTU,"
+                + " WEAVE_KEY_LOG, WEAVE_NO_FASTDP and WEAVE_NO_BRIDGED_FASTDP set --password,"
+                + " --conn-limit, --port, --mtu, --key-log, --no-fastdp and --no-bridged-fastdp. A"
+                + " flag overrides its variable.",
             "",
-            "For the sake of start scripts made for Weave Net these are accepted, without effect;"
-                    + " the log names those that were given and why: --advertise-address, --bufsz,"
-                    + " --expect-npc, --host-root, --peer-discovery-url, --pkt-debug, --proc-path,"
-                    + " --profile, --token.",
+            "These Weave Net flags are accepted for compatibility and have no effect; the log lists"
+                    + " any that were given, with the reason: --advertise-address, --bufsz,"
+                    + " --host-root, --peer-discovery-url, --pkt-debug, --proc-path, --profile,"
+                    + " --token.",
             "",
             "Examples:",
             "  weaved                                  the first host",
-            "  weaved --peers=host1,host2              another one",
-            "  WEAVE_PASSWORD=... weaved host1         with everything encrypted",
+            "  weaved --peers=host1,host2              join an existing network",
+            "  WEAVE_PASSWORD=... weaved host1         encrypt all traffic",
             "  weaved --host=10.0.0.5 --trusted-subnets=10.0.0.0/24 host1",
-            "  weaved --datapath=xdp --uplink=eth0     past the kernel, on a network card"
+            "  weaved --datapath=xdp --uplink=eth0     kernel bypass with AF_XDP"
         })
 final class WeavedOptions {
     @Parameters(paramLabel = "<peer>", description = "Peers to connect to, like --peers.")
@@ -66,45 +69,48 @@ final class WeavedOptions {
     @Option(
             names = "--peers",
             paramLabel = "<peer>,...",
-            description = "Peers to connect to, and to reconnect to.")
+            description = "Peers to connect to, as host[:port]; lost connections are retried.")
     List<String> peers = new ArrayList<>();
 
     @Option(
             names = {"--interface", "--weave-bridge"},
             paramLabel = "<name>",
-            description = "The bridge containers are attached to; made if missing. [weave]")
+            description =
+                    "Linux bridge that containers are attached to; created if missing. [weave]")
     String bridge;
 
     @Option(
             names = {"--port", "-port"},
             paramLabel = "<port>",
-            description = "The port of TCP and UDP. [6783]")
+            description =
+                    "TCP and UDP port of the mesh; the fast datapath (VXLAN) uses the next UDP"
+                            + " port. [6783]")
     String port;
 
     @Option(
             names = "--host",
             paramLabel = "<address>",
-            description = "The address of this host to listen on; all if not given.")
+            description = "Local IPv4 address to listen on and connect from. [all addresses]")
     String host;
 
     @Option(
             names = "--name",
             paramLabel = "<mac>",
             description =
-                    "This peer's name, unique in the network, like 7a:2f:9e:01:02:03. [the"
-                            + " bridge's MAC, or one made of the machine's id]")
+                    "Peer name in MAC address form, such as 7a:2f:9e:01:02:03; must be unique in"
+                            + " the mesh. [the bridge's MAC, or derived from the machine ID]")
     String name;
 
     @Option(
             names = "--nickname",
             paramLabel = "<text>",
-            description = "What people call this peer. [the host name]")
+            description = "Human-readable peer name, shown in status and logs. [the hostname]")
     String nickname;
 
     @Option(
             names = {"--password", "-password"},
             paramLabel = "<text>",
-            description = "Encrypts everything; the same on every host.")
+            description = "Encrypt the mesh with this password; must be the same on every host.")
     String password;
 
     @Mixin PasswordOptions passwords = new PasswordOptions();
@@ -113,29 +119,30 @@ final class WeavedOptions {
             names = "--frame-cipher",
             paramLabel = "<cipher>",
             description =
-                    "Cipher for sleeve between weaved peers: auto (AEGIS-128L where both ends"
-                            + " have it), aes-256-gcm, or secretbox, which Weave Net's peers"
-                            + " always get. [auto]")
+                    "Encryption cipher for sleeve between weaved peers: auto (AEGIS-128L if both"
+                        + " ends support it), aes-256-gcm or secretbox. Weave Net peers always use"
+                        + " secretbox. [auto]")
     String frameCipher;
 
     @Option(
             names = "--key-log",
             paramLabel = "<file>",
             description =
-                    "Write the key of every encrypted connection to this file, for Wireshark. Who"
-                            + " has the file can read the network. [nowhere]")
+                    "Write the session keys of all encrypted connections to this file, for"
+                            + " Wireshark. Anyone who can read it can decrypt the traffic. [off]")
     String keyLog;
 
     @Option(
             names = "--trusted-subnets",
             paramLabel = "<cidr>,...",
-            description = "Networks between whose hosts frames travel unencrypted.")
+            description =
+                    "Subnets (CIDR) whose hosts exchange container traffic without encryption.")
     List<String> trustedSubnets = new ArrayList<>();
 
     @Option(
             names = "--conn-limit",
             paramLabel = "<count>",
-            description = "The most connections to other peers; 0 for no limit. [200]")
+            description = "Maximum number of peer connections; 0 for no limit. [200]")
     String connectionLimit;
 
     @Option(
@@ -143,7 +150,9 @@ final class WeavedOptions {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Connect to the given peers only. Others may still connect to this host.")
+            description =
+                    "Disable peer discovery: connect only to the given peers. Inbound connections"
+                            + " are still accepted.")
     boolean noDiscovery;
 
     @Option(
@@ -151,59 +160,63 @@ final class WeavedOptions {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Tell weaved peers of topology and addresses as Weave Net's: all of it.")
+            description =
+                    "Disable incremental gossip: send weaved peers full topology and IPAM updates,"
+                            + " as for Weave Net peers.")
     boolean noTopologyDeltas;
 
     @Option(
             names = "--min-protocol-version",
             paramLabel = "1|2",
-            description = "The oldest protocol spoken. [1]")
+            description = "Minimum mesh protocol version to accept. [1]")
     String minProtocolVersion;
 
     @Option(
             names = "--mtu",
             paramLabel = "<bytes>",
-            description = "Of the bridge and its containers, 68 to 65521. [1376]")
+            description = "MTU of the bridge and the containers' interfaces, 68 to 65521. [1376]")
     String mtu;
 
     @Option(
             names = "--http-addr",
             paramLabel = "<address>",
             description =
-                    "Where `weave` finds this daemon: host:port, the path of a unix socket, or"
-                            + " nothing. [127.0.0.1:6784]")
+                    "Listen address of the HTTP API that the weave command uses: host:port or the"
+                            + " path of a unix socket; empty disables it. [127.0.0.1:6784]")
     String httpAddress;
 
     @Option(
             names = "--status-addr",
             paramLabel = "<address>",
-            description = "Where status alone is served. [127.0.0.1:6782]")
+            description =
+                    "Listen address for read-only HTTP status and metrics; empty disables it."
+                            + " [127.0.0.1:6782]")
     String statusAddress;
 
     @Option(
             names = "--page",
             paramLabel = "loopback|everywhere|off",
             description =
-                    "Who may see the live page, which --http-addr and --status-addr have:"
-                            + " programs on this host, everybody, or nobody. [loopback]")
+                    "Access to the live web page (dashboard) on --http-addr and --status-addr: from"
+                            + " this host only, from any client, or off. [loopback]")
     String page;
 
     @Option(
             names = "--metrics-addr",
             paramLabel = "<address>",
-            description = "Where metrics alone are served. [nowhere]")
+            description = "Listen address that serves only Prometheus metrics. [off]")
     String metricsAddress;
 
     @Option(
             names = "--db-prefix",
             paramLabel = "<path>",
-            description = "What the names of the state's files begin with. [/var/lib/weave/weave]")
+            description = "Path prefix of the state files. [/var/lib/weave/weave]")
     String databasePrefix;
 
     @Option(
             names = "--log-level",
             paramLabel = "debug|info|warning|error",
-            description = "What the log has. [info]")
+            description = "Minimum severity of log messages. [info]")
     String logLevel;
 
     @Option(
@@ -211,7 +224,7 @@ final class WeavedOptions {
             paramLabel = "<factor>",
             description =
                     "For test networks: divide the protocol's heartbeat intervals and timeouts by"
-                            + " this, the same on every peer. [1]")
+                            + " this factor; must be the same on every peer. [1]")
     String timeScale;
 
     @Mixin ControlOptions control = new ControlOptions();
@@ -249,21 +262,22 @@ final class WeavedOptions {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Connect to the peers that the last run was connected to.")
+            description = "Connect to the peer list saved by the previous run.")
     boolean resume;
 
     @Option(
             names = "--docker-api",
             paramLabel = "<address>",
             description =
-                    "Where Docker listens, to be asked for containers; nothing if there is none."
+                    "Address of the Docker API, used to look up containers; empty disables it."
                             + " [unix:///var/run/docker.sock]")
     String dockerApi;
 
     @Option(
             names = "--docker-bridge",
             paramLabel = "<name>",
-            description = "Docker's bridge, kept apart from the switch. [docker0]")
+            description =
+                    "Docker's bridge, which iptables rules isolate from the overlay. [docker0]")
     String dockerBridge;
 
     /** For {@code weave reset}, where no daemon runs. */
@@ -289,7 +303,7 @@ final class WeavedOptions {
     @Option(
             names = {"--help", "-h"},
             usageHelp = true,
-            description = "Print this and exit.")
+            description = "Print this help and exit.")
     boolean help;
 
     /** What libexec/train runs, instead of a daemon: see the package {@code weaved}. */

@@ -87,7 +87,7 @@ class DnsCommandsTest {
                 asked);
         asked.clear();
         assertEquals(1, run("dns-add", "c2", "-h", "db.weave.local"));
-        assertEquals("weave: container c2 has no addresses: give one\n", err.toString());
+        assertEquals("weave: container c2 has no IP address: specify one\n", err.toString());
         assertEquals(List.of(), asked);
     }
 
@@ -170,13 +170,13 @@ class DnsCommandsTest {
     void shouldSayThatThePortWasTaken() {
         pages.remove("/dns-address-port");
         assertEquals(1, run("dns-lookup", "db"));
-        assertTrue(err.toString().contains("port 53 was taken"), err.toString());
+        assertTrue(err.toString().contains("port 53 was already in use"), err.toString());
         assertFalse(err.toString().contains("--no-dns"), err.toString());
         pages.remove("/dns-address");
         err.getBuffer().setLength(0);
         assertEquals(1, run("dns-args"));
         assertEquals("", out.toString());
-        assertTrue(err.toString().contains("port 53 was taken"), err.toString());
+        assertTrue(err.toString().contains("port 53 was already in use"), err.toString());
     }
 
     @Test

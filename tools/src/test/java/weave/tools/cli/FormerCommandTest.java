@@ -45,7 +45,7 @@ class FormerCommandTest {
                 WeaveCommand.run(all, Map.of(), new PrintWriter(out), new PrintWriter(err, true)));
         assertEquals("", out.toString());
         assertEquals(
-                "weave: there is no 'weave " + command + "' any more; type: " + line + "\n",
+                "weave: 'weave " + command + "' has been removed; use: " + line + "\n",
                 err.toString());
     }
 }

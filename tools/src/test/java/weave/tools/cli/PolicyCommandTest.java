@@ -79,7 +79,7 @@ class PolicyCommandTest {
         body = "event: begun\ndata: \n\n: alive\n\nevent: drop\ndata: blocked TCP\n\n";
         assertEquals(1, run("policy", "log"));
         assertEquals("blocked TCP\n", out.toString());
-        assertEquals("weave: the daemon has ended\n", err.toString());
+        assertEquals("weave: the daemon has exited\n", err.toString());
     }
 
     @Test

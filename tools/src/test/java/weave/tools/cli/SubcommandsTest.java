@@ -19,7 +19,7 @@ class SubcommandsTest {
     /** Nobody listens there. */
     private static final Map<String, String> NOWHERE = Map.of("WEAVE_HTTP_ADDR", "127.0.0.1:9");
 
-    private static final String ABSENT = "no weaved answers at 127.0.0.1:9 (";
+    private static final String ABSENT = "cannot reach weaved at 127.0.0.1:9 (";
     private static final String UNKNOWN = "--no-such-option";
 
     /** Whoever adds a command adds it here, too. */
@@ -88,15 +88,15 @@ class SubcommandsTest {
                     new Row("docker-bridge-ip --docker-bridge=nosuch0")
                             .fails("nosuch0 has no IPv4 address")
                             .refuses("x", UNKNOWN),
-                    new Row("run").fails("there is no 'weave run' any more"),
-                    new Row("start").fails("there is no 'weave start' any more"),
-                    new Row("restart").fails("there is no 'weave restart' any more"),
-                    new Row("launch-router").fails("there is no 'weave launch-router' any more"),
-                    new Row("launch-proxy").fails("there is no 'weave launch-proxy' any more"),
-                    new Row("launch-plugin").fails("there is no 'weave launch-plugin' any more"),
-                    new Row("stop-router").fails("there is no 'weave stop-router' any more"),
-                    new Row("stop-proxy").fails("there is no 'weave stop-proxy' any more"),
-                    new Row("stop-plugin").fails("there is no 'weave stop-plugin' any more"),
+                    new Row("run").fails("'weave run' has been removed"),
+                    new Row("start").fails("'weave start' has been removed"),
+                    new Row("restart").fails("'weave restart' has been removed"),
+                    new Row("launch-router").fails("'weave launch-router' has been removed"),
+                    new Row("launch-proxy").fails("'weave launch-proxy' has been removed"),
+                    new Row("launch-plugin").fails("'weave launch-plugin' has been removed"),
+                    new Row("stop-router").fails("'weave stop-router' has been removed"),
+                    new Row("stop-proxy").fails("'weave stop-proxy' has been removed"),
+                    new Row("stop-plugin").fails("'weave stop-plugin' has been removed"),
                     new Row("help").works().refuses("nothing", "a b", UNKNOWN));
 
     /** By {@code -h}. */
@@ -141,7 +141,7 @@ class SubcommandsTest {
     @Test
     void shouldSayWhatTheArgumentsOfAttachAre() {
         assertEquals(0, run("attach --help"));
-        String described = "<container>\\s+Addresses, if they are not to be chosen";
+        String described = "<container>\\s+Optional IP addresses or subnets";
         assertTrue(out.toString().matches("(?s).*" + described + ".*"), out.toString());
     }
 

@@ -214,7 +214,7 @@ class WeaveCommandTest {
         assertTrue(Files.exists(Path.of("/dev/null")));
         daemon.stop(0);
         assertEquals(1, run("bugreport", "-o", file.toString()));
-        assertTrue(err.toString().contains("weave: no weaved answers at 127.0.0.1:"));
+        assertTrue(err.toString().contains("weave: cannot reach weaved at 127.0.0.1:"));
     }
 
     @Test
@@ -337,11 +337,11 @@ class WeaveCommandTest {
         daemon.stop(0);
         assertEquals(1, run("status"));
         String line = err.toString();
-        assertTrue(line.startsWith("weave: no weaved answers at 127.0.0.1:"), line);
+        assertTrue(line.startsWith("weave: cannot reach weaved at 127.0.0.1:"), line);
         assertTrue(line.endsWith("with --http-addr or WEAVE_HTTP_ADDR\n"), line);
         assertEquals(1, line.lines().count());
         assertEquals(1, run("--http-addr=/nowhere/weave.sock", "status"));
-        assertTrue(err.toString().contains("no weaved answers at /nowhere/weave.sock"));
+        assertTrue(err.toString().contains("cannot reach weaved at /nowhere/weave.sock"));
     }
 
     @Test
@@ -372,7 +372,7 @@ class WeaveCommandTest {
                 "weave ping: takes one argument: 'y'; see weave ping --help\n",
                 misuse("ping", "x", "y"));
         assertTrue(misuse("trace", "x").startsWith("weave trace: Missing required parameter"));
-        assertTrue(misuse("trace", "x", " ").startsWith("weave trace: want a peer"));
+        assertTrue(misuse("trace", "x", " ").startsWith("weave trace: want two endpoints"));
         assertEquals(
                 "weave trace: takes two arguments: 'z'; see weave trace --help\n",
                 misuse("trace", "x", "y", "z"));

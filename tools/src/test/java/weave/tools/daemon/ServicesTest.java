@@ -150,7 +150,7 @@ class ServicesTest {
                         """
 
                                 Service: mute
-                                Trouble: cannot tell of itself: no report
+                                Trouble: failed to report its status: no report
                         """),
                 page);
     }

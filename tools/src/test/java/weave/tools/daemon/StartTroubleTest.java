@@ -10,7 +10,8 @@ class StartTroubleTest {
     void shouldNameTheFlagAndSayWhatToDo() {
         assertEquals(
                 "--http-addr: cannot listen at 127.0.0.1:6784: address already in use; another"
-                        + " program has it, maybe another weaved: choose another with --http-addr",
+                        + " program, possibly another weaved, is using it: choose another with"
+                        + " --http-addr",
                 said("cannot listen at 127.0.0.1:6784: address already in use"));
         assertEquals(
                 "--http-addr: cannot listen at 192.0.2.1:80: cannot assign requested address; want"

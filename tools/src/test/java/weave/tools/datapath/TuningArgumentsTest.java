@@ -65,14 +65,18 @@ class TuningArgumentsTest {
                 "--idle=doze      | --idle: \"doze\": want block, yield or spin",
                 "--threads=3      | --threads: \"3\": want auto, shared, dedicated or adaptive",
                 "--busy-poll=10001 | --busy-poll: \"10001\": want a number from 0 to 10000",
-                "--cpus=1-       | --cpus: \"1-\": want processors, each once, like 2,3 or 4-7",
-                "--cpus=3-1      | --cpus: \"3-1\": want processors, each once, like 2,3 or 4-7",
-                "--cpus=0,0      | --cpus: \"0,0\": want processors, each once, like 2,3 or 4-7",
-                "--cpus=0,       | --cpus: \"0,\": want processors, each once, like 2,3 or 4-7",
-                "--cpus=1023     | --cpus: processor 1023 does not exist, is offline or is not"
-                        + " allowed to weaved",
-                "--cpus=9999     | --cpus: processor 9999 does not exist, is offline or is not"
-                        + " allowed to weaved",
+                "--cpus=1-       | --cpus: \"1-\": want a list of CPUs without duplicates, like 2,3"
+                        + " or 4-7",
+                "--cpus=3-1      | --cpus: \"3-1\": want a list of CPUs without duplicates, like"
+                        + " 2,3 or 4-7",
+                "--cpus=0,0      | --cpus: \"0,0\": want a list of CPUs without duplicates, like"
+                        + " 2,3 or 4-7",
+                "--cpus=0,       | --cpus: \"0,\": want a list of CPUs without duplicates, like 2,3"
+                        + " or 4-7",
+                "--cpus=1023     | --cpus: CPU 1023 does not exist, is offline or is outside"
+                        + " weaved's CPU affinity",
+                "--cpus=9999     | --cpus: CPU 9999 does not exist, is offline or is outside"
+                        + " weaved's CPU affinity",
                 "--huge-pages=2M | Invalid value for option '--huge-pages': '2M' is not a boolean;"
                         + " see weaved --help",
                 "--offloads=maybe | --offloads: \"maybe\": want on or off",

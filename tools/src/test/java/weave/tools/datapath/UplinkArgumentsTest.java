@@ -68,22 +68,21 @@ class UplinkArgumentsTest {
             delimiter = '|',
             value = {
                 "--uplink=eth0 --datapath=sleeve"
-                        + " | --uplink contradicts --datapath=sleeve: want --datapath=xdp with it",
-                "--xdp-mode=copy                 | --xdp-mode: want --datapath=xdp with it",
-                "--xdp-force --datapath=vxlan | --xdp-force contradicts --datapath=vxlan: want"
-                        + " --datapath=xdp with it",
+                        + " | --uplink contradicts --datapath=sleeve: requires --datapath=xdp",
+                "--xdp-mode=copy                 | --xdp-mode: requires --datapath=xdp",
+                "--xdp-force --datapath=vxlan | --xdp-force contradicts --datapath=vxlan: requires"
+                        + " --datapath=xdp",
                 "--uplink=eth0 --no-fastdp"
-                        + " | --uplink contradicts --no-fastdp: want --datapath=xdp with it",
-                "--xdp-chunk-size=2048 | --xdp-chunk-size: want --datapath=xdp with it",
+                        + " | --uplink contradicts --no-fastdp: requires --datapath=xdp",
+                "--xdp-chunk-size=2048 | --xdp-chunk-size: requires --datapath=xdp",
                 "--datapath=xdp --xdp-chunk-size=1024"
                         + " | --xdp-chunk-size: \"1024\": want 2048 or 4096",
                 "--datapath=xdp --uplink=a/b"
                         + " | --uplink: \"a/b\": want the name of an interface, like eth0",
                 "--datapath=xdp --xdp-mode=fast"
                         + " | --xdp-mode: \"fast\": want zero-copy, copy or generic",
-                "--uplink=eth0 --xdp-mode=copy"
-                        + " | --xdp-mode=copy: auto takes xdp with zero copy only;"
-                        + " want --datapath=xdp with it"
+                "--uplink=eth0 --xdp-mode=copy | --xdp-mode=copy: --datapath=auto uses AF_XDP only"
+                        + " in zero-copy mode; add --datapath=xdp"
             })
     void shouldSayWhatIsWrong(String flags, String line) {
         UsageException refused = assertThrows(UsageException.class, () -> parse(flags.strip()));

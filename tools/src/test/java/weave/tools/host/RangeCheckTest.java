@@ -80,7 +80,8 @@ class RangeCheckTest {
                 assertThrows(HostException.class, () -> host.call(() -> Node.start(config)));
         assertEquals(
                 "default --ipalloc-range 10.32.0.0/12 overlaps with existing route 10.40.0.0/16 on"
-                        + " host: unless that is meant, pick another range and set it on all hosts",
+                        + " host: unless this is deliberate, pick another range and set it on all"
+                        + " hosts",
                 refused.getMessage());
     }
 

@@ -104,7 +104,7 @@ class WeaveBridgeTest {
         assertEquals(Optional.empty(), host.call(() -> bridge.damage("weave-tap")));
         host.ip("link set weave-tap nomaster");
         String damage = host.call(() -> bridge.damage("weave-tap")).orElseThrow();
-        assertTrue(damage.startsWith("weave-tap is no port of bridge weave"), damage);
+        assertTrue(damage.startsWith("weave-tap was removed from bridge weave"), damage);
         restore(bridge);
         host.ip("link del weave");
         damage = host.call(() -> bridge.damage("weave-tap")).orElseThrow();
@@ -120,7 +120,7 @@ class WeaveBridgeTest {
     void shouldMakeThePairToTheDatapathAgainWhenSomebodyDeletesIt() throws Exception {
         WeaveBridge bridge = host.call(() -> WeaveBridge.claim("weave", PEER, 1376));
         String damage = host.call(() -> bridge.damage("vethwe-bridge")).orElseThrow();
-        assertTrue(damage.startsWith("vethwe-bridge is gone: somebody deleted it"), damage);
+        assertTrue(damage.startsWith("vethwe-bridge is gone: another process deleted it"), damage);
 
         restore(bridge, "vethwe-bridge");
 

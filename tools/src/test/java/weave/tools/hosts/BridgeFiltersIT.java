@@ -38,7 +38,7 @@ class BridgeFiltersIT extends FilteredHosts {
         Await.until(
                 () -> "frames pass the bridge by: " + way(host),
                 Host.SOON,
-                () -> way(host).contains("past the bridge: nobody filters there"));
+                () -> way(host).contains("past the bridge: no filter rules apply"));
         Await.until("the program is there", Host.SOON, () -> hasProgram(host));
     }
 
@@ -163,7 +163,7 @@ class BridgeFiltersIT extends FilteredHosts {
     void shouldObeyALimitOfTheRateAtThePortOfAContainer() {
         start();
         String port = port(two);
-        String said = "through port " + port + ", not past it: it has qdisc tbf";
+        String said = "through port " + port + " instead of bypassing it: it has qdisc tbf";
         awaitAllAnswered();
         onTwo("tc qdisc add dev " + port + " root tbf rate 64kbit burst 2000 limit 2000");
         Await.until(said, Host.SOON, () -> two.get("/status/dataplane").contains(said));
@@ -202,7 +202,7 @@ class BridgeFiltersIT extends FilteredHosts {
         assertFalse(passes(), "the rule is obeyed");
         onTwo("sysctl -q -w net.bridge.bridge-nf-call-iptables=0");
         awaitPast(two);
-        awaitPasses("nobody filters");
+        awaitPasses("no filter rules apply");
         two.terminate();
         two.start("--no-bypass", "--peers=" + one.address());
         awaitOver(two, "--no-bypass");

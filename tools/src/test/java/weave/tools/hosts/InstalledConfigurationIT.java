@@ -67,7 +67,7 @@ class InstalledConfigurationIT {
 
         // The command line wins; the warning about its blank shows which password is in use.
         accounts.weave(ROOT, "launch", "--log=" + log, "--password=of-the-line ").orFail();
-        assertTrue(Files.readString(log).contains("password begins or ends with blanks"));
+        assertTrue(Files.readString(log).contains("password begins or ends with whitespace"));
         assertFalse(accounts.shell("ps -eo args").contains("of-the-line"));
         accounts.weave(ROOT, "stop").orFail();
 

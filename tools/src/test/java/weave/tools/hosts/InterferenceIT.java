@@ -22,11 +22,11 @@ class InterferenceIT {
         Host host = lab.host("alone").start();
         String address = host.peerName();
         host.namespace().ip("link set weave-tap nomaster");
-        host.awaitLog("weave-tap is no port of bridge weave any more", Host.SOON);
+        host.awaitLog("weave-tap was removed from bridge weave", Host.SOON);
         host.awaitLog("bridge restored", Host.SOON);
         assertTrue(host.namespace().ip("link show weave-tap").contains("master weave"));
         host.namespace().ip("link del weave");
-        host.awaitLog("bridge weave is gone: somebody deleted it", Host.SOON);
+        host.awaitLog("bridge weave is gone: another process deleted it", Host.SOON);
         host.awaitLogCount("bridge restored", 2, Host.SOON);
         String bridge = host.namespace().ip("link show weave");
         assertTrue(bridge.contains(address) && bridge.contains("mtu 1376"), bridge);
@@ -53,14 +53,17 @@ class InterferenceIT {
                     () -> !host.get("/status").contains("Trouble"));
         }
         assertEquals(
-                2, host.log().stream().filter(line -> line.contains("is down: somebody")).count());
+                2,
+                host.log().stream()
+                        .filter(line -> line.contains("is down: another process"))
+                        .count());
     }
 
     @Test
     void shouldLeaveNothingBehindWhenTheStartFails() {
         Host host = lab.host("alone").start();
         refused(host, "another weaved running", "--http-addr=", "--status-addr=");
-        refused(host, "--host: 192.0.2.9 is no address of this host", "--host=192.0.2.9");
+        refused(host, "--host: 192.0.2.9 is not an address of this host", "--host=192.0.2.9");
         refused(
                 host,
                 "cannot listen at 192.0.2.9:80: cannot assign requested address",

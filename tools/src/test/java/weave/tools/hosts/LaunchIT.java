@@ -133,8 +133,8 @@ class LaunchIT {
         assertEquals(0, result.exit(), result.stderr());
         assertEquals(
                 """
-                weave: no effect, as there are counters and logs instead: --pkt-debug
-                weave: no effect, as there is --socket-buffers instead: --bufsz
+                weave: no effect, as counters and logs replace it: --pkt-debug
+                weave: no effect, as --socket-buffers replaces it: --bufsz
                 """,
                 result.stderr());
     }
@@ -174,7 +174,7 @@ class LaunchIT {
 
         NetworkNamespace.Result again = host.weave("reset");
         assertEquals(0, again.exit());
-        assertTrue(again.stderr().contains("has left nothing here"), again.stderr());
+        assertTrue(again.stderr().contains("there is nothing to remove"), again.stderr());
     }
 
     @Test
@@ -192,7 +192,7 @@ class LaunchIT {
                             "--interface=" + bridge,
                             "--db-prefix=" + state);
             assertEquals(1, alive.exit());
-            assertTrue(alive.stderr().contains("; end it first: weave stop"), alive.stderr());
+            assertTrue(alive.stderr().contains("; stop it first: run weave stop"), alive.stderr());
         }
         assertEquals(0, host.weave("status").exit());
         kill(daemon());
@@ -221,8 +221,8 @@ class LaunchIT {
         NetworkNamespace.Result reset = host.weave("reset");
         assertEquals(1, reset.exit());
         assertEquals(
-                "weave: packet filter: chain WEAVE-EXPOSE of table filter is left, as these rules"
-                        + " refer to it: -A FORWARD -s 10.9.9.9/32 -j WEAVE-EXPOSE\n",
+                "weave: iptables: chain WEAVE-EXPOSE of table filter was not deleted, because these"
+                        + " rules refer to it: -A FORWARD -s 10.9.9.9/32 -j WEAVE-EXPOSE\n",
                 reset.stderr());
         Await.until("nobody looks after it", Host.SOON, () -> !Files.exists(process));
         assertEquals("", daemon());

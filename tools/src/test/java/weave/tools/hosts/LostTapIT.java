@@ -40,7 +40,7 @@ class LostTapIT {
                         .endsWith(
                                 "TAP "
                                         + tap
-                                        + " is gone: somebody deleted it; stopping, start weaved"
-                                        + " again"));
+                                        + " is gone: another process deleted it; stopping, start"
+                                        + " weaved again"));
     }
 }

@@ -138,7 +138,7 @@ class OdpIT {
     void shouldReachContainersAgainWhenSomebodyDeletesThePairToTheBridge() {
         run(two, "ip link del vethwe-bridge");
 
-        two.awaitLog("bridge restored, vethwe-bridge is its port", Host.SOON);
+        two.awaitLog("bridge restored, vethwe-bridge is attached to it", Host.SOON);
         left.awaitReaches(right, Host.SOON);
         awaitFlows(two);
     }

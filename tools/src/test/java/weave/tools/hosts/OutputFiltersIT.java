@@ -41,7 +41,8 @@ class OutputFiltersIT extends FilteredHosts {
         onTwo("iptables -A " + rule);
         awaitDirect(two, false);
         String status = two.get("/status/dataplane");
-        assertTrue(status.contains("Sending: through this host's IP: chain OUTPUT of "), status);
+        assertTrue(
+                status.contains("Sending: through this host's IP stack: chain OUTPUT of "), status);
         long before = seen();
         onRight("ping -q -f -c " + DATAGRAMS + " " + left.ip());
         assertTrue(seen() - before >= DATAGRAMS, "the rule sees what leaves");

@@ -111,7 +111,7 @@ class SleeveBypassIT {
     void shouldObeyARuleWhenItIsForBridgedFrames() {
         assertObeyed(
                 "ebtables-nft -A FORWARD -p IPv4 --ip-proto icmp -j DROP",
-                "over the bridge: nftables have rules for bridged frames",
+                "over the bridge: nftables has rules for bridged frames",
                 "ebtables-nft -F FORWARD");
     }
 
@@ -121,7 +121,7 @@ class SleeveBypassIT {
                 "nft 'add table netdev t; add chain netdev t c { type filter hook ingress device "
                         + TAP
                         + " priority 0; }; add rule netdev t c ip protocol icmp drop'",
-                "over the bridge: nftables have rules for a port",
+                "over the bridge: nftables has rules for a port",
                 "nft delete table netdev t");
     }
 
@@ -131,7 +131,7 @@ class SleeveBypassIT {
         String drop = " protocol ip bpf bytecode '1,6 0 0 2' da";
         assertObeyed(
                 "tc qdisc add dev " + PORT + " root pfifo limit 0",
-                "through port " + PORT + ", not past it: it has qdisc pfifo",
+                "through port " + PORT + " instead of bypassing it: it has qdisc pfifo",
                 "tc qdisc del dev " + PORT + " root");
         assertObeyed(
                 "tc qdisc add dev "
@@ -140,7 +140,7 @@ class SleeveBypassIT {
                         + TAP
                         + " ingress"
                         + drop,
-                "through port " + TAP + ", not past it: it has ingress filter bpf",
+                "through port " + TAP + " instead of bypassing it: it has ingress filter bpf",
                 "tc qdisc del dev " + TAP + " clsact");
     }
 

@@ -46,7 +46,7 @@ final class SwitchCapture {
                 () -> "all are in " + pings(file), Host.SOON, () -> pings(file).size() >= pings);
         capture.destroy();
         assertTrue(capture.waitFor(Host.SOON.toSeconds(), TimeUnit.SECONDS));
-        assertTrue(read(log).contains(" frames, 0 lost by the kernel"), read(log));
+        assertTrue(read(log).contains(" frames, 0 dropped by the kernel"), read(log));
         return file;
     }
 

@@ -110,7 +110,7 @@ class TuningIT {
         Await.until(
                 "the reason",
                 Host.SOON,
-                () -> one.log().getLast().startsWith("weaved: --cpus: processor 1000 does not"));
+                () -> one.log().getLast().startsWith("weaved: --cpus: CPU 1000 does not"));
     }
 
     private static Map<String, String> processorsByThread(long pid) throws IOException {

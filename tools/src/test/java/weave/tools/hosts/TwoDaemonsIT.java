@@ -106,7 +106,7 @@ class TwoDaemonsIT {
                 () ->
                         host.weave(command.toArray(String[]::new))
                                 .stdout()
-                                .contains("past the bridge: nobody filters there"));
+                                .contains("past the bridge: no filter rules apply"));
     }
 
     /** Links, programs and rules of the first daemon on a host. */

@@ -33,7 +33,7 @@ class UplinkIT {
     private static final int JUMBO_MTU = 9_000;
     private static final int QUEUES = 4;
     private static final int FLOWS = 4;
-    private static final String OPENED_AGAIN = "Uplink: uplink0 is opened again";
+    private static final String OPENED_AGAIN = "Uplink: uplink0 was reopened";
 
     @RegisterExtension final Lab lab = new Lab();
 
@@ -159,7 +159,7 @@ class UplinkIT {
         one.awaitCarriedBy("sleeve", two);
         Traffic.tcpBothWays(left, middle, TRANSFER_BYTES);
         String status = one.get("/status/dataplane");
-        assertTrue(status.contains("off: ESP is the kernel's"), status);
+        assertTrue(status.contains("off: AF_XDP bypasses the kernel's ESP"), status);
     }
 
     private boolean answersEveryPing() {
@@ -236,7 +236,9 @@ class UplinkIT {
     void shouldSayThatTheCardHasFewerQueuesThanWanted() throws Exception {
         start("xdp --queues=8 --threads=shared", "sockets");
 
-        one.awaitLog("the dataplane has 4 queues instead of 8, as uplink0 has no more", Host.SOON);
+        one.awaitLog(
+                "the dataplane has 4 queues instead of 8, limited by the queues of uplink0",
+                Host.SOON);
         String status = one.get("/status/dataplane");
         assertTrue(status.contains("4 instead of 8"), status);
         assertTrue(status.contains("Queues: 4"), status);
@@ -287,7 +289,7 @@ class UplinkIT {
         awaitFrames();
 
         one.namespace().ip("link del uplink0");
-        one.awaitLog("uplink0 is down or gone: the kernel's sockets carry", Host.SOON);
+        one.awaitLog("uplink0 is down or gone: falling back to UDP sockets", Host.SOON);
         join();
         one.awaitLogCount(OPENED_AGAIN, 2, Host.SOON);
         two.awaitLogCount(OPENED_AGAIN, 2, Host.SOON);

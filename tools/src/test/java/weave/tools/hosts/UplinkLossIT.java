@@ -95,7 +95,7 @@ class UplinkLossIT {
 
         misdirect();
         one.awaitLog("eth0 stepped down from copy to generic: \\d+ " + CAUSE, Host.SOON);
-        one.awaitLog("eth0 is opened again, generic", Host.SOON);
+        one.awaitLog("eth0 was reopened, generic", Host.SOON);
         long arrived = one.counter("Datagram");
         Await.until("AF_XDP receives", Host.SOON, () -> one.counter("Datagram") > arrived + 10);
 
@@ -124,7 +124,7 @@ class UplinkLossIT {
         String check = one.weave("check").stdout();
         assertContains(check, "fail  uplink loss   eth0 loses traffic");
         assertContains(check, "fix this host's uplink loss first");
-        assertFalse(check.contains("let UDP") || check.contains("UDP blocked"), check);
+        assertFalse(check.contains("allow UDP") || check.contains("UDP blocked"), check);
         assertContains(one.get("/status/dataplane"), "Mode: copied in the driver");
         assertContains(one.get("/metrics"), "weave_uplink_losing 1");
     }

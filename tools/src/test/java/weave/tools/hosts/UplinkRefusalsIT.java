@@ -50,11 +50,12 @@ class UplinkRefusalsIT {
     @CsvSource(
             delimiter = '|',
             value = {
-                "eth7 | --xdp-mode=copy      | there is no interface eth7; there are eth0",
+                "eth7 | --xdp-mode=copy      | there is no interface eth7; available interfaces:"
+                        + " eth0",
                 "lo   | --xdp-mode=copy      | it is the loopback",
-                "tun0 | --xdp-mode=copy      | it is no Ethernet",
+                "tun0 | --xdp-mode=copy      | it is not an Ethernet interface",
                 "eth0 | --xdp-mode=zero-copy | the driver of eth0 has no zero copy; --datapath=xdp"
-                        + " --xdp-mode=copy does without"
+                        + " --xdp-mode=copy does not need that support"
             })
     void shouldSayWhatIsMissing(String device, String mode, String reason) {
         assertRefused(reason, XDP, "--uplink=" + device, mode);
@@ -75,7 +76,7 @@ class UplinkRefusalsIT {
             host.start(XDP, UPLINK, "--xdp-force");
 
             assertFalse(foreign.isAttached());
-            host.awaitLog("--xdp-force: took XDP program \\d+ .* off eth0", Host.SOON);
+            host.awaitLog("--xdp-force: detached XDP program \\d+ .* from eth0", Host.SOON);
             host.terminate();
         }
     }
@@ -89,7 +90,7 @@ class UplinkRefusalsIT {
                         host.namespace()
                                 .call(() ->
                                         XdpAttachment.attach(ofOther, index, XdpMode.DRIVER, 1))) {
-            assertRefused("end the other weaved or weave-bench first", XDP, UPLINK, "--xdp-force");
+            assertRefused("stop the other weaved or weave-bench first", XDP, UPLINK, "--xdp-force");
             assertTrue(used.isAttached());
         }
     }
@@ -106,7 +107,7 @@ class UplinkRefusalsIT {
     void shouldLeaveVirtualDevicesToTheKernelWhenAutoChooses() {
         host.start(UPLINK);
 
-        String reason = "Uplink: not used: eth0 is no network card on the PCI bus";
+        String reason = "Uplink: not used: eth0 is not a PCI NIC";
         host.awaitLog(reason, Host.SOON);
         assertTrue(host.weave("status", "dataplane").orFail().contains(reason));
         assertFalse(hasProgram());
@@ -116,7 +117,7 @@ class UplinkRefusalsIT {
     @Test
     void shouldUseTheSocketsAndSayWhyWhenTheUplinkIsABridge() {
         host.namespace().ip("link add br0 up type bridge");
-        String reason = "br0 is a bridge device; AF_XDP serves a NIC, a bond of NICs";
+        String reason = "br0 is a bridge device; AF_XDP supports a NIC, a bond of NICs";
         assertRefused(reason, XDP, "--uplink=br0", "--xdp-mode=copy");
 
         host.start(XDP, "--uplink=br0");

@@ -94,7 +94,7 @@ class ZeroCopyIT extends ZeroCopyCases {
         setMtu(1_000);
         startDaemon(XDP);
         setMtu(Lab.ETHERNET_MTU);
-        guest.await("grep -q 'eth0 is opened again' /run/weaved.log");
+        guest.await("grep -q 'eth0 was reopened' /run/weaved.log");
         assertZeroCopy(true);
         assertHostReceivesFramesUpTo(Lab.ETHERNET_MTU);
         assertContainersExchangeTraffic();

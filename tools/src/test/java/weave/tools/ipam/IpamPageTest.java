@@ -90,7 +90,7 @@ class IpamPageTest {
                 IpamPage.ranges(report));
         assertTrue(
                 StatusPage.overview(report)
-                        .endsWith("      Conflicts: 1 (weave ipam check tells more)\n"));
+                        .endsWith("      Conflicts: 1 (see weave ipam check)\n"));
     }
 
     @Test

@@ -109,7 +109,7 @@ class LaunchersTest {
         environment.put("WEAVED_JAVA_HOME", "/nowhere");
         Outcome outcome = run("weaved");
         assertEquals(1, outcome.status);
-        assertEquals("weaved: WEAVED_JAVA_HOME=/nowhere holds no JDK 25 or later\n", outcome.err);
+        assertEquals("weaved: WEAVED_JAVA_HOME=/nowhere is not a JDK 25 or later\n", outcome.err);
     }
 
     @Test
@@ -146,7 +146,7 @@ class LaunchersTest {
             Outcome outcome = run("weaved", arguments);
             assertEquals(2, outcome.status);
             assertEquals("", outcome.out);
-            assertEquals("weaved: --password: want a text; see weaved --help\n", outcome.err);
+            assertEquals("weaved: --password: want a value; see weaved --help\n", outcome.err);
         }
         assertTrue(run("weaved", "--password=-x").out.contains("password: -x\n"));
         environment.put("WEAVE_PASSWORD", "kept");

@@ -51,10 +51,10 @@ class KeyLogTest {
         Path target = folder.resolve("target");
         Path link = Files.createSymbolicLink(folder.resolve("link"), target);
 
-        assertRefused(open, "is open to others");
-        assertRefused(link, "is a link");
-        assertRefused(folder, "is no ordinary file");
-        assertRefused(Path.of("/dev/null"), "is no ordinary file");
+        assertRefused(open, "is accessible to other users");
+        assertRefused(link, "is a symbolic link");
+        assertRefused(folder, "is not a regular file");
+        assertRefused(Path.of("/dev/null"), "is not a regular file");
         assertRefused(folder.resolve("missing/keys"), "no such file or directory");
         assertTrue(Files.notExists(target));
         assertEquals(0, Files.size(open));

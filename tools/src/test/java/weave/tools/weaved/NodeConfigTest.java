@@ -188,7 +188,7 @@ class NodeConfigTest {
                 "--peers=a,b:0     | --peers: \"b:0\": want host[:port]",
                 "--peers=a:65536   | --peers: \"a:65536\": want host[:port]",
                 "--peers=http://a  | --peers: \"http://a\": want host[:port]",
-                "[fd00::1]:6783    | --peers: \"[fd00::1]:6783\": want a name or an IPv4",
+                "[fd00::1]:6783    | --peers: \"[fd00::1]:6783\": want a hostname or an IPv4",
                 "--interface       | --interface: want <name>",
                 "--password        | --password: want <text>",
                 "fd00::1           | --peers: \"fd00::1\": want host[:port]",
@@ -262,9 +262,9 @@ class NodeConfigTest {
                         "host2");
         assertEquals(
                 List.of(
-                        "no effect, as the daemon runs on the host itself: --host-root",
-                        "no effect, as there is --socket-buffers instead: --bufsz",
-                        "no effect, as there is no --kubernetes: --expect-npc"),
+                        "no effect, as the daemon runs directly on the host: --host-root",
+                        "no effect, as --socket-buffers replaces it: --bufsz",
+                        "no effect, as --kubernetes is not set: --expect-npc"),
                 flags.ignored());
         assertEquals(List.of("host2"), flags.config(BARE).node().peers());
     }

@@ -9,7 +9,10 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import weave.tools.daemon.StateLock;
@@ -55,6 +58,33 @@ class WeavedTest {
     }
 
     @Test
+    void shouldListOnlyHiddenFlagsAsWithoutEffectWhenPrintingHelp() throws Exception {
+        assertEquals(0, run("--help"));
+        String[] parts = text(out).split("accepted for compatibility", 2);
+        List<String> ignored = flagsIn(parts[1].substring(0, parts[1].indexOf("Examples:")));
+        assertTrue(ignored.contains("--bufsz"), parts[1]);
+        assertEquals(List.of(), flagsIn(parts[0]).stream().filter(ignored::contains).toList());
+    }
+
+    @Test
+    void shouldHaveEveryFlagInTheManualWhenHelpDescribesIt() throws Exception {
+        assertEquals(0, run("--help"));
+        String described = text(out).split("accepted for compatibility", 2)[0];
+        List<String> manual = flagsIn(Files.readString(Path.of("../docs/operating/weaved.md")));
+        assertEquals(
+                List.of(), flagsIn(described).stream().filter(f -> !manual.contains(f)).toList());
+    }
+
+    /** Without those that a line break has split at a hyphen. */
+    private static List<String> flagsIn(String text) {
+        return Pattern.compile("--[a-z0-9]+(-[a-z0-9]+)*(?![a-z0-9-])")
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .toList();
+    }
+
+    @Test
     void shouldPrintTheVersionWhenAsked() throws Exception {
         assertEquals(0, run("-version"));
         out.reset();
@@ -94,7 +124,7 @@ class WeavedTest {
                     "another weaved uses " + prefix + "; choose another", refused.getMessage());
             assertEquals(0, run("--print-peer-name", "--name=::a", "--db-prefix=" + prefix));
             assertEquals(1, run("--reset", "--interface=nosuch0", "--db-prefix=" + prefix));
-            assertTrue(text(err).contains(prefix + "; end it first: weave stop"), text(err));
+            assertTrue(text(err).contains(prefix + "; stop it first: run weave stop"), text(err));
             assertTrue(Files.exists(Path.of(prefix + StateLock.FILE)));
         }
         StateLock.take(prefix, "choose another").close();

@@ -230,7 +230,7 @@ public final class Links implements AutoCloseable {
         // again.
         steps.add(
                 new Step(
-                        "leave " + port.name() + " without addresses",
+                        "disable address generation on " + port.name(),
                         change(port).putNested(IFLA_AF_SPEC, Links::withoutOwnAddresses)));
         RequestWriter up = flag(port.index(), IFF_UP);
         steps.add(new Step("set " + port.name() + " up", alias.isEmpty() ? up : alias(up, alias)));
@@ -266,7 +266,7 @@ public final class Links implements AutoCloseable {
     /** Takes a link off its bridge. */
     public void clearMaster(Link link) {
         socket.request(
-                "take " + link.name() + " off its bridge", change(link).putInt(IFLA_MASTER, 0));
+                "remove " + link.name() + " from its bridge", change(link).putInt(IFLA_MASTER, 0));
     }
 
     /** Sets whether a port of a bridge is also sent what came from it: hairpin mode. */
@@ -308,7 +308,7 @@ public final class Links implements AutoCloseable {
     /** Sets the length of the largest super-frame that is handed to a link, in bytes. */
     public void setGsoMaxSize(Link link, int size) {
         socket.request(
-                "set largest super-frame of " + link.name() + " to " + size,
+                "set the maximum GSO size of " + link.name() + " to " + size,
                 change(link).putInt(IFLA_GSO_MAX_SIZE, size));
     }
 

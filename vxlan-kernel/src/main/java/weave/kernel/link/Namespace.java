@@ -45,7 +45,7 @@ public final class Namespace implements AutoCloseable {
         try {
             int kind = Files.ioctl(state, file.number(), Namespaces.NS_GET_NSTYPE, 0);
             if (kind != Namespaces.CLONE_NEWNET) {
-                throw new LinuxException(operation, Errno.EINVAL, "it is none");
+                throw new LinuxException(operation, Errno.EINVAL, "not a network namespace");
             }
             return new Namespace(path.toString(), file);
         } catch (LinuxException refused) {

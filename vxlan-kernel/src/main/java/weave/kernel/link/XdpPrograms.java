@@ -42,7 +42,7 @@ public final class XdpPrograms implements AutoCloseable {
         RequestWriter request = new RequestWriter(RTM_GETLINK, 0);
         Ifinfomsg.ifi_index(request.memory(), request.body(Ifinfomsg.SIZE), interfaceIndex);
         List<AttachedXdp> programs = new ArrayList<>();
-        String operation = "ask for XDP programs of interface " + interfaceIndex;
+        String operation = "query the XDP programs of interface " + interfaceIndex;
         for (NetlinkMessage answer : socket.request(operation, request)) {
             if (answer.type() == RTM_NEWLINK) {
                 AttributeReader attributes = answer.attributes(Ifinfomsg.SIZE);
@@ -66,7 +66,7 @@ public final class XdpPrograms implements AutoCloseable {
      *     namespaces, of which none says in which
      */
     public void remove(int interfaceIndex, AttachedXdp attached) {
-        String operation = "take " + attached + " off interface " + interfaceIndex;
+        String operation = "detach " + attached + " from interface " + interfaceIndex;
         if (attached.hasLink()) {
             detach(operation, interfaceIndex, attached);
             return;
@@ -90,7 +90,9 @@ public final class XdpPrograms implements AutoCloseable {
         List<Integer> links = links(interfaceIndex, attached.programId());
         if (links.size() > 1) {
             throw new LinuxException(
-                    operation, Errno.EBUSY, "links " + links + " are alike: detach the right one");
+                    operation,
+                    Errno.EBUSY,
+                    "BPF links " + links + " hold the same program: detach the right one manually");
         }
         for (int id : links) {
             try (BpfLink link = BpfLink.ofId(id)) {

@@ -48,7 +48,7 @@ public final class RulesetMark {
             RequestWriter request =
                     new RequestWriter(NFNL_SUBSYS_NFTABLES << SUBSYSTEM_SHIFT | NFT_MSG_GETGEN, 0);
             request.body(Nfgenmsg.SIZE);
-            for (NetlinkMessage answer : socket.request("ask for nftables", request)) {
+            for (NetlinkMessage answer : socket.request("query nftables", request)) {
                 AttributeReader attributes = answer.attributes(Nfgenmsg.SIZE);
                 while (attributes.next()) {
                     if (attributes.type() == NFTA_GEN_ID) {
@@ -81,7 +81,7 @@ public final class RulesetMark {
                 IptGetinfo.name(information.fill((byte) 0), 0, table);
                 length.set(ValueLayout.JAVA_INT, 0, (int) IptGetinfo.SIZE);
                 LinuxException.check(
-                        "ask for iptables table " + table,
+                        "query iptables table " + table,
                         Sockets.getsockopt(
                                 state,
                                 file.number(),

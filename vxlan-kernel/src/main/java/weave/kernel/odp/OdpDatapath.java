@@ -282,16 +282,16 @@ public final class OdpDatapath implements KernelDatapath {
         }
         if (upcalls.malformed() + malformed > 0) {
             troubles.add(
-                    "%d messages of the kernel's not understood"
+                    "%d kernel messages could not be parsed"
                             .formatted(upcalls.malformed() + malformed));
         }
         if (table.refused() > 0) {
             troubles.add(
-                    "the kernel refused %d times, at last: %s"
+                    "the kernel rejected %d requests, most recently: %s"
                             .formatted(table.refused(), table.lastRefusal()));
         }
         if (!thread.trouble().isEmpty()) {
-            troubles.add("stands still: " + thread.trouble());
+            troubles.add("stalled: " + thread.trouble());
         }
         return troubles;
     }
@@ -459,7 +459,7 @@ public final class OdpDatapath implements KernelDatapath {
             table.refuse(e);
         } catch (MalformedMessageException e) {
             malformed++;
-            LOG.log(Level.WARNING, "an answer of the kernel: " + e.getMessage());
+            LOG.log(Level.WARNING, "invalid kernel response: " + e.getMessage());
         }
         return false;
     }

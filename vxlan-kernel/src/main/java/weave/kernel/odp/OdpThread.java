@@ -83,7 +83,7 @@ final class OdpThread {
                     rest(state, pollfds);
                 } catch (RuntimeException e) {
                     // A bug that concerns one frame must not end the forwarding of all others.
-                    LOG.log(Level.ERROR, "the datapath has left something undone", e);
+                    LOG.log(Level.ERROR, "unexpected error in the Open vSwitch datapath thread", e);
                 }
             }
         }
@@ -91,7 +91,7 @@ final class OdpThread {
 
     private void refused(LinuxException e) {
         if (!isStopping && !trouble.equals(e.getMessage())) {
-            LOG.log(Level.ERROR, "the datapath stands still: " + e.getMessage());
+            LOG.log(Level.ERROR, "the datapath is stalled: " + e.getMessage());
         }
         trouble = e.getMessage();
     }

@@ -136,7 +136,10 @@ public final class TrafficControl implements AutoCloseable {
         Optional<Filter> before = filter(link, hook, priority, handle);
         if (before.isPresent() && !isNamed(before.get(), name)) {
             String reason =
-                    "priority " + priority + " has the filter of somebody else: " + before.get();
+                    "priority "
+                            + priority
+                            + " is used by another program's filter: "
+                            + before.get();
             throw new LinuxException(operation, Errno.EEXIST, reason);
         }
         int flags = before.isPresent() ? NLM_F_CREATE : NLM_F_CREATE | NLM_F_EXCL;

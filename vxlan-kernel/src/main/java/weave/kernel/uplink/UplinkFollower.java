@@ -154,7 +154,7 @@ public final class UplinkFollower implements AutoCloseable {
                 LockSupport.parkNanos(CROWD_NANOS);
             }
         } catch (LinuxException | MalformedMessageException refused) {
-            say("cannot follow the uplink at the moment: " + refused.getMessage());
+            say("cannot monitor the uplink at the moment: " + refused.getMessage());
             hops = List.of();
             listener.nextHopsChanged(NextHops.EMPTY);
             LockSupport.parkNanos(LOOK_NANOS);

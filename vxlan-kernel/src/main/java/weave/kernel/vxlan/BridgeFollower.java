@@ -88,7 +88,7 @@ final class BridgeFollower implements AutoCloseable {
                 take();
             }
         } catch (LinuxException e) {
-            LOG.log(Level.ERROR, "cannot follow the bridge any more: " + e.getMessage());
+            LOG.log(Level.ERROR, "cannot monitor the bridge any more: " + e.getMessage());
         }
     }
 

@@ -78,7 +78,7 @@ final class BridgePorts implements AutoCloseable {
     void look() {
         turn();
         refusals.attempt(
-                "look at the bridge",
+                "inspect the bridge",
                 () -> {
                     serve(hooks.links().all());
                     List<FdbEntry> entries = fdb.entries();
@@ -94,7 +94,7 @@ final class BridgePorts implements AutoCloseable {
     void lookAtLinks() {
         boolean isTurned = turn();
         refusals.attempt(
-                "look at the links",
+                "list the interfaces",
                 () -> {
                     int before = bridgeIndex;
                     Set<Integer> added = serve(hooks.links().all());

@@ -85,7 +85,7 @@ final class Devices implements AutoCloseable {
                         .orElseGet(() -> links.createVxlan(name, mac, VXLAN_MTU, udpPort));
         if (!device.kind().equals(VXLAN)) {
             throw new LinuxException(
-                    "use " + name, Errno.EEXIST, "somebody else has a link of that name");
+                    "use " + name, Errno.EEXIST, "an unrelated interface has that name");
         }
         BpfProgram program =
                 inbound.computeIfAbsent(

@@ -59,7 +59,7 @@ final class MacRoom {
     private static String text(String who) {
         return "too many MAC addresses, most of them behind "
                 + who
-                + ", which loses its oldest ones; no other does";
+                + ", whose oldest entries are evicted; others are not affected";
     }
 
     /** Forgets who had too many, if that is over. To be called from time to time. */

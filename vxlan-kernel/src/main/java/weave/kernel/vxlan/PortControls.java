@@ -52,14 +52,14 @@ final class PortControls {
             LOG.log(
                     Level.INFO,
                     foreign.isEmpty()
-                            ? "frames go past port " + port.name() + " again"
+                            ? "frames bypass port " + port.name() + " again"
                             : "frames go " + text(port.name(), foreign));
         }
         return isOther || before != null && before.isGuarded != now.isGuarded;
     }
 
     private static String text(String port, String foreign) {
-        return "through port " + port + ", not past it: it has " + foreign;
+        return "through port " + port + " instead of bypassing it: it has " + foreign;
     }
 
     /** Tells whether frames have to go through a port, by the last look. */

@@ -75,8 +75,8 @@ final class StandIn {
                 trouble = refused.getMessage();
                 LOG.log(
                         Level.WARNING,
-                        "while no daemon runs, frames that pass the bridge will go to no other"
-                                + " host: "
+                        "while the daemon is stopped, bridged frames will not be forwarded to other"
+                                + " hosts: "
                                 + trouble);
             }
         }

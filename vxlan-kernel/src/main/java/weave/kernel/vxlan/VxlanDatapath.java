@@ -327,7 +327,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
             Link device = devices.vxlan(udpPort, config.self());
             Link before = vxlans.put(udpPort, device);
             if (before != null && before.index() != device.index()) {
-                LOG.log(Level.WARNING, "fast datapath: " + device.name() + " is made anew");
+                LOG.log(Level.WARNING, "fast datapath: recreated " + device.name());
                 peers.moveDevice(before.index(), device.index());
             }
             return device;

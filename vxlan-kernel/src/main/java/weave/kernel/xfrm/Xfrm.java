@@ -92,7 +92,7 @@ public final class Xfrm implements AutoCloseable {
     /** Returns the highest sequence number that has arrived; 0 if none has. */
     public long arrived(SecurityAssociation association) {
         for (NetlinkMessage answer :
-                socket.request("look at " + association, Requests.state(association))) {
+                socket.request("look up " + association, Requests.state(association))) {
             AttributeReader attributes = answer.attributes(XfrmAeventId.SIZE);
             while (attributes.next()) {
                 if (attributes.type() == XFRMA_REPLAY_ESN_VAL) {

@@ -88,7 +88,7 @@ public final class XfrmTunnels implements EspKernel {
         String said = refused.getMessage();
         return isMissing
                 ? "this kernel has no " + what + " to encrypt it (" + said + ")"
-                : "cannot encrypt by " + what + " (" + said + ")";
+                : "cannot encrypt with " + what + " (" + said + ")";
     }
 
     /** Tries to make an association. It is one with ourselves, with a key that nobody uses. */
@@ -264,7 +264,7 @@ public final class XfrmTunnels implements EspKernel {
         try {
             setRules();
         } catch (EspException refused) {
-            LOG.log(Level.WARNING, "encryption: rules are left: " + refused.getMessage());
+            LOG.log(Level.WARNING, "encryption: cannot remove the rules: " + refused.getMessage());
         }
     }
 

@@ -85,7 +85,7 @@ class PortControlsTest extends OnVxlanHost {
     }
 
     private void awaitThrough(String what) {
-        String said = "through port box0, not past it: it has " + what;
+        String said = "through port box0 instead of bypassing it: it has " + what;
         Await.until(this::details, SOON, () -> details().contains(said));
         Await.until("the program is gone", SOON, () -> !host.hasProgram(PORT));
     }
@@ -192,7 +192,7 @@ class PortControlsTest extends OnVxlanHost {
         host.namespace.ip("link add box1 type dummy");
         tc("qdisc add dev box1 ingress");
         host.namespace.ip("link set box1 master weave up");
-        String said = "through port box1, not past it: it has qdisc ingress";
+        String said = "through port box1 instead of bypassing it: it has qdisc ingress";
         Await.until(this::details, SOON, () -> details().contains(said));
         tc("qdisc del dev box1 ingress");
         Await.until("it is served", SOON, () -> host.hasProgram("box1"));

@@ -390,7 +390,8 @@ class VxlanDatapathTest extends OnVxlanHost {
         String pass = "1,6 0 0 0";
         tc("filter", "add", "dev", port, "ingress", "pref", "6784", "bpf", "bytecode", pass);
         host.namespace.ip("link set " + port + " master weave up");
-        String refused = "through port " + port + ", not past it: it has ingress filter bpf";
+        String refused =
+                "through port " + port + " instead of bypassing it: it has ingress filter bpf";
         Await.until("it is refused", LONG, () -> details().contains(refused));
         assertFalse(host.hasProgram(port));
     }

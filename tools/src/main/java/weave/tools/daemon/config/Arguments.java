@@ -63,7 +63,7 @@ public final class Arguments {
             throw wrong(
                     "--interface",
                     name,
-                    "an interface name of 1 to 15 characters, no / : or blank");
+                    "an interface name of 1 to 15 characters, without /, : or spaces");
         }
         return name;
     }
@@ -122,7 +122,8 @@ public final class Arguments {
         String nickname = isEmpty(given) ? environment.hostName() : given;
         boolean printable = nickname.chars().noneMatch(Character::isISOControl);
         if (nickname.length() > NICKNAME_LENGTH_MAX || !printable) {
-            throw wrong("--nickname", printable ? nickname : "?", "at most 255 printable letters");
+            throw wrong(
+                    "--nickname", printable ? nickname : "?", "at most 255 printable characters");
         }
         return nickname;
     }
@@ -245,7 +246,8 @@ public final class Arguments {
         peers.addAll(split(positional));
         for (String peer : peers) {
             if (peer.startsWith("@")) {
-                throw new UsageException(peer + ": no such file of flags, or not readable");
+                throw new UsageException(
+                        peer + ": the flags file does not exist or is not readable");
             }
             var matcher = PEER.matcher(peer);
             boolean isPeer =
@@ -253,14 +255,17 @@ public final class Arguments {
             if (!isPeer) {
                 if (!ADDRESS_CHARACTERS.matcher(peer).matches()) {
                     throw new UsageException(
-                            "--peers: a peer has characters that no host has (not shown, as it may"
-                                    + " be a password): want host[:port], several separated by"
-                                    + " commas");
+                            "--peers: a peer contains characters that are invalid in a hostname"
+                                + " (not shown, as it may be a password): want host[:port], several"
+                                + " separated by commas");
                 }
                 throw wrong("--peers", peer, "host[:port], several separated by commas");
             }
             if (peer.startsWith("[")) {
-                throw wrong("--peers", peer, "a name or an IPv4 address: IPv6 is not spoken yet");
+                throw wrong(
+                        "--peers",
+                        peer,
+                        "a hostname or an IPv4 address: IPv6 peers are not supported");
             }
         }
         return List.copyOf(peers);

@@ -13,16 +13,16 @@ public final class ControlOptions {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Refuse changes over TCP. Root and the group weave make them through the"
-                            + " control socket.")
+                    "Make the HTTP API read-only over TCP. Root and the group weave make changes"
+                            + " through the control socket.")
     boolean isHttpReadOnly;
 
     @Option(
             names = "--control-socket",
             paramLabel = "<path>",
             description =
-                    "The unix socket for root and the group weave. [with --http-read-only:"
-                            + " /run/weave/control.sock]")
+                    "Unix socket with the full HTTP API, for root and the group weave. [with"
+                            + " --http-read-only: /run/weave/control.sock]")
     String socket;
 
     /** Not a flag: {@link weave.tools.weaved.Flags} derives it from the whole command line. */

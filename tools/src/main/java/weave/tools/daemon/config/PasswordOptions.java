@@ -10,8 +10,9 @@ public final class PasswordOptions {
             names = "--password-file",
             paramLabel = "<path>",
             description =
-                    "A file with one password per line, or a directory with one per file. Peers"
-                            + " with any of them are accepted. Reloaded when it changes.")
+                    "Encrypt the mesh with the passwords in this file (one per line) or directory"
+                        + " (one per file). Peers with any of them are accepted. Reloaded when it"
+                        + " changes.")
     String file;
 
     @Option(
@@ -34,7 +35,7 @@ public final class PasswordOptions {
                             + " into the file");
         }
         if (isTransition && file == null && !hasPassword) {
-            throw new UsageException("--encryption-transition: want --password-file, too");
+            throw new UsageException("--encryption-transition: requires --password-file");
         }
         if (file != null && (file.isBlank() || file.startsWith("=") || file.indexOf('\0') >= 0)) {
             throw Arguments.wrong("--password-file", file, "a path, as in --password-file=<path>");

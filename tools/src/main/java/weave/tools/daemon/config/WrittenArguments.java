@@ -102,12 +102,13 @@ public final class WrittenArguments {
 
     private void addAll(Path file) {
         if (!files.add(file.toAbsolutePath().normalize())) {
-            throw new UsageException("@" + file + ": names itself");
+            throw new UsageException("@" + file + ": the file includes itself");
         }
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(FILE_LENGTH_MAX + 1);
             if (bytes.length > FILE_LENGTH_MAX) {
-                throw new UsageException("@" + file + ": no flags: more than a megabyte");
+                throw new UsageException(
+                        "@" + file + ": too large for a flags file: more than 1 MB");
             }
             for (Words.Word word : Words.of(PlainText.ofFile(bytes))) {
                 add(word.text(), "@" + file + ": line " + word.line(), word);

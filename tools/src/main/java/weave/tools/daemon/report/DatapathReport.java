@@ -119,7 +119,7 @@ public record DatapathReport(
                 .filter(peer -> peer.getValue() >= CROWD)
                 .max(Map.Entry.comparingByValue())
                 .map(peer ->
-                        "%d at %s, which loses its oldest ones; no other peer does"
+                        "%d at %s, whose oldest entries are evicted; other peers are not affected"
                                 .formatted(peer.getValue(), text(peer.getKey(), peers)));
     }
 

@@ -73,7 +73,7 @@ record DeviceStack(List<VlanTag> vlan, int bond, List<UplinkNic> nics, String ob
                         leaf.link().name()
                                 + " is a "
                                 + leaf.link().kind()
-                                + " device; AF_XDP serves a NIC, a bond of NICs, or one VLAN on"
+                                + " device; AF_XDP supports a NIC, a bond of NICs, or one VLAN on"
                                 + " either");
             }
         }

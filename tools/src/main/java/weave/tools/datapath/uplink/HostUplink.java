@@ -130,7 +130,7 @@ public final class HostUplink implements AutoCloseable {
         if (uplink.shares().size() < tuning.queues()) {
             LOG.log(
                     Level.WARNING,
-                    "Uplink: the dataplane has %d queues instead of %d, as %s has no more"
+                    "Uplink: the dataplane has %d queues instead of %d, limited by the queues of %s"
                             .formatted(uplink.shares().size(), tuning.queues(), device.name()));
         }
         uplink.opener
@@ -227,7 +227,7 @@ public final class HostUplink implements AutoCloseable {
                 "Uplink: addresses of "
                         + device.name()
                         + ": "
-                        + (all.isEmpty() ? "none that we listen at" : all));
+                        + (all.isEmpty() ? "none that weaved listens on" : all));
         uplink.addresses(addresses);
         hasAddress = !addresses.isEmpty();
     }
@@ -275,7 +275,7 @@ public final class HostUplink implements AutoCloseable {
                 failOver();
             }
         } catch (HostException | LinuxException | IllegalStateException refused) {
-            LOG.log(Level.DEBUG, "Uplink: cannot follow the bond: " + refused.getMessage());
+            LOG.log(Level.DEBUG, "Uplink: cannot monitor the bond: " + refused.getMessage());
         }
     }
 

@@ -42,7 +42,7 @@ public final class UplinkDevice {
             Link link =
                     name.map(n -> named(links, n, bridge)).orElseGet(() -> ofDefaultRoute(links));
             if (link.name().equals(bridge)) {
-                throw refused(link, "it is the bridge of the overlay itself; want a network card");
+                throw refused(link, "it is the overlay's own bridge; want a NIC");
             }
             return of(links, link);
         }
@@ -68,7 +68,9 @@ public final class UplinkDevice {
                     return new HostException(
                             "--uplink: there is no interface "
                                     + name
-                                    + (others.isEmpty() ? "" : "; there are " + others));
+                                    + (others.isEmpty()
+                                            ? ""
+                                            : "; available interfaces: " + others));
                 });
     }
 
@@ -91,8 +93,8 @@ public final class UplinkDevice {
                     .findFirst()
                     .orElseThrow(() ->
                             new HostException(
-                                    "--datapath=xdp: there is no default route to take the"
-                                            + " interface of; want --uplink=<interface>"));
+                                    "--datapath=xdp: there is no default route to select the uplink"
+                                            + " from; set --uplink=<interface>"));
         }
     }
 
@@ -102,16 +104,20 @@ public final class UplinkDevice {
         try {
             type = Files.readString(folder.resolve("type")).strip();
         } catch (IOException e) {
-            throw refused(link, "cannot read " + folder + ": is /sys that of this namespace?");
+            throw refused(
+                    link,
+                    "cannot read " + folder + ": is /sys mounted for this network namespace?");
         }
         if (type.equals(LOOPBACK)) {
-            throw refused(link, "it is the loopback; want an interface that leads to other hosts");
+            throw refused(
+                    link,
+                    "it is the loopback interface; want an interface that reaches other hosts");
         }
         if (!type.equals(ETHERNET) || link.mac() == 0) {
-            throw refused(link, "it is no Ethernet; want a network card");
+            throw refused(link, "it is not an Ethernet interface; want a NIC");
         }
         LinkDetails details =
-                links.details(link.index()).orElseThrow(() -> refused(link, "it is gone"));
+                links.details(link.index()).orElseThrow(() -> refused(link, "it no longer exists"));
         return new UplinkDevice(link, DeviceStack.below(links, details));
     }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 /** What is wrong with an uplink, for status; each change is logged once. For the control thread. */
 final class UplinkHealth {
     private static final Logger LOG = System.getLogger("weaved.uplink");
-    private static final String BY_SOCKETS = ": the kernel's sockets carry";
+    private static final String BY_SOCKETS = ": falling back to UDP sockets";
 
     private final String device;
 
@@ -41,7 +41,7 @@ final class UplinkHealth {
     void reopened(UplinkMode mode, int queues) {
         LOG.log(
                 Level.INFO,
-                "Uplink: " + device + " is opened again, " + mode.text() + ", queues: " + queues);
+                "Uplink: " + device + " was reopened, " + mode.text() + ", queues: " + queues);
         outage = "";
     }
 
@@ -96,8 +96,8 @@ final class UplinkHealth {
                 String name = nic.link().name();
                 now.add(
                         name
-                                + " strips VLAN tags, so the kernel's sockets receive: run ethtool"
-                                + " -K "
+                                + " strips VLAN tags, so traffic is received through UDP sockets:"
+                                + " run ethtool -K "
                                 + name
                                 + " rxvlan off");
             }
@@ -108,8 +108,8 @@ final class UplinkHealth {
                             + queuesUnserved
                             + " queues of "
                             + device
-                            + ", so the kernel's sockets receive from them: stop weaved, set the"
-                            + " queues with ethtool -L, and start it again");
+                            + ", so their traffic is received through UDP sockets: stop weaved, set"
+                            + " the queues with ethtool -L, and start it again");
         }
         for (String warning : now) {
             if (!warnings.contains(warning)) {

@@ -186,7 +186,10 @@ final class UplinkOpener {
         }
         return mode.lower()
                 .filter(_ -> refused.errno() == Errno.EOPNOTSUPP)
-                .map(lower -> "; --datapath=xdp --xdp-mode=" + lower.word() + " does without")
+                .map(lower ->
+                        "; --datapath=xdp --xdp-mode="
+                                + lower.word()
+                                + " does not need that support")
                 .orElse("");
     }
 
@@ -211,15 +214,15 @@ final class UplinkOpener {
                         + there.stream().map(AttachedXdp::toString).collect(joining(", "));
         if (there.stream().anyMatch(UplinkOpener::isOfUs)) {
             throw new HostException(
-                    all + " is there already: end the other weaved or weave-bench first");
+                    all + " is already attached: stop the other weaved or weave-bench first");
         }
         if (!there.isEmpty() && !force) {
             throw new HostException(
-                    all + " is there already; --xdp-force takes it off, if nobody needs it");
+                    all + " is already attached; if it is not needed, --xdp-force detaches it");
         }
         for (AttachedXdp foreign : there) {
             programs.remove(nic.index(), foreign);
-            LOG.log(Level.WARNING, "--xdp-force: took " + foreign + " off " + nic.name());
+            LOG.log(Level.WARNING, "--xdp-force: detached " + foreign + " from " + nic.name());
         }
     }
 
@@ -233,13 +236,12 @@ final class UplinkOpener {
         String advice =
                 switch (refused.errno()) {
                     case Errno.EPERM, Errno.EACCES ->
-                            "run weaved as root: it takes CAP_NET_ADMIN,"
-                                    + " CAP_NET_RAW and CAP_BPF";
+                            "run weaved as root: it needs CAP_NET_ADMIN, CAP_NET_RAW and CAP_BPF";
                     case Errno.EAFNOSUPPORT ->
                             "this kernel has no AF_XDP: choose another" + " --datapath";
                     case Errno.ENETDOWN -> "set the interface up first";
                     case Errno.EEXIST ->
-                            "somebody's XDP program is there, or on what it is a part" + " of";
+                            "another XDP program is attached to it, or to its upper device";
                     default -> null;
                 };
         if (advice != null) {

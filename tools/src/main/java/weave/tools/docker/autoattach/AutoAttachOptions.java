@@ -12,8 +12,8 @@ public final class AutoAttachOptions implements FlagGroup<Boolean> {
             names = "--attach",
             paramLabel = "label",
             description =
-                    "Attach Docker's containers when they start that have WEAVE_CIDR as a label or"
-                            + " in their environment. [none]")
+                    "With label: attach Docker containers automatically at start if they have"
+                            + " WEAVE_CIDR as a label or environment variable. [none]")
     String attach;
 
     @Override

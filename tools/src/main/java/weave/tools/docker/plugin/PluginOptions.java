@@ -13,21 +13,24 @@ public final class PluginOptions implements FlagGroup<Optional<PluginSettings>> 
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Be Docker's network driver weavemesh, for docker run --network weave.")
+            description =
+                    "Enable the Docker network plugin (driver weavemesh), for docker run --network"
+                            + " weave.")
     boolean isOn;
 
     @Option(
             names = "--plugin-mesh-socket",
             paramLabel = "<path>",
             description =
-                    "Where Docker finds the driver weavemesh. [/run/docker/plugins/weavemesh.sock]")
+                    "Unix socket of the Docker network driver weavemesh."
+                            + " [/run/docker/plugins/weavemesh.sock]")
     String meshSocket;
 
     @Option(
             names = "--plugin-socket",
             paramLabel = "<path>",
             description =
-                    "Where Docker finds the driver weave, of swarms."
+                    "Unix socket of the Docker network driver weave, for Swarm."
                             + " [/run/docker/plugins/weave.sock]")
     String socket;
 
@@ -36,7 +39,7 @@ public final class PluginOptions implements FlagGroup<Optional<PluginSettings>> 
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Be the driver of a swarm, as a plugin that Docker manages.")
+            description = "Run as a Docker managed plugin (v2), the network driver for Swarm.")
     boolean isManaged;
 
     @Option(
@@ -44,7 +47,8 @@ public final class PluginOptions implements FlagGroup<Optional<PluginSettings>> 
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "With --plugin-v2: containers send multicast to the switch.")
+            description =
+                    "With --plugin-v2: route the containers' multicast traffic over the overlay.")
     boolean hasMulticast;
 
     @Override

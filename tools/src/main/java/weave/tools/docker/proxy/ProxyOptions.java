@@ -16,16 +16,16 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Stand in front of Docker, so that containers are attached before their"
-                            + " programs run; see weave env.")
+                    "Enable the Docker API proxy, which attaches containers before their entrypoint"
+                            + " runs; see weave env.")
     boolean isOn;
 
     @Option(
             names = "-H",
             paramLabel = "<address>",
             description =
-                    "Where the proxy listens: unix://<path> or tcp://<host>:<port>; several may be"
-                            + " given. [unix:///var/run/weave/weave.sock]")
+                    "Listen address of the Docker API proxy: unix://<path> or tcp://<host>:<port>;"
+                            + " may be repeated. [unix:///var/run/weave/weave.sock]")
     List<String> addresses = new ArrayList<>();
 
     @Option(
@@ -33,7 +33,9 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: attach only containers that have WEAVE_CIDR.")
+            description =
+                    "Proxy: do not allocate IP addresses by default; attach only containers that"
+                            + " have WEAVE_CIDR.")
     boolean noDefaultAddress;
 
     @Option(
@@ -41,7 +43,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: leave the container's own address in its /etc/hosts.")
+            description = "Proxy: do not rewrite /etc/hosts with the container's overlay address.")
     boolean noRewriteHosts;
 
     @Option(
@@ -49,7 +51,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: containers do not send multicast to the switch.")
+            description = "Proxy: do not add a multicast route through the overlay interface.")
     boolean noMulticastRoute;
 
     @Option(
@@ -57,7 +59,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: docker inspect shows the address on the switch.")
+            description = "Proxy: show the overlay network's addresses in docker inspect.")
     boolean rewriteInspect;
 
     @Option(
@@ -65,25 +67,27 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: containers do not ask this daemon for names.")
+            description = "Proxy: do not configure containers to use this daemon's DNS server.")
     boolean withoutDns;
 
     @Option(
             names = "--hostname-from-label",
             paramLabel = "<label>",
-            description = "Proxy: the label that a container's host name is taken from.")
+            description = "Proxy: take the container's hostname from this Docker label.")
     String hostnameLabel;
 
     @Option(
             names = "--hostname-match",
             paramLabel = "<pattern>",
-            description = "Proxy: the part of a container's name that is looked for. [(.*)]")
+            description =
+                    "Proxy: regular expression matched against the container name to derive its"
+                            + " hostname. [(.*)]")
     String hostnameMatch;
 
     @Option(
             names = "--hostname-replacement",
             paramLabel = "<text>",
-            description = "Proxy: the host name made of that part. [$1]")
+            description = "Proxy: replacement for --hostname-match that yields the hostname. [$1]")
     String hostnameReplacement;
 
     @Option(
@@ -91,7 +95,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: clients come by TLS.")
+            description = "Proxy: require TLS from TCP clients.")
     boolean tls;
 
     @Option(
@@ -99,16 +103,27 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: the same, and only those with a certificate of --tlscacert.")
+            description =
+                    "Proxy: require TLS and a client certificate signed by --tlscacert (mutual"
+                            + " TLS).")
     boolean tlsVerify;
 
-    @Option(names = "--tlscacert", paramLabel = "<file>", description = "Who signs clients.")
+    @Option(
+            names = "--tlscacert",
+            paramLabel = "<file>",
+            description = "Proxy: CA certificate for verifying TLS clients.")
     String tlsAuthority;
 
-    @Option(names = "--tlscert", paramLabel = "<file>", description = "The proxy's certificate.")
+    @Option(
+            names = "--tlscert",
+            paramLabel = "<file>",
+            description = "Proxy: TLS server certificate.")
     String tlsCertificate;
 
-    @Option(names = "--tlskey", paramLabel = "<file>", description = "Its private key.")
+    @Option(
+            names = "--tlskey",
+            paramLabel = "<file>",
+            description = "Proxy: private key of the TLS server certificate.")
     String tlsKey;
 
     @Option(

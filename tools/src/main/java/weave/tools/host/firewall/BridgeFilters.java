@@ -92,7 +92,7 @@ public final class BridgeFilters implements WatchedFilters {
 
     private static Optional<String> ofFrames(Links links) {
         return decidingIn(NFPROTO_BRIDGE)
-                .map(chain -> "nftables have rules for bridged frames in " + text(chain))
+                .map(chain -> "nftables has rules for bridged frames in " + text(chain))
                 .or(() -> onDevices(links))
                 .or(LegacyEbtables::trouble);
     }
@@ -109,7 +109,7 @@ public final class BridgeFilters implements WatchedFilters {
                         chain.others()
                                 || chain.devices().stream().anyMatch(name -> isPort(links, name)))
                 .findFirst()
-                .map(chain -> "nftables have rules for a port in " + text(chain));
+                .map(chain -> "nftables has rules for a port in " + text(chain));
     }
 
     /** Which bridge a veth is on may change any time. */

@@ -53,7 +53,7 @@ public final class Commands {
             boolean hasEnded = process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
             if (!hasEnded || !end.complete(null)) {
                 throw new FirewallException(
-                        command.getFirst() + " did not end within " + timeout.toSeconds() + " s");
+                        command.getFirst() + " timed out after " + timeout.toSeconds() + " s");
             }
             if (process.exitValue() != 0) {
                 throw new FirewallException(

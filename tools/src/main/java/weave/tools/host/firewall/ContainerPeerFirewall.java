@@ -91,7 +91,7 @@ public final class ContainerPeerFirewall implements AutoCloseable {
             if (isWritten) {
                 // iptables-legacy has the old mark again if these rules are flushed at once.
                 mark = ~mark;
-                LOG.log(Level.INFO, "Packet filter: containers are refused at the mesh's ports");
+                LOG.log(Level.INFO, "iptables: containers are blocked from the mesh's ports");
             }
             failure = Optional.empty();
         } catch (RuntimeException refused) {

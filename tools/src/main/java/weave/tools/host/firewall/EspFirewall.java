@@ -43,7 +43,7 @@ public final class EspFirewall implements EspRules {
             restore();
             lastTrouble = "";
         } catch (FirewallException | LinuxException refused) {
-            throw new EspException("packet filter: " + refused.getMessage());
+            throw new EspException("iptables: " + refused.getMessage());
         }
     }
 
@@ -109,7 +109,7 @@ public final class EspFirewall implements EspRules {
     private void say(String trouble) {
         if (!trouble.equals(lastTrouble) && !Thread.currentThread().isInterrupted()) {
             lastTrouble = trouble;
-            LOG.log(Level.WARNING, "encryption: packet filter: " + trouble);
+            LOG.log(Level.WARNING, "encryption: iptables: " + trouble);
         }
     }
 

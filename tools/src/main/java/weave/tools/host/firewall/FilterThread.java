@@ -85,7 +85,9 @@ public final class FilterThread implements AutoCloseable {
         try {
             return other.getAsBoolean();
         } catch (RuntimeException refused) {
-            LOG.log(Level.WARNING, "looking for traffic control failed: " + refused.getMessage());
+            LOG.log(
+                    Level.WARNING,
+                    "cannot check for tc filters and qdiscs: " + refused.getMessage());
             return true;
         }
     }

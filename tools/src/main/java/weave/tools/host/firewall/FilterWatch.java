@@ -67,7 +67,7 @@ public final class FilterWatch {
         try {
             look(rules);
         } catch (RuntimeException bug) {
-            LOG.log(Level.ERROR, "looking for packet filters failed", bug);
+            LOG.log(Level.ERROR, "cannot check for netfilter rules", bug);
         }
     }
 

@@ -115,7 +115,7 @@ public final class Firewall {
             // Said once, not every few seconds.
             if (!e.getMessage().equals(lastTrouble)) {
                 lastTrouble = e.getMessage();
-                LOG.log(Level.WARNING, "packet filter: " + lastTrouble);
+                LOG.log(Level.WARNING, "iptables: " + lastTrouble);
             }
         }
     }
@@ -173,8 +173,8 @@ public final class Firewall {
         Optional<Iptables> present = programs.get();
         if (present.isEmpty()) {
             throw new FirewallException(
-                    "iptables is not installed: containers reach what is outside only if the host's"
-                            + " own rules let them");
+                    "iptables is not installed: containers reach external networks only if the"
+                            + " host's own rules allow it");
         }
         boolean isFirst = iptables == null;
         iptables = present.get();
@@ -196,10 +196,10 @@ public final class Firewall {
             }
         }
         if (isFirst) {
-            LOG.log(Level.INFO, "Packet filter by " + iptables);
+            LOG.log(Level.INFO, "Firewall rules are managed with " + iptables);
             removeLeftovers();
         } else if (!mended.isEmpty()) {
-            LOG.log(Level.INFO, "Packet filter: rules set in " + String.join(", ", mended));
+            LOG.log(Level.INFO, "iptables: rules set in " + String.join(", ", mended));
         }
         if (failure != null) {
             throw failure;
@@ -211,12 +211,12 @@ public final class Firewall {
     private void removeLeftovers() {
         try {
             if (new PolicyLeftovers(iptables, bridge).remove()) {
-                LOG.log(Level.INFO, "Packet filter: removed the rules of Weave Net's policies");
+                LOG.log(Level.INFO, "iptables: removed the rules of Weave Net's policies");
             }
         } catch (FirewallException refused) {
             LOG.log(
                     Level.WARNING,
-                    "packet filter: the rules of Weave Net's policies stay: "
+                    "iptables: cannot remove the rules of Weave Net's policies: "
                             + refused.getMessage());
         }
     }
@@ -231,7 +231,7 @@ public final class Firewall {
         } catch (UnknownFormException e) {
             // Adding again and again would fill the table.
             leftAlone.add(table.name());
-            throw new FirewallException(e.getMessage() + " is not looked after any more");
+            throw new FirewallException(e.getMessage() + " is no longer maintained");
         }
     }
 

@@ -122,7 +122,7 @@ public final class Iptables {
         throw trouble != null
                 ? trouble
                 : new UnknownFormException(
-                        this + " shows our rules in an unknown form: table " + table.name());
+                        this + " lists weaved's rules in an unknown format: table " + table.name());
     }
 
     /** Returns why not, or {@code null}. */

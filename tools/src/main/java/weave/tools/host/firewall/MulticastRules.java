@@ -36,8 +36,8 @@ public final class MulticastRules {
             if (iptables.isEmpty()) {
                 LOG.log(
                         Level.WARNING,
-                        "multicast of other subnets reaches {0}: iptables or nsenter is not"
-                                + " installed",
+                        "cannot block multicast from other subnets to {0}: iptables or nsenter is"
+                                + " not installed",
                         container);
                 return;
             }
@@ -46,7 +46,10 @@ public final class MulticastRules {
         } catch (FirewallException e) {
             LOG.log(
                     Level.WARNING,
-                    "multicast of other subnets reaches " + container + ": " + e.getMessage());
+                    "cannot block multicast from other subnets to "
+                            + container
+                            + ": "
+                            + e.getMessage());
         }
     }
 

@@ -61,7 +61,7 @@ public final class OutputFilters implements WatchedFilters {
     }
 
     private static Optional<String> ofIpsec() {
-        return hasPolicies() ? Optional.of("IPsec has a policy") : Optional.empty();
+        return hasPolicies() ? Optional.of("an IPsec policy is installed") : Optional.empty();
     }
 
     private static boolean hasPolicies() {

@@ -107,7 +107,7 @@ public record WantedTable(
                                 + chain
                                 + " of table "
                                 + name
-                                + " is left, as these rules refer to it: "
+                                + " was not deleted, because these rules refer to it: "
                                 + String.join("; ", saved.referring(chain)))
                 .toList();
     }

@@ -22,7 +22,7 @@ final class ConnectionFindings {
     /** The time of the next attempt would change the message at every attempt. */
     private static final Pattern RETRY_TIME = Pattern.compile(", retry: \\d.*");
 
-    private static final String BOTH_WAYS = "through between the hosts, both ways";
+    private static final String BOTH_WAYS = "between the hosts in both directions";
 
     private final MeshStatus mesh;
     private final boolean isUplinkLossy;
@@ -66,13 +66,11 @@ final class ConnectionFindings {
     private static Finding refused(MeshStatus.Trouble trouble) {
         String remedy = "";
         if (trouble.outbound() && isName(trouble.address())) {
-            remedy =
-                    "have this host's nameserver or /etc/hosts know it, or weave forget "
-                            + trouble.peer();
+            remedy = "add the name to DNS or /etc/hosts, or run weave forget " + trouble.peer();
         } else if (trouble.text().startsWith(MeshStatus.PASSWORD_QUESTION)) {
             remedy = "give both hosts the same password, or weave forget the peer";
         }
-        String message = trouble.address() + " is failed: " + trouble.text();
+        String message = trouble.address() + " failed: " + trouble.text();
         return Finding.warn(Reasons.PEER_NOT_CONNECTED, trouble.peer(), message, remedy);
     }
 
@@ -117,13 +115,13 @@ final class ConnectionFindings {
                     Finding.warn(
                             Reasons.CONNECTION_LOSSY,
                             address,
-                            address + " is " + connection.state().text() + " and misses datagrams",
+                            address + " is " + connection.state().text() + " and loses datagrams",
                             "fix this host's uplink loss first"));
         }
         return switch (fault.kind()) {
             case NONE -> Optional.empty();
-            case BLOCKED_INBOUND -> blocked(connection, "in on this host");
-            case BLOCKED_OUTBOUND -> blocked(connection, "in on that host");
+            case BLOCKED_INBOUND -> blocked(connection, "inbound on this host");
+            case BLOCKED_OUTBOUND -> blocked(connection, "inbound on that host");
             case BLOCKED_BOTH_WAYS -> blocked(connection, BOTH_WAYS);
             case PREFERRED_OVERLAY_SILENT -> silent(connection);
             case MTU_TOO_SMALL ->
@@ -131,15 +129,15 @@ final class ConnectionFindings {
                             Reasons.PATH_MTU_TOO_SMALL,
                             connection,
                             fault.advisedMtu() > 0
-                                    ? "weaved --mtu=" + fault.advisedMtu() + " on every host"
-                                    : "raise the path's MTU, or lower --mtu on every host");
+                                    ? "set weaved --mtu=" + fault.advisedMtu() + " on every host"
+                                    : "raise the path MTU, or lower --mtu on every host");
         };
     }
 
     private Optional<Finding> blocked(MeshStatus.Connection connection, String where) {
         int port = meshPort(connection);
         String remedy =
-                "let UDP " + port + " and " + (port + VxlanLayout.PORT_OFFSET) + " " + where;
+                "allow UDP " + port + " and " + (port + VxlanLayout.PORT_OFFSET) + " " + where;
         return finding(Reasons.UDP_BLOCKED, connection, remedy);
     }
 
@@ -148,7 +146,7 @@ final class ConnectionFindings {
                 connection.attributes().containsKey("encrypted")
                         ? "ESP (IP protocol 50)"
                         : "UDP " + (meshPort(connection) + VxlanLayout.PORT_OFFSET);
-        String remedy = "for the fast datapath let " + protocol + " " + BOTH_WAYS;
+        String remedy = "for the fast datapath, allow " + protocol + " " + BOTH_WAYS;
         return finding(Reasons.FAST_DATAPATH_BLOCKED, connection, remedy);
     }
 
@@ -156,7 +154,7 @@ final class ConnectionFindings {
             String reason, MeshStatus.Connection connection, String remedy) {
         String state =
                 connection.state() == MeshStatus.State.PENDING
-                        ? "is pending: TCP passes, no datagram has yet"
+                        ? "is pending: TCP is connected, but no UDP has arrived yet"
                         : StatusPage.details(ReportBuilder.connection(connection)).strip();
         String address = connection.address();
         return Optional.of(Finding.warn(reason, address, address + " " + state, remedy));

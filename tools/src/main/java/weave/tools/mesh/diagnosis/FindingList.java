@@ -100,8 +100,10 @@ public final class FindingList {
                         name,
                         (host.nickName().isBlank() ? name : host.nickName()) + " is not reachable",
                         host.ownsAddresses()
-                                ? remedy + "; if the host is gone for good: weave rmpeer " + name
-                                : remedy + ", unless the host is gone for good");
+                                ? remedy
+                                        + "; if the host was removed permanently: weave rmpeer "
+                                        + name
+                                : remedy + ", unless the host was removed permanently");
         return FindingReport.of(FindingReport.HOST, finding, name, targets);
     }
 }

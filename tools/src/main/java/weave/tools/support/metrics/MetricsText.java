@@ -46,7 +46,7 @@ public final class MetricsText {
         try {
             group.collect(samples);
         } catch (RuntimeException bug) {
-            LOG.log(Level.WARNING, "no metrics of " + group.title(), bug);
+            LOG.log(Level.WARNING, "cannot collect the metrics of " + group.title(), bug);
         }
     }
 }

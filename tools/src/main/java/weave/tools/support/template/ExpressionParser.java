@@ -69,7 +69,7 @@ final class ExpressionParser {
 
     private Expression pipeline() throws TemplateException {
         if (++depth > DEPTH_MAX) {
-            throw new TemplateException("too many parentheses in each other");
+            throw new TemplateException("parentheses are nested too deeply");
         }
         Expression value = command(null);
         while (take(Kind.SIGN, "|")) {

@@ -96,7 +96,7 @@ final class Functions {
 
     private static String printf(List<Object> arguments) throws TemplateException {
         if (!(first("printf", arguments) instanceof String format)) {
-            throw new TemplateException("printf wants a format first");
+            throw new TemplateException("printf needs a format as its first argument");
         }
         return Printf.format(format, arguments.subList(1, arguments.size()));
     }

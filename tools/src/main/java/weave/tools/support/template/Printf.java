@@ -46,7 +46,7 @@ final class Printf {
                 default -> throw new TemplateException("printf: unknown verb " + verb.group());
             };
         } catch (IllegalFormatException e) {
-            throw new TemplateException("printf: " + verb.group() + " is not understood");
+            throw new TemplateException("printf: " + verb.group() + " is not supported");
         }
     }
 
@@ -62,6 +62,6 @@ final class Printf {
         if (value instanceof Number number) {
             return Values.decimal(number);
         }
-        throw new TemplateException("printf: " + Values.text(value) + " is no number");
+        throw new TemplateException("printf: " + Values.text(value) + " is not a number");
     }
 }

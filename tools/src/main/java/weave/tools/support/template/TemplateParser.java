@@ -183,7 +183,7 @@ final class TemplateParser {
     /** Both branches, up to and with the {@code end}. */
     private Body body() throws TemplateException {
         if (++nesting > NESTING_MAX) {
-            throw new TemplateException("too many blocks in each other");
+            throw new TemplateException("blocks are nested too deeply");
         }
         List<Node> then = block();
         ExpressionParser stop = stop();

@@ -146,9 +146,12 @@ class ChecksTest {
         CheckLine silent = NetworkChecks.peer("127.0.0.1:" + free);
         assertEquals(Level.FAIL, silent.level());
         assertTrue(silent.line().contains("does not answer"), silent.line());
-        assertTrue(NetworkChecks.peer("127.0.0.1:x").line().contains("is no host[:port]"));
-        assertTrue(NetworkChecks.peer("127.0.0.1:99999").line().contains("is no host[:port]"));
-        assertTrue(NetworkChecks.peer("nobody.invalid").line().contains("has no address"));
+        assertTrue(NetworkChecks.peer("127.0.0.1:x").line().contains("is not a valid host[:port]"));
+        assertTrue(
+                NetworkChecks.peer("127.0.0.1:99999")
+                        .line()
+                        .contains("is not a valid host[:port]"));
+        assertTrue(NetworkChecks.peer("nobody.invalid").line().contains("does not resolve"));
     }
 
     @Test
@@ -226,8 +229,8 @@ class ChecksTest {
                             Level.OK),
                     checks.lines().stream().map(CheckLine::level).toList());
             List<String> lines = checks.lines().stream().map(CheckLine::line).toList();
-            assertTrue(lines.get(2).contains("let UDP 6783 and 6784 through"), lines.get(2));
-            assertTrue(lines.get(5).endsWith("is failed: retry: never"), lines.get(5));
+            assertTrue(lines.get(2).contains("allow UDP 6783 and 6784 between"), lines.get(2));
+            assertTrue(lines.get(5).endsWith(" failed: retry: never"), lines.get(5));
             assertTrue(
                     lines.get(6).endsWith("7000 is connecting: is weaved running there?"),
                     lines.get(6));

@@ -49,7 +49,7 @@ class JsonReaderFuzzTest {
             try {
                 JsonReader.values(text);
             } catch (IOException refusal) {
-                assertTrue(refusal.getMessage().matches("the answer is no JSON.*"), text);
+                assertTrue(refusal.getMessage().matches("invalid JSON in the response.*"), text);
             }
         }
     }

@@ -105,7 +105,7 @@ class TopTest {
         }
         assertTrue(out.toString().contains(" Tbit/s "), out.toString());
         assertTrue(out.toString().contains("\n" + ONE + "(one)"), out.toString());
-        assertFalse(out.toString().contains("without what the kernel carries"));
+        assertFalse(out.toString().contains("kernel traffic is not included"));
     }
 
     @Test

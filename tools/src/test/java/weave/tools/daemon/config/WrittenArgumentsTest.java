@@ -55,12 +55,14 @@ class WrittenArgumentsTest {
     @Test
     void shouldNameTheFileWhenItCannotBeRead() throws IOException {
         Path none = folder.resolve("none");
-        assertEquals("@" + none + ": no such file of flags, or not readable", refusal("@" + none));
+        assertEquals(
+                "@" + none + ": the flags file does not exist or is not readable",
+                refusal("@" + none));
         Path open = Files.writeString(folder.resolve("open"), "host2\n--nickname='a\n");
         assertEquals("@" + open + ": line 2: a quote is not closed", refusal("@" + open));
         Path self = folder.resolve("self");
         Files.writeString(self, "@" + self);
-        assertEquals("@" + self + ": names itself", refusal("@" + self));
+        assertEquals("@" + self + ": the file includes itself", refusal("@" + self));
     }
 
     @ParameterizedTest

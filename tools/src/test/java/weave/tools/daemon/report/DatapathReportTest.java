@@ -56,8 +56,8 @@ class DatapathReportTest {
     @Test
     void shouldNameWhoFillsTheTable() {
         assertEquals(
-                "60000 at 02:5e:00:53:00:01(host2), which loses its oldest ones; no other peer"
-                        + " does",
+                "60000 at 02:5e:00:53:00:01(host2), whose oldest entries are evicted; other peers"
+                        + " are not affected",
                 ((Map<?, ?>) sleeve(60_000)).get("MAC addresses"));
         assertFalse(((Map<?, ?>) sleeve(Limits.MACS_MAX / 2)).containsKey("MAC addresses"));
     }

@@ -48,16 +48,16 @@ class HostUplinkTest {
                             HostUplink.open(device, settings, null, PORT, false, tuning)) {
                 uplink.follow(null, this::secondTime, HostUplinkTest::device, loop);
                 loop.runSeconds(LOOK_SECONDS);
-                assertFalse(log.text().contains("sockets carry"), log.text());
+                assertFalse(log.text().contains("falling back to UDP sockets"), log.text());
                 host.ip("link del eth0");
                 makeLink();
                 loop.runSeconds(LOOK_SECONDS);
                 assertEquals(1, timesTried);
-                String refused = "a thread does not stop: the kernel's sockets carry";
+                String refused = "a thread does not stop: falling back to UDP sockets";
                 assertTrue(log.text().contains(refused), log.text());
                 loop.runSeconds(RETRY_SECONDS);
                 assertEquals(2, timesTried);
-                assertTrue(log.text().contains("eth0 is opened again"), log.text());
+                assertTrue(log.text().contains("eth0 was reopened"), log.text());
             }
             return null;
         });

@@ -55,7 +55,7 @@ class CommandsTest {
                                 assertThrows(
                                         FirewallException.class,
                                         () -> Commands.run(command, input, TIMEOUT)));
-        assertEquals(command.getFirst() + " did not end within 1 s", late.getMessage());
+        assertEquals(command.getFirst() + " timed out after 1 s", late.getMessage());
         Await.until("it has ended", SOON, () -> hanging().findAny().isEmpty());
     }
 

@@ -85,10 +85,10 @@ class FindingListTest {
             delimiter = '|',
             textBlock =
                     """
-                    BLOCKED_INBOUND | 0 | UdpBlocked | let UDP 7000 and 7001 in on this host
-                    BLOCKED_OUTBOUND | 0 | UdpBlocked | let UDP 7000 and 7001 in on that host
-                    BLOCKED_BOTH_WAYS | 0 | UdpBlocked | let UDP 7000 and 7001 through between
-                    PREFERRED_OVERLAY_SILENT | 0 | FastDatapathBlocked | let UDP 7001 through
+                    BLOCKED_INBOUND | 0 | UdpBlocked | allow UDP 7000 and 7001 inbound on this host
+                    BLOCKED_OUTBOUND | 0 | UdpBlocked | allow UDP 7000 and 7001 inbound on that host
+                    BLOCKED_BOTH_WAYS | 0 | UdpBlocked | allow UDP 7000 and 7001 between
+                    PREFERRED_OVERLAY_SILENT | 0 | FastDatapathBlocked | allow UDP 7001 between
                     MTU_TOO_SMALL | 1316 | PathMtuTooSmall | weaved --mtu=1316 on every host
                     MTU_TOO_SMALL | 0 | PathMtuTooSmall | lower --mtu on every host
                     """)
@@ -160,7 +160,7 @@ class FindingListTest {
         assertEquals(List.of(AT_TWO), list().getFirst().connections());
         absent.clear();
         assertEquals(List.of("ConnectionFailed"), reasons());
-        assertEquals(AT_TWO + " is failed: refused", list().getFirst().message());
+        assertEquals(AT_TWO + " failed: refused", list().getFirst().message());
     }
 
     @ParameterizedTest
