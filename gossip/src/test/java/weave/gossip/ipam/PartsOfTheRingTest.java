@@ -64,7 +64,7 @@ class PartsOfTheRingTest {
         Cidr upperHalf = Cidr.parse("10.32.0.128/25");
         CompletableFuture<Cidr> answer = ipam.allocator.allocate("c1", upperHalf, true);
         assertEquals("waiting", outcome(answer));
-        assertEquals("space from 00:00:00:00:00:02()", reason());
+        assertEquals("address space from 00:00:00:00:00:02()", reason());
         assertEquals(List.of(SPACE_REQUEST), kinds());
         ipam.reachable.remove(OTHER);
         ipam.allocator.tick();

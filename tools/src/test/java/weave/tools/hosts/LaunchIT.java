@@ -133,8 +133,8 @@ class LaunchIT {
         assertEquals(0, result.exit(), result.stderr());
         assertEquals(
                 """
-                weave: no effect, as counters and logs replace it: --pkt-debug
                 weave: no effect, as --socket-buffers replaces it: --bufsz
+                weave: no effect, as counters and logs replace it: --pkt-debug
                 """,
                 result.stderr());
     }

@@ -262,9 +262,9 @@ class NodeConfigTest {
                         "host2");
         assertEquals(
                 List.of(
-                        "no effect, as the daemon runs directly on the host: --host-root",
+                        "no effect, as --kubernetes is not set: --expect-npc",
                         "no effect, as --socket-buffers replaces it: --bufsz",
-                        "no effect, as --kubernetes is not set: --expect-npc"),
+                        "no effect, as the daemon runs directly on the host: --host-root"),
                 flags.ignored());
         assertEquals(List.of("host2"), flags.config(BARE).node().peers());
     }

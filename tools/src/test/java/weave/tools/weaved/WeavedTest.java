@@ -69,10 +69,16 @@ class WeavedTest {
     @Test
     void shouldHaveEveryFlagInTheManualWhenHelpDescribesIt() throws Exception {
         assertEquals(0, run("--help"));
-        String described = text(out).split("accepted for compatibility", 2)[0];
+        List<String> described =
+                text(out)
+                        .lines()
+                        .filter(line -> line.matches(" {2,6}-.*"))
+                        .map(line -> flagsIn(line.strip().split("[=\\[]")[0]))
+                        .flatMap(List::stream)
+                        .toList();
+        assertTrue(described.contains("--no-dns"), described.toString());
         List<String> manual = flagsIn(Files.readString(Path.of("../docs/operating/weaved.md")));
-        assertEquals(
-                List.of(), flagsIn(described).stream().filter(f -> !manual.contains(f)).toList());
+        assertEquals(List.of(), described.stream().filter(f -> !manual.contains(f)).toList());
     }
 
     /** Without those that a line break has split at a hyphen. */

@@ -100,7 +100,7 @@ final class DaemonChecks {
                     CheckLine.warn(
                             subject,
                             address
-                                    + " is "
+                                    + " "
                                     + connection.state()
                                     + (details.isEmpty() ? "" : ": " + details),
                             "");

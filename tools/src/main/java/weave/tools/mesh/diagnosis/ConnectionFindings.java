@@ -88,7 +88,7 @@ final class ConnectionFindings {
         return Finding.warn(
                 Reasons.CONNECTION_FAILED,
                 address,
-                address + " is " + target.state().text() + ": " + error,
+                address + " " + target.state().text() + ": " + error,
                 "is weaved running there?"
                         + given(address)
                                 .map(one -> " weave forget " + one + " if it is gone")

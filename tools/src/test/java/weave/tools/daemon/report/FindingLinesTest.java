@@ -27,7 +27,7 @@ class FindingLinesTest {
                         warn("dns", "ServiceTrouble", "dns", "port 53 is taken"),
                         warn("kubernetes", "PodRangeDiffers", "range", "ranges differ"),
                         warn("host", "HostUnreachable", "two", "two is not reachable"),
-                        warn("connection", "PeerNotConnected", "hots1", "hots1:6783 is failed"));
+                        warn("connection", "PeerNotConnected", "hots1", "hots1:6783 failed"));
 
         String page = StatusPage.overview(released.withFindings(findings));
 

@@ -136,7 +136,7 @@ class FindingListTest {
         target(AT_TWO, State.RETRYING, "any");
         troubles.add(new MeshStatus.Trouble("two", AT_TWO, true, MeshStatus.PASSWORD_QUESTION));
         assertEquals(List.of("PeerNotConnected", "PeerNotConnected"), reasons());
-        assertTrue(list().getFirst().remedy().endsWith("or weave forget hots1"));
+        assertTrue(list().getFirst().remedy().endsWith("or run weave forget hots1"));
         assertTrue(list().getLast().remedy().contains("the same password"));
     }
 

@@ -247,7 +247,7 @@ class PageStateTest {
         mesh.targets.add(failed("127.0.0.1:6783"));
         Map<String, Object> now = tellSoon();
         assertEquals(
-                List.of("127.0.0.1:6783 is failed: refused", "port 53 is taken"),
+                List.of("127.0.0.1:6783 failed: refused", "port 53 is taken"),
                 texts(now, "finding/"));
         assertEquals("ServiceTrouble", finding(now, "service/dns").reason());
         assertEquals(
@@ -275,7 +275,7 @@ class PageStateTest {
         assertEquals(List.of("host3 is not reachable"), texts(tellSoon(), "finding/"));
         // Who asks for somebody who has left for good is told so.
         mesh.inherit(3);
-        assertEquals(List.of("10.0.0.4:6783 is failed: refused"), texts(tellSoon(), "finding/"));
+        assertEquals(List.of("10.0.0.4:6783 failed: refused"), texts(tellSoon(), "finding/"));
     }
 
     @Test
