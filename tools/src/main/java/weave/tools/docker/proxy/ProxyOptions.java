@@ -17,7 +17,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             paramLabel = "true|false",
             description =
                     "Enable the Docker API proxy, which attaches containers before their entrypoint"
-                            + " runs; see weave env.")
+                        + " runs; see weave env.")
     boolean isOn;
 
     @Option(
@@ -25,7 +25,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             paramLabel = "<address>",
             description =
                     "Listen address of the Docker API proxy: unix://<path> or tcp://<host>:<port>;"
-                            + " may be repeated. [unix:///var/run/weave/weave.sock]")
+                        + " may be repeated. [unix:///var/run/weave/weave.sock]")
     List<String> addresses = new ArrayList<>();
 
     @Option(
@@ -35,7 +35,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             paramLabel = "true|false",
             description =
                     "Proxy: do not allocate IP addresses by default; attach only containers that"
-                            + " have WEAVE_CIDR.")
+                        + " have WEAVE_CIDR.")
     boolean noDefaultAddress;
 
     @Option(
@@ -59,7 +59,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: show the overlay network's addresses in docker inspect.")
+            description = "Proxy: show the overlay IP and MAC address in docker inspect.")
     boolean rewriteInspect;
 
     @Option(
@@ -80,14 +80,16 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             names = "--hostname-match",
             paramLabel = "<pattern>",
             description =
-                    "Proxy: regular expression matched against the container name to derive its"
-                            + " hostname. [(.*)]")
+                    "Proxy: Go regular expression matched against the container name to derive its"
+                        + " hostname; may have (?P<name>...) groups. [(.*)]")
     String hostnameMatch;
 
     @Option(
             names = "--hostname-replacement",
             paramLabel = "<text>",
-            description = "Proxy: replacement for --hostname-match that yields the hostname. [$1]")
+            description =
+                    "Proxy: replacement for --hostname-match that yields the hostname; $1, $name or"
+                        + " $${name} inserts a group. [$1]")
     String hostnameReplacement;
 
     @Option(
@@ -105,7 +107,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             paramLabel = "true|false",
             description =
                     "Proxy: require TLS and a client certificate signed by --tlscacert (mutual"
-                            + " TLS).")
+                        + " TLS).")
     boolean tlsVerify;
 
     @Option(
@@ -133,7 +135,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             paramLabel = "true|false",
             description =
                     "Proxy: serve TCP clients without TLS, whatever dockerd requires. Any client"
-                            + " then has root on this host.")
+                        + " then has root on this host.")
     boolean noDetectTls;
 
     @Override
