@@ -150,7 +150,7 @@ public final class ClusterPolicies implements PolicySource {
     /** Looks the pod up by name: the API server learns its addresses only after it has started. */
     @Override
     public Optional<Workload> identify(Tenant tenant) {
-        Matcher pod = POD.matcher(tenant.who());
+        Matcher pod = POD.matcher(tenant.name());
         if (!pod.matches()) {
             return Optional.empty();
         }

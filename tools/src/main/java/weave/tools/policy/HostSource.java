@@ -7,29 +7,32 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.core.policy.Workload;
-import weave.tools.docker.DockerClient;
 import weave.tools.workload.Identity;
 import weave.tools.workload.RuntimeContainer;
+import weave.tools.workload.WorkloadRegistry;
 
-/** Knows the containers of this host: by what Docker tells of them, else by their names alone. */
-public final class HostSource implements PolicySource {
-    /** Whatever a runtime puts around a container's id. */
+/**
+ * Identifies local containers from the workload registry: with the name and labels that their
+ * runtime reports, or else by name alone.
+ */
+final class HostSource implements PolicySource {
+    /** A container ID with an optional prefix and suffix, as in {@code cni:<id>:eth0}. */
     private static final Pattern ID = Pattern.compile("(?:[^:]*:)?([^:]+)(?::.*)?");
 
-    private final Optional<DockerClient> docker;
-    private final boolean isClusterServed;
+    private final WorkloadRegistry registry;
+    private final boolean hasClusterSource;
 
     /**
-     * @param isClusterServed whether somebody else knows pods; then those are not known here
+     * @param hasClusterSource whether the API server identifies pods; this source then does not
      */
-    public HostSource(Optional<DockerClient> docker, boolean isClusterServed) {
-        this.docker = docker;
-        this.isClusterServed = isClusterServed;
+    HostSource(WorkloadRegistry registry, boolean hasClusterSource) {
+        this.registry = registry;
+        this.hasClusterSource = hasClusterSource;
     }
 
     @Override
     public void begin(Runnable changed) {
-        // Containers are told of one by one.
+        // Local changes reach PolicyControl directly, so that an attach request can wait for them.
     }
 
     @Override
@@ -39,54 +42,36 @@ public final class HostSource implements PolicySource {
 
     @Override
     public Optional<Workload> identify(Tenant tenant) {
-        int slash = tenant.who().indexOf('/');
-        if (slash > 0) {
-            return isClusterServed
-                    ? Optional.empty()
-                    : Optional.of(
-                            plain(
-                                    tenant,
-                                    tenant.who().substring(0, slash),
-                                    tenant.who().substring(slash + 1)));
+        if (tenant.isPod()) {
+            String name = tenant.name().substring(tenant.name().indexOf('/') + 1);
+            return hasClusterSource ? Optional.empty() : workload(tenant, name, Map.of());
         }
+        Optional<RuntimeContainer> container;
         try {
-            Optional<RuntimeContainer> container = ofDocker(tenant);
-            if (container.isPresent()) {
-                return Optional.of(
-                        new Workload(
-                                PolicyControl.DEFAULT_NAMESPACE,
-                                container.get().name(),
-                                container.get().labels(),
-                                tenant.addresses(),
-                                List.of()));
-            }
-        } catch (IOException unanswered) {
-            // It is asked again, and nobody is let in meanwhile.
+            container = registry.container(tenant.ident());
+        } catch (IOException _) {
+            // Fail closed: an unidentified container is isolated, and identification is retried.
             return Optional.empty();
         }
-        return Optional.of(
-                plain(
-                        tenant,
-                        PolicyControl.DEFAULT_NAMESPACE,
-                        tenant.who().isEmpty() ? shown(tenant.ident()) : tenant.who()));
+        if (container.isPresent()) {
+            return workload(tenant, container.get().name(), container.get().labels());
+        }
+        return workload(tenant, nameOr(tenant.name(), tenant.ident()), Map.of());
     }
 
-    private Optional<RuntimeContainer> ofDocker(Tenant tenant) throws IOException {
-        boolean isAsked =
-                tenant.docker().isEmpty()
-                        && docker.isPresent()
-                        && Identity.isContainerId(tenant.ident());
-        return isAsked ? docker.get().container(tenant.ident()) : tenant.docker();
-    }
-
-    /** What people call somebody who has nothing but an ident. */
-    static String shown(String ident) {
+    /** The name that policies match: without a name, the short container ID. */
+    static String nameOr(String name, String ident) {
+        if (!name.isEmpty()) {
+            return name;
+        }
         Matcher parts = ID.matcher(ident);
         return Identity.shown(parts.matches() ? parts.group(1) : ident);
     }
 
-    private static Workload plain(Tenant tenant, String namespace, String name) {
-        return new Workload(namespace, name, Map.of(), tenant.addresses(), List.of());
+    private static Optional<Workload> workload(
+            Tenant tenant, String name, Map<String, String> labels) {
+        return Optional.of(
+                new Workload(tenant.namespace(), name, labels, tenant.addresses(), List.of()));
     }
 
     @Override
@@ -95,7 +80,5 @@ public final class HostSource implements PolicySource {
     }
 
     @Override
-    public void close() {
-        // Nothing is open.
-    }
+    public void close() {}
 }

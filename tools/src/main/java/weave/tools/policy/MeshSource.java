@@ -1,96 +1,106 @@
 package weave.tools.policy;
 
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload;
-import weave.gossip.containers.ContainerDirectory;
-import weave.gossip.containers.Entry;
 import weave.gossip.mesh.ControlLoop;
+import weave.tools.workload.WorkloadListener;
+import weave.tools.workload.WorkloadRegistry;
 
 /**
- * Knows the containers of all hosts, as their daemons tell the mesh. While a daemon starts anew,
- * nobody tells of its containers: so they are believed in for a while after they were last heard
- * of, as long as nobody else has their addresses.
+ * Supplies the workloads of other hosts from the registry. They vanish from it while their daemon
+ * restarts, so each is retained for a grace period, unless another workload takes its address.
  */
-public final class MeshSource implements PolicySource {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+final class MeshSource implements PolicySource {
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    private final ContainerDirectory directory;
+    private final WorkloadRegistry registry;
     private final ControlLoop loop;
+    private final Optional<PolicySource> cluster;
 
-    /** Who is not told of any more, by the time until which they are believed in. */
-    private final Map<Workload, Long> missed = new HashMap<>();
+    /** The end of each vanished workload's grace period. */
+    private final Map<Workload, Long> vanished = new HashMap<>();
 
-    private Set<Workload> told = Set.of();
-    private volatile Snapshot now = Snapshot.EMPTY;
+    private Set<Workload> announced = Set.of();
+    private volatile List<Workload> workloads = List.of();
 
     /**
-     * @param loop on which the directory is used
+     * @param cluster the source of pods, if there is one. Gossip has pods without their labels, so
+     *     this source then omits them
      */
-    public MeshSource(ContainerDirectory directory, ControlLoop loop) {
-        this.directory = directory;
+    MeshSource(WorkloadRegistry registry, ControlLoop loop, Optional<PolicySource> cluster) {
+        this.registry = registry;
         this.loop = loop;
+        this.cluster = cluster;
     }
 
     @Override
     public void begin(Runnable changed) {
-        loop.execute(() -> {
-            directory.onChange(() -> take(changed));
-            take(changed);
-        });
+        registry.addListener(
+                new WorkloadListener() {
+                    @Override
+                    public void remoteChanged() {
+                        update(changed);
+                    }
+                });
+        loop.execute(() -> update(changed));
     }
 
-    private void take(Runnable changed) {
-        Set<Workload> all = new HashSet<>();
-        Set<AddressPrefix> addresses = new HashSet<>();
-        for (Entry entry : directory.all()) {
-            Workload workload = workload(entry);
-            all.add(workload);
-            addresses.addAll(workload.addresses());
-        }
-        long time = loop.nanoTime();
-        boolean isMissed = false;
-        for (Workload before : told) {
-            if (!all.contains(before)) {
-                missed.put(before, time + PATIENCE_NANOS);
-                isMissed = true;
-            }
-        }
-        told = all;
-        missed.entrySet()
+    private void update(Runnable changed) {
+        Set<Workload> current =
+                registry.snapshot().gossiped().stream()
+                        .filter(one -> cluster.isEmpty() || !one.isPod())
+                        .map(MeshSource::workload)
+                        .collect(Collectors.toSet());
+        long now = loop.nanoTime();
+        List<Workload> gone = announced.stream().filter(one -> !current.contains(one)).toList();
+        gone.forEach(one -> vanished.put(one, now + GRACE_NANOS));
+        announced = current;
+        Set<AddressPrefix> taken = addresses(current.stream());
+        vanished.entrySet()
                 .removeIf(one ->
-                        one.getValue() - time <= 0
-                                || one.getKey().addresses().stream().anyMatch(addresses::contains));
-        if (isMissed && !missed.isEmpty()) {
-            loop.schedule(PATIENCE_NANOS, () -> take(changed));
+                        one.getValue() - now <= 0
+                                || !Collections.disjoint(taken, one.getKey().addresses()));
+        if (!gone.isEmpty() && !vanished.isEmpty()) {
+            loop.schedule(GRACE_NANOS, () -> update(changed));
         }
-        List<Workload> known = new ArrayList<>(all);
-        known.addAll(missed.keySet());
-        now = new Snapshot(List.of(), Map.of(), known);
+        workloads = Stream.concat(current.stream(), vanished.keySet().stream()).toList();
         changed.run();
     }
 
-    private static Workload workload(Entry entry) {
+    private static Set<AddressPrefix> addresses(Stream<Workload> holders) {
+        return holders.flatMap(one -> one.addresses().stream()).collect(Collectors.toSet());
+    }
+
+    private static Workload workload(weave.tools.workload.Workload remote) {
         return new Workload(
-                entry.namespace().isEmpty() ? PolicyControl.DEFAULT_NAMESPACE : entry.namespace(),
-                entry.name().isEmpty() ? HostSource.shown(entry.ident()) : entry.name(),
-                entry.labels(),
-                entry.addresses().stream()
-                        .flatMap(address -> AddressPrefix.parse(address).stream())
-                        .toList(),
+                remote.isPod() ? remote.namespace() : PolicyControl.DEFAULT_NAMESPACE,
+                HostSource.nameOr(remote.name(), remote.id()),
+                remote.labels(),
+                Tenant.prefixes(remote.addresses()),
                 List.of());
     }
 
     @Override
     public Snapshot snapshot() {
-        return now;
+        List<Workload> known = workloads;
+        if (cluster.isPresent() && !known.isEmpty()) {
+            // A pod that Weave Net attached is announced as a plain container.
+            Set<AddressPrefix> ofPods = addresses(cluster.get().snapshot().workloads().stream());
+            known =
+                    known.stream()
+                            .filter(one -> Collections.disjoint(ofPods, one.addresses()))
+                            .toList();
+        }
+        return new Snapshot(List.of(), Map.of(), known);
     }
 
     @Override
@@ -99,7 +109,5 @@ public final class MeshSource implements PolicySource {
     }
 
     @Override
-    public void close() {
-        // The directory ends with the mesh.
-    }
+    public void close() {}
 }

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
 import weave.core.policy.NamespacePolicy;
@@ -33,7 +35,7 @@ import weave.tools.daemon.findings.Finding;
  *
  * <pre>
  *   sources ── changed ──▶ ┐
- *   attached, removed ───▶ ┴─ compile ─▶ tables ─▶ kernel ─▶ waiting requests return
+ *   registry ── refresh ─▶ ┴─ compile ─▶ tables ─▶ kernel ─▶ waiting requests return
  * </pre>
  */
 public final class PolicyControl implements AutoCloseable {
@@ -49,9 +51,16 @@ public final class PolicyControl implements AutoCloseable {
     /** The longest an attach request waits; its port stays blocked until policies are applied. */
     private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
     private final PolicyEnforcer enforcer;
     private final List<PolicySource> sources;
+    private final Supplier<List<Tenant>> local;
     private final Map<Integer, PortOccupant> occupants = new ConcurrentHashMap<>();
+
+    /** New ports that may lack the policy programs, because another program attached them. */
+    private final Set<Integer> newPorts = ConcurrentHashMap.newKeySet();
+
     private final Thread thread =
             Thread.ofPlatform().daemon().name("weaved-policy").unstarted(this::run);
 
@@ -60,6 +69,7 @@ public final class PolicyControl implements AutoCloseable {
 
     private long appliedChanges;
     private boolean isClosed;
+    private volatile boolean hasBegun;
 
     /** Whether a thread is identifying unknown containers. */
     private final AtomicBoolean isIdentifying = new AtomicBoolean();
@@ -77,87 +87,80 @@ public final class PolicyControl implements AutoCloseable {
 
     /**
      * @param sources queried in this order to identify a container
+     * @param local the registry's current local workloads
      */
-    public PolicyControl(PolicyEnforcer enforcer, List<PolicySource> sources) {
+    PolicyControl(
+            PolicyEnforcer enforcer, List<PolicySource> sources, Supplier<List<Tenant>> local) {
         this.enforcer = enforcer;
         this.sources = List.copyOf(sources);
+        this.local = local;
     }
 
     /**
      * Applies the initial policies and starts following the sources.
      *
-     * @param present the containers that already have a port
-     * @throws LinuxException if a kernel operation fails
+     * @param onChange called with each source that has changed; must not block
+     * @throws LinuxException if a kernel operation fails; the call may then be repeated
      */
-    public void begin(Collection<Tenant> present) {
-        present.forEach(
-                one -> occupants.put(one.port(), PortOccupant.discovered(one, identify(one))));
+    void begin(Consumer<PolicySource> onChange) {
+        hasBegun = true;
+        local.get().forEach(one -> load(one.port()));
+        newPorts.clear();
         apply();
-        sources.forEach(source -> source.begin(this::sourceChanged));
+        sources.forEach(source ->
+                source.begin(() -> {
+                    onChange.accept(source);
+                    sourceChanged();
+                }));
         thread.start();
+    }
+
+    /** Rereads ports from the registry. Returns when policies are enforced on those that remain. */
+    void refresh(Set<Integer> ports) throws InterruptedException {
+        if (!hasBegun) {
+            return;
+        }
+        ports.forEach(this::load);
+        long change = changed();
+        if (thread.isAlive() && ports.stream().anyMatch(occupants::containsKey)) {
+            awaitApplied(change);
+        }
+    }
+
+    /** Identifying can take seconds, so it is repeated if the registry has changed meanwhile. */
+    private void load(int port) {
+        while (true) {
+            List<Tenant> sharers = tenantsAt(port);
+            Optional<PortOccupant> before = Optional.ofNullable(occupants.get(port));
+            Optional<PortOccupant> after =
+                    sharers.isEmpty() ? Optional.empty() : Optional.of(occupant(sharers, before));
+            synchronized (this) {
+                if (sharers.equals(tenantsAt(port))) {
+                    after.ifPresentOrElse(
+                            one -> occupants.put(port, one), () -> occupants.remove(port));
+                    if (before.isEmpty() && after.isPresent()) {
+                        newPorts.add(port);
+                    }
+                    return;
+                }
+            }
+        }
+    }
+
+    private List<Tenant> tenantsAt(int port) {
+        return local.get().stream().filter(one -> one.port() == port).toList();
+    }
+
+    /** A failed lookup does not isolate a workload that was already identified. */
+    private PortOccupant occupant(List<Tenant> sharers, Optional<PortOccupant> before) {
+        Tenant tenant = PortOccupant.select(sharers, before.map(PortOccupant::tenant));
+        Optional<Workload> earlier =
+                before.filter(one -> one.is(tenant)).flatMap(PortOccupant::workload);
+        return new PortOccupant(tenant, identify(tenant).or(() -> earlier));
     }
 
     private Optional<Workload> identify(Tenant tenant) {
         return sources.stream().flatMap(one -> one.identify(tenant).stream()).findFirst();
-    }
-
-    /** Adds a container's port and addresses. Returns when policies are enforced on the port. */
-    public void attached(Tenant arrival) throws InterruptedException {
-        PortOccupant present = occupants.get(arrival.port());
-        // A pod remains a pod when an operator attaches another address to it.
-        Tenant tenant = present == null ? arrival : arrival.orCalled(present.tenant().who());
-        Optional<Workload> known = identify(tenant);
-        occupants.compute(
-                tenant.port(),
-                (_, before) -> {
-                    if (before == null) {
-                        return new PortOccupant(tenant, known, true, List.of());
-                    }
-                    boolean isOther =
-                            before.isReported() && !before.tenant().ident().equals(tenant.ident());
-                    return isOther
-                            ? before.sharedWith(tenant)
-                            : new PortOccupant(
-                                    tenant.with(before.tenant().addresses()),
-                                    known,
-                                    true,
-                                    before.sharerIdents());
-                });
-        awaitApplied(changed());
-    }
-
-    /** Removes addresses from a container, which may keep others. */
-    public void addressesRemoved(String ident, Collection<AddressPrefix> addresses) {
-        occupants.replaceAll(
-                (_, one) -> one.has(ident) ? one.with(one.tenant().without(addresses)) : one);
-        changed();
-    }
-
-    /** Adds a container that another program attached, and installs policy programs on its port. */
-    public void discovered(Tenant tenant) {
-        // An attach reported during the identification has better data and takes precedence.
-        if (!occupants.containsKey(tenant.port())
-                && occupants.putIfAbsent(
-                                tenant.port(), PortOccupant.discovered(tenant, identify(tenant)))
-                        == null) {
-            changed();
-            guard(List.of(tenant.port()));
-        }
-    }
-
-    /** Forgets all ports but these. */
-    public void retainPorts(Collection<Integer> ports) {
-        if (occupants.keySet().retainAll(ports)) {
-            changed();
-        }
-    }
-
-    /** Forgets a container. */
-    public void removed(String ident) {
-        for (int port : occupants.keySet()) {
-            occupants.computeIfPresent(port, (_, one) -> one.has(ident) ? one.without(ident) : one);
-        }
-        changed();
     }
 
     private void sourceChanged() {
@@ -216,7 +219,14 @@ public final class PolicyControl implements AutoCloseable {
                 }
                 lastIdentifyNanos = System.nanoTime();
             }
-            apply();
+            // Tables first, so that a discovered port that policies allow is not interrupted.
+            List<Integer> unguarded = List.copyOf(newPorts);
+            try {
+                apply();
+            } finally {
+                guard(unguarded);
+                unguarded.forEach(newPorts::remove);
+            }
         } catch (RuntimeException failure) {
             LOG.log(Level.ERROR, "cannot apply policies; keeping the previous ones", failure);
             String prefix = "cannot apply policies; keeping the previous ones: ";
@@ -234,7 +244,9 @@ public final class PolicyControl implements AutoCloseable {
                     isAnyIdentified |=
                             known.isPresent()
                                     && occupants.replace(
-                                            one.tenant().port(), one, one.with(known.get()));
+                                            one.tenant().port(),
+                                            one,
+                                            new PortOccupant(one.tenant(), known));
                 }
             }
         } finally {
@@ -257,7 +269,7 @@ public final class PolicyControl implements AutoCloseable {
         Map<String, Map<String, String>> namespaces = new HashMap<>(desired.namespaces());
         namespaces.computeIfAbsent(DEFAULT_NAMESPACE, name -> Map.of(NAMESPACE_LABEL, name));
         Map<String, Workload> byName = new HashMap<>();
-        desired.workloads().forEach(one -> byName.put(one.fullName(), one));
+        desired.workloads().forEach(one -> byName.putIfAbsent(one.fullName(), one));
         Map<Integer, Workload> localByPort = new LinkedHashMap<>();
         List<Tenant> unknown = new ArrayList<>();
         occupants.forEach((port, occupant) ->
@@ -267,7 +279,7 @@ public final class PolicyControl implements AutoCloseable {
                                 () -> unknown.add(occupant.tenant())));
         Set<String> localNamespaces = new HashSet<>(Set.of(DEFAULT_NAMESPACE));
         localByPort.values().forEach(one -> localNamespaces.add(one.namespace()));
-        unknown.forEach(one -> localNamespaces.add(namespaceOf(one)));
+        unknown.forEach(one -> localNamespaces.add(one.namespace()));
         List<NamespacePolicy> expanded = Quarantine.expand(desired.policies(), localNamespaces);
         boolean isTooLarge = PeerLimit.isExceeded(expanded, localByPort.values());
         List<NamespacePolicy> all =
@@ -305,7 +317,7 @@ public final class PolicyControl implements AutoCloseable {
     /** The source's current data, else the result of identification, with the local addresses. */
     private static Optional<Workload> currentWorkload(
             PortOccupant occupant, Map<String, Workload> byName) {
-        return Optional.ofNullable(byName.get(occupant.tenant().who()))
+        return Optional.ofNullable(byName.get(occupant.tenant().name()))
                 .or(occupant::workload)
                 .map(one -> one.at(occupant.tenant().addresses()));
     }
@@ -314,15 +326,10 @@ public final class PolicyControl implements AutoCloseable {
      * An unidentified container is blocked in each direction that its namespace has a policy for.
      */
     private static Sides sidesOfUnknown(Tenant tenant, List<NamespacePolicy> policies) {
-        String namespace = namespaceOf(tenant);
+        String namespace = tenant.namespace();
         return new Sides(
                 sideOfUnknown(namespace, Direction.INGRESS, policies),
                 sideOfUnknown(namespace, Direction.EGRESS, policies));
-    }
-
-    private static String namespaceOf(Tenant tenant) {
-        int slash = tenant.who().indexOf('/');
-        return slash < 0 ? DEFAULT_NAMESPACE : tenant.who().substring(0, slash);
     }
 
     private static int sideOfUnknown(
@@ -337,6 +344,9 @@ public final class PolicyControl implements AutoCloseable {
 
     /** Existing ports have the previous daemon's policy programs, or none. */
     private void guard(Collection<Integer> ports) {
+        if (ports.isEmpty()) {
+            return;
+        }
         try (Links links = new Links()) {
             ports.forEach(port -> links.byIndex(port).ifPresent(enforcer::guard));
         }
@@ -384,6 +394,12 @@ public final class PolicyControl implements AutoCloseable {
         synchronized (this) {
             isClosed = true;
             notifyAll();
+        }
+        try {
+            // The caller closes the enforcer next, which a running step may still be using.
+            thread.join(CLOSE_TIMEOUT.toMillis());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 }

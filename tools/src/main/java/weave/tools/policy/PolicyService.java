@@ -3,21 +3,15 @@ package weave.tools.policy;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import weave.core.policy.AddressPrefix;
-import weave.core.policy.Workload;
-import weave.gossip.containers.ContainerDirectory;
-import weave.gossip.ipam.Cidr;
-import weave.gossip.mesh.NettyControlLoop;
+import java.util.stream.Stream;
+import weave.gossip.mesh.ControlLoop;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.policy.PolicyEnforcer;
@@ -29,19 +23,20 @@ import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
 import weave.tools.datapath.NodeBypass;
-import weave.tools.docker.DockerClient;
 import weave.tools.host.HostException;
 import weave.tools.host.SwitchPorts;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
-import weave.tools.workload.ContainerListener;
-import weave.tools.workload.PluggedIn;
+import weave.tools.workload.Workload;
+import weave.tools.workload.WorkloadListener;
+import weave.tools.workload.WorkloadRegistry;
 
 /**
- * Network policy. Every port gets its guard before it joins the switch, and is told who is behind
- * it before whoever plugged it in is answered. Until the service has begun, no port may join.
+ * Network policy. Each port gets the policy programs before it joins the switch, and its workload's
+ * policies are enforced before the attach request returns. No port may join until the service has
+ * begun.
  */
-public final class PolicyService implements Service {
+public final class PolicyService implements Service, WorkloadListener {
     private static final Logger LOG = System.getLogger("weaved.policy");
     private static final double NANOS = 1e9;
     private static final Duration FIRST_POLICIES_TIMEOUT = Duration.ofSeconds(20);
@@ -52,17 +47,21 @@ public final class PolicyService implements Service {
     private final PolicyEnforcer enforcer;
     private final PolicyControl control;
     private final DropWatch drops;
-    private volatile Optional<PortWatch> ports = Optional.empty();
+    private final BridgeGuard bridgeGuard;
+    private final WorkloadRegistry registry;
+    private final Optional<PolicySource> cluster;
+    private volatile boolean hasBegun;
     private volatile boolean isClosed;
     private boolean isEnforcing;
-    private Set<Integer> initialPorts = Set.of();
 
-    /** Container events from before {@link #isEnforcing}; guarded by itself. */
-    private final Queue<Runnable> deferred = new ArrayDeque<>();
-
-    private boolean isDeferring = true;
-
-    private PolicyService(NodeConfig node, NodeBypass bypass, List<PolicySource> sources) {
+    private PolicyService(
+            NodeConfig node,
+            NodeBypass bypass,
+            WorkloadRegistry registry,
+            Optional<PolicySource> cluster,
+            List<PolicySource> sources) {
+        this.registry = registry;
+        this.cluster = cluster;
         bridge = node.bridge();
         firstPoliciesTimeout = FIRST_POLICIES_TIMEOUT.dividedBy(node.timeScale());
         try {
@@ -73,26 +72,26 @@ public final class PolicyService implements Service {
                     refused);
         }
         bypass.guardBy(enforcer.pastPort());
-        control = new PolicyControl(enforcer, sources);
+        control = new PolicyControl(enforcer, sources, () -> Tenant.of(registry.snapshot().local()));
+        bridgeGuard = new BridgeGuard(bridge, enforcer);
         drops = new DropWatch(enforcer::drops, control::state);
     }
 
     /**
-     * Makes it.
+     * Creates the service, or removes the previous run's policies if policy is off.
      *
-     * @param cluster creates the source of the cluster's policies; called only if they are enforced
-     * @param directory the containers of all hosts
-     * @return empty if no policies are enforced; those of an earlier run are then not either
-     * @throws HostException if the file with policies is broken, or the kernel too old
+     * @param clusterSource creates the source of the cluster's policies; called only if they are
+     *     enforced
+     * @return empty if policy is off
+     * @throws HostException if the policy file is invalid, or the kernel too old
      */
     public static Optional<PolicyService> of(
             PolicySettings settings,
             NodeConfig node,
             NodeBypass bypass,
-            Supplier<PolicySource> cluster,
-            Optional<ContainerDirectory> directory,
-            NettyControlLoop loop,
-            Optional<DockerClient> docker) {
+            Supplier<PolicySource> clusterSource,
+            WorkloadRegistry registry,
+            ControlLoop loop) {
         if (!settings.isOn()) {
             release(node.bridge());
             return Optional.empty();
@@ -103,12 +102,14 @@ public final class PolicyService implements Service {
         } catch (PolicyException broken) {
             throw new HostException("--policy: " + broken.getMessage(), broken);
         }
-        if (settings.ofCluster()) {
-            all.add(cluster.get());
-        }
-        directory.map(mesh -> new MeshSource(mesh, loop)).ifPresent(all::add);
-        all.add(new HostSource(docker, settings.ofCluster()));
-        return Optional.of(new PolicyService(node, bypass, all));
+        Optional<PolicySource> cluster =
+                settings.ofCluster() ? Optional.of(clusterSource.get()) : Optional.empty();
+        cluster.ifPresent(all::add);
+        all.add(new MeshSource(registry, loop, cluster));
+        all.add(new HostSource(registry, cluster.isPresent()));
+        PolicyService service = new PolicyService(node, bypass, registry, cluster, all);
+        registry.addListener(service);
+        return Optional.of(service);
     }
 
     private static void release(String bridge) {
@@ -118,16 +119,16 @@ public final class PolicyService implements Service {
                 LOG.log(Level.INFO, "network policy is off: " + count + " ports are open again");
             }
         } catch (LinuxException refused) {
-            LOG.log(Level.DEBUG, "cannot look for policies: " + refused.getMessage());
+            LOG.log(Level.DEBUG, "cannot remove the previous policies: " + refused.getMessage());
         }
     }
 
-    /** The same ports, each guarded before it becomes one. */
+    /** Wraps the switch so that each port gets the policy programs before it joins. */
     public SwitchPorts guarding(SwitchPorts ports) {
         return new SwitchPorts() {
             @Override
             public void add(Links links, Link port, Link to, boolean hairpin, String who) {
-                if (!hasBegun()) {
+                if (!hasBegun) {
                     throw new LinuxException(
                             "network policy has not started, see weave status", Errno.EAGAIN);
                 }
@@ -147,10 +148,6 @@ public final class PolicyService implements Service {
         return "policy";
     }
 
-    private boolean hasBegun() {
-        return ports.isPresent();
-    }
-
     @Override
     public boolean canRetryBegin() {
         return true;
@@ -160,18 +157,14 @@ public final class PolicyService implements Service {
     public void begin() {
         try {
             if (!isEnforcing) {
-                List<PluggedIn> present = PluggedIn.all(bridge);
-                control.begin(present.stream().map(PolicyService::tenant).toList());
-                initialPorts = present.stream().map(PluggedIn::port).collect(Collectors.toSet());
+                registry.scanPorts();
+                control.begin(this::sourceChanged);
                 isEnforcing = true;
                 drops.begin();
             }
             awaitPoliciesOrBlock();
-            replayDeferred();
-            PortWatch watch = new PortWatch(bridge, initialPorts, new PortListener());
-            watch.look();
-            watch.begin();
-            ports = Optional.of(watch);
+            bridgeGuard.begin();
+            hasBegun = true;
         } catch (RuntimeException | Error failure) {
             blockUnguarded();
             throw failure;
@@ -197,7 +190,7 @@ public final class PolicyService implements Service {
         }
     }
 
-    /** Only a state that was compiled and written has taken time. */
+    /** Only a state that was compiled and written has a duration. */
     private boolean hasAppliedPolicies() {
         return control.state().applyNanos() > 0;
     }
@@ -212,98 +205,23 @@ public final class PolicyService implements Service {
         }
     }
 
-    private final class PortListener implements PortWatch.Listener {
-        @Override
-        public void bridge(Link link) {
-            enforcer.guardHost(link);
+    /** Shares the cluster's pods with the registry's other readers. */
+    private void sourceChanged(PolicySource source) {
+        if (cluster.equals(Optional.of(source))) {
+            registry.setPods(source.snapshot().workloads());
         }
-
-        @Override
-        public void found(PluggedIn one) {
-            control.discovered(tenant(one));
-            // The control tries only once to attach the programs; the watch retries if this throws.
-            PortGuards.unguarded(bridge).stream()
-                    .filter(port -> port.index() == one.port())
-                    .forEach(enforcer::guard);
-        }
-
-        @Override
-        public void left(Set<Integer> remaining) {
-            control.retainPorts(remaining);
-        }
-    }
-
-    /** The control's thread runs only once it has begun; an arrival would wait for it in vain. */
-    private void whenEnforcing(Runnable event) {
-        synchronized (deferred) {
-            if (isDeferring) {
-                deferred.add(event);
-                return;
-            }
-        }
-        event.run();
-    }
-
-    private void replayDeferred() {
-        while (true) {
-            Runnable event;
-            synchronized (deferred) {
-                event = deferred.poll();
-                isDeferring = event != null;
-            }
-            if (event == null) {
-                return;
-            }
-            event.run();
-        }
-    }
-
-    private static Tenant tenant(PluggedIn one) {
-        return new Tenant(one.port(), one.ident(), one.who(), prefixes(one.addresses()));
-    }
-
-    private static List<AddressPrefix> prefixes(Collection<Cidr> addresses) {
-        return addresses.stream()
-                .flatMap(one -> AddressPrefix.of(one.address().getAddress()).stream())
-                .toList();
-    }
-
-    /** All of whom policies speak, wherever they run. */
-    public Collection<Workload> everybody() {
-        return control.state().workloads();
     }
 
     @Override
-    public Optional<ContainerListener> containers() {
-        return Optional.of(
-                new ContainerListener() {
-                    @Override
-                    public void attached(Arrival arrival) {
-                        whenEnforcing(() -> arrive(arrival));
-                    }
-
-                    @Override
-                    public void detached(String ident, List<Cidr> addresses) {
-                        whenEnforcing(() -> control.addressesRemoved(ident, prefixes(addresses)));
-                    }
-
-                    @Override
-                    public void ended(String ident) {
-                        whenEnforcing(() -> control.removed(ident));
-                    }
-                });
-    }
-
-    private void arrive(ContainerListener.Arrival arrival) {
+    public void localChanged(Optional<Workload> before, Optional<Workload> after) {
+        Set<Integer> ports =
+                Stream.concat(before.stream(), after.stream())
+                        .flatMap(workload -> workload.interfaces().stream())
+                        .map(Workload.Interface::port)
+                        .collect(Collectors.toSet());
         try {
-            control.attached(
-                    new Tenant(
-                            arrival.port(),
-                            arrival.ident(),
-                            arrival.who(),
-                            prefixes(arrival.addresses()),
-                            arrival.docker()));
-        } catch (InterruptedException end) {
+            control.refresh(ports);
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -354,11 +272,11 @@ public final class PolicyService implements Service {
         return control.findings();
     }
 
-    /** Leaves everything in force. */
+    /** The kernel keeps enforcing the current policies. */
     @Override
     public void close() {
         isClosed = true;
-        ports.ifPresent(PortWatch::close);
+        bridgeGuard.close();
         drops.close();
         control.close();
         enforcer.close();

@@ -1,63 +1,42 @@
 package weave.tools.policy;
 
-import java.util.LinkedHashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import weave.core.policy.Workload;
 
 /**
- * The container behind a local port. Containers may share a network namespace and thus a port;
- * policies then apply to the first of them.
+ * The workload to which policies apply at a port.
  *
- * @param workload the container as a source first identified it
- * @param isReported whether this daemon attached it
- * @param sharerIdents the idents of containers that joined the same port later
+ * @param workload the result of identification; empty while no source knows its labels
  */
-record PortOccupant(
-        Tenant tenant, Optional<Workload> workload, boolean isReported, List<String> sharerIdents) {
-    boolean has(String ident) {
-        return tenant.ident().equals(ident) || sharerIdents.contains(ident);
+record PortOccupant(Tenant tenant, Optional<Workload> workload) {
+    /**
+     * Chooses the subject of a port. Containers may share a network namespace and thus a port;
+     * policies then apply to the pod or else the first container, with the addresses of all.
+     *
+     * @param sharers the registry's workloads at the port; not empty
+     * @param previous the subject so far
+     */
+    static Tenant select(List<Tenant> sharers, Optional<Tenant> previous) {
+        String previousIdent = previous.map(Tenant::ident).orElse("");
+        Tenant first =
+                sharers.stream()
+                        .min(
+                                Comparator.comparing((Tenant one) -> !one.isPod())
+                                        .thenComparing(one -> !one.ident().equals(previousIdent)))
+                        .orElseThrow();
+        // A pod remains a pod when an operator attaches another address to it.
+        Tenant named = first.isPod() ? first : previous.filter(Tenant::isPod).orElse(first);
+        return new Tenant(
+                first.port(),
+                first.ident(),
+                named.name(),
+                sharers.stream().flatMap(one -> one.addresses().stream()).distinct().toList());
     }
 
-    /** A container that another program attached. */
-    static PortOccupant discovered(Tenant tenant, Optional<Workload> known) {
-        return new PortOccupant(tenant, known, false, List.of());
-    }
-
-    PortOccupant with(Tenant changed) {
-        return new PortOccupant(changed, workload, isReported, sharerIdents);
-    }
-
-    /** A copy that is identified as the given workload. */
-    PortOccupant with(Workload found) {
-        return new PortOccupant(tenant, Optional.of(found), isReported, sharerIdents);
-    }
-
-    /** A copy in which another container shares the port. */
-    PortOccupant sharedWith(Tenant other) {
-        Set<String> idents = new LinkedHashSet<>(sharerIdents);
-        idents.add(other.ident());
-        return new PortOccupant(
-                tenant.with(other.addresses()), workload, isReported, List.copyOf(idents));
-    }
-
-    /** A copy without one of the port's containers; {@code null} if none remains. */
-    PortOccupant without(String ident) {
-        List<String> remaining = sharerIdents.stream().filter(one -> !one.equals(ident)).toList();
-        if (!tenant.ident().equals(ident)) {
-            return new PortOccupant(tenant, workload, isReported, remaining);
-        }
-        return remaining.isEmpty()
-                ? null
-                : new PortOccupant(
-                        new Tenant(
-                                tenant.port(),
-                                remaining.getFirst(),
-                                tenant.who(),
-                                tenant.addresses()),
-                        Optional.empty(),
-                        isReported,
-                        remaining.subList(1, remaining.size()));
+    /** Whether it is the same workload, whatever its addresses. */
+    boolean is(Tenant other) {
+        return tenant.ident().equals(other.ident()) && tenant.name().equals(other.name());
     }
 }

@@ -1,47 +1,42 @@
 package weave.tools.policy;
 
-import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import weave.core.policy.AddressPrefix;
-import weave.tools.workload.RuntimeContainer;
+import weave.gossip.ipam.Cidr;
+import weave.tools.workload.Workload;
 
 /**
- * Somebody on this host who has a port of the switch.
+ * A local workload at one port of the switch.
  *
- * @param port its index
- * @param ident whom addresses are handed out to
- * @param who what a runtime calls it, like {@code default/web-1}; empty if it has not said
- * @param docker what Docker told of it, if it has been asked
+ * @param port the port's interface index
+ * @param ident the workload's ID in the registry
+ * @param name {@code namespace/name} for a pod, otherwise the runtime's name; empty if unknown
  */
-public record Tenant(
-        int port,
-        String ident,
-        String who,
-        List<AddressPrefix> addresses,
-        Optional<RuntimeContainer> docker) {
-    /** One of whom Docker has not been asked. */
-    public Tenant(int port, String ident, String who, List<AddressPrefix> addresses) {
-        this(port, ident, who, addresses, Optional.empty());
+public record Tenant(int port, String ident, String name, List<AddressPrefix> addresses) {
+    /** One for each interface of these workloads. */
+    static List<Tenant> of(List<Workload> local) {
+        return local.stream()
+                .flatMap(workload -> workload.interfaces().stream().map(at -> of(workload, at)))
+                .toList();
     }
 
-    /** The same, called so unless a runtime has said something else. */
-    Tenant orCalled(String name) {
-        return who.isEmpty() ? new Tenant(port, ident, name, addresses, docker) : this;
+    private static Tenant of(Workload workload, Workload.Interface at) {
+        String name = workload.isPod() ? workload.displayName() : workload.name();
+        return new Tenant(at.port(), workload.id(), name, prefixes(at.addresses()));
     }
 
-    /** The same with further addresses. */
-    Tenant with(Collection<AddressPrefix> others) {
-        Set<AddressPrefix> all = new LinkedHashSet<>(others);
-        all.addAll(addresses);
-        return new Tenant(port, ident, who, List.copyOf(all), docker);
+    /** The host addresses, without their subnets. */
+    static List<AddressPrefix> prefixes(List<Cidr> addresses) {
+        return addresses.stream()
+                .flatMap(cidr -> AddressPrefix.of(cidr.address().getAddress()).stream())
+                .toList();
     }
 
-    /** The same without some of its addresses. */
-    Tenant without(Collection<AddressPrefix> lost) {
-        List<AddressPrefix> left = addresses.stream().filter(one -> !lost.contains(one)).toList();
-        return new Tenant(port, ident, who, left, docker);
+    boolean isPod() {
+        return name.indexOf('/') > 0;
+    }
+
+    String namespace() {
+        return isPod() ? name.substring(0, name.indexOf('/')) : PolicyControl.DEFAULT_NAMESPACE;
     }
 }

@@ -8,7 +8,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import weave.core.dataplane.Dataplane;
-import weave.gossip.containers.ContainerDirectory;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.mesh.MeshRouter;
@@ -49,6 +48,7 @@ import weave.tools.mesh.diagnosis.NeighbourAddresses;
 import weave.tools.mesh.diagnosis.NodeFindings;
 import weave.tools.observe.page.LinksService;
 import weave.tools.observe.page.PageService;
+import weave.tools.observe.trace.PlaceResolver;
 import weave.tools.observe.trace.ProbeService;
 import weave.tools.policy.PolicyOptions;
 import weave.tools.policy.PolicyService;
@@ -138,8 +138,8 @@ final class NodeServices {
         var findings = new NodeFindings(mesh, loop, services, isReady, neighbours, ring);
         var dns = services.add("dns", this::dns);
         NameRegistry names = dns.map(DnsService::registry).orElse(NameRegistry.none());
-        var directory = services.add("directory", this::directory).map(DirectoryService::directory);
-        var policy = services.require("policy", () -> policy(directory));
+        services.add("directory", this::directory);
+        var policy = services.require("policy", this::policy);
         Optional<LocalSwitch> target = localSwitch(policy);
         var attach = services.require("containers", () -> attach(target, pool, names));
         services.add("cni", () -> attach.map(here -> cni(target.orElseThrow(), here, pool, dns)));
@@ -149,16 +149,15 @@ final class NodeServices {
         services.add("docker events", () -> monitor);
         services.add("peers", () -> Optional.of(new PeersService(mesh, store)));
         services.require("kubernetes", () -> kubernetes(ipam, findings));
-        services.add("probes", () -> attach.map(this::probes));
+        services.add("probes", () -> attach.map(here -> probes(here, dns, ring)));
         var links = services.add("links", this::links);
         var sources =
                 new PageService.Sources(
                         isReady,
                         findings::list,
-                        directory,
+                        workloads,
                         dns.map(DnsService::nameserver),
                         ring,
-                        policy.map(service -> service::everybody),
                         links,
                         () -> attach.map(here -> here.exposures().list()).orElse(List.of()));
         services.add("page", () -> PageService.of(node, range, domain, mesh, loop, sources));
@@ -209,19 +208,13 @@ final class NodeServices {
         return Optional.of(DirectoryService.join(mesh, loop, workloads));
     }
 
-    private Optional<PolicyService> policy(Optional<ContainerDirectory> directory) {
+    private Optional<PolicyService> policy() {
         PolicySettings settings = config.of(PolicyOptions.class);
         return host.datapath()
                 .map(NodeDatapath::bypass)
                 .flatMap(bypass ->
                         PolicyService.of(
-                                settings,
-                                node,
-                                bypass,
-                                this::clusterPolicies,
-                                directory,
-                                loop,
-                                docker));
+                                settings, node, bypass, this::clusterPolicies, workloads, loop));
     }
 
     private PolicySource clusterPolicies() {
@@ -322,8 +315,12 @@ final class NodeServices {
                                 findings::list));
     }
 
-    private ProbeService probes(AttachService attach) {
-        return new ProbeService(node.bridge(), mesh, dataplane, attach::isHere);
+    private ProbeService probes(
+            AttachService attach, Optional<DnsService> dns, Optional<Supplier<IpamStatus>> ring) {
+        var names = dns.map(DnsService::nameserver);
+        var resolver =
+                new PlaceResolver(node.bridge(), dataplane, workloads, names, ring, attach::isHere);
+        return new ProbeService(mesh, resolver);
     }
 
     private Optional<LinksService> links() {

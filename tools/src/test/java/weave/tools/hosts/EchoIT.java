@@ -50,10 +50,10 @@ class EchoIT {
     @Test
     void shouldSayWhyThereIsNoAnswer() {
         chain();
-        refused(1, one.weave("ping", "nobody"), "no peer is called \"nobody\"");
+        refused(1, one.weave("ping", "nobody"), "or DNS name matches \"nobody\"");
         refused(1, one.weave("ping", "one"), "that is this peer itself");
         refused(1, one.weave("ping", "two", "-s", "1377"), "1377 bytes are more than the MTU");
-        refused(1, one.weave("trace", "one", "10.32.0.77"), "nobody here knows at which peer");
+        refused(1, one.weave("trace", "one", "10.32.0.77"), "no known container has");
         three.pause();
         NetworkNamespace.Result silent = one.weave("ping", "three", "-c", "2", "-i", "0.1");
         three.resume();

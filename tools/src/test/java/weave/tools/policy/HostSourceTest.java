@@ -2,57 +2,44 @@ package weave.tools.policy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import weave.core.peer.PeerName;
 import weave.core.policy.Workload;
-import weave.tools.docker.DockerClient;
-import weave.tools.support.http.HttpAddress;
+import weave.tools.workload.ContainerRuntime;
 import weave.tools.workload.RuntimeContainer;
+import weave.tools.workload.Workload.Interface;
+import weave.tools.workload.Workload.Source;
+import weave.tools.workload.WorkloadRegistry;
 
 class HostSourceTest {
     private static final String ID = "0123456789abcdef".repeat(4);
     private static final Map<String, String> LABELS = Map.of("tier", "web");
 
-    private HttpServer server;
-    private int status = 200;
-    private int questions;
-    private Optional<DockerClient> docker;
+    private final FakeRuntime runtime = new FakeRuntime();
+    private final WorkloadRegistry registry =
+            new WorkloadRegistry(new PeerName(1), "weave", Optional.of(runtime));
 
-    @BeforeEach
-    void listen() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext(
-                "/",
-                exchange -> {
-                    questions++;
-                    byte[] body =
-                            "{'Id':'%s','Name':'/web','Config':{'Labels':{'tier':'web'}}}"
-                                    .replace("'", "\"")
-                                    .formatted(ID)
-                                    .getBytes(StandardCharsets.UTF_8);
-                    exchange.sendResponseHeaders(status, body.length);
-                    exchange.getResponseBody().write(body);
-                    exchange.close();
-                });
-        server.start();
-        docker =
-                Optional.of(
-                        new DockerClient(
-                                HttpAddress.parse("127.0.0.1:" + server.getAddress().getPort())));
-    }
+    private static final class FakeRuntime implements ContainerRuntime {
+        private Optional<RuntimeContainer> container =
+                Optional.of(new RuntimeContainer(ID, "web", 1, "h", "", null, LABELS));
+        private boolean isDown;
+        private int queries;
 
-    @AfterEach
-    void stop() {
-        server.stop(0);
+        @Override
+        public Optional<RuntimeContainer> container(String idOrName) throws IOException {
+            queries++;
+            if (isDown) {
+                throw new IOException("connection refused");
+            }
+            return container;
+        }
+
+        @Override
+        public void subscribe(Listener listener) {}
     }
 
     private static Tenant tenant(String ident, String who) {
@@ -67,40 +54,37 @@ class HostSourceTest {
 
     @Test
     void shouldKnowContainersByWhatDockerTells() {
-        HostSource source = new HostSource(docker, false);
+        HostSource source = new HostSource(registry, false);
         assertEquals(called("default", "web", LABELS), source.identify(tenant(ID, "")));
-        int before = questions;
-        RuntimeContainer told = new RuntimeContainer(ID, "db", 1, "h", "", null, Map.of("a", "b"));
-        assertEquals(
-                called("default", "db", Map.of("a", "b")),
-                source.identify(
-                        new Tenant(7, ID, "", Texts.addresses("10.32.0.1"), Optional.of(told))));
-        assertEquals(before, questions);
+        registry.attached(ID, "", new Interface(Source.ATTACH, 7, 0, List.of()));
+        runtime.isDown = true;
+        assertEquals(called("default", "web", LABELS), source.identify(tenant(ID, "web")));
     }
 
     @Test
     void shouldKnowNobodyWhileDockerDoesNotAnswer() {
-        HostSource source = new HostSource(docker, false);
-        status = 500;
+        HostSource source = new HostSource(registry, false);
+        runtime.isDown = true;
         assertEquals(Optional.empty(), source.identify(tenant(ID, "")));
-        status = 404;
+        runtime.isDown = false;
+        runtime.container = Optional.empty();
         assertEquals(
                 called("default", ID.substring(0, 12), Map.of()), source.identify(tenant(ID, "")));
     }
 
     @Test
     void shouldKnowOthersByTheirNames() {
-        HostSource source = new HostSource(docker, false);
+        HostSource source = new HostSource(registry, false);
         assertEquals(called("shop", "web-1", Map.of()), source.identify(tenant(ID, "shop/web-1")));
         assertEquals(
                 called("default", "lab", Map.of()), source.identify(tenant("weave:lab:eth0", "")));
         assertEquals(called("default", "box", Map.of()), source.identify(tenant("x", "box")));
-        assertEquals(0, questions);
+        assertEquals(0, runtime.queries);
     }
 
     @Test
     void shouldLeavePodsToTheClusterWhereOneIsServed() {
-        HostSource source = new HostSource(Optional.empty(), true);
+        HostSource source = new HostSource(registry, true);
         assertEquals(Optional.empty(), source.identify(tenant(ID, "shop/web-1")));
         assertEquals(called("default", "lab", Map.of()), source.identify(tenant("lab", "")));
     }

@@ -4,23 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import weave.core.peer.PeerName;
 import weave.core.policy.Workload;
-import weave.gossip.containers.ContainerDirectory;
-import weave.gossip.containers.Entry;
 import weave.gossip.testkit.VirtualLoop;
+import weave.tools.workload.FakeGossip;
 
 class MeshSourceTest {
-    private static final PeerName SELF = new PeerName(1);
-
     private final VirtualLoop loop = new VirtualLoop();
-    private final ContainerDirectory directory =
-            new ContainerDirectory(SELF, loop, SELF::equals, () -> 1_700_000_000L);
-    private final MeshSource source = new MeshSource(directory, loop);
+    private final FakeGossip gossip = new FakeGossip();
+    private final MeshSource source = new MeshSource(gossip.registry(), loop, Optional.empty());
     private int changes;
 
     @BeforeEach
@@ -30,12 +26,12 @@ class MeshSourceTest {
     }
 
     private void announce(String ident, String name, String address) {
-        directory.announce(new Entry(ident, "", name, Map.of("app", name), List.of(address)));
+        gossip.announce(ident, "", name, Map.of("app", name), address);
         loop.runSeconds(0.1);
     }
 
     private void withdraw(String ident) {
-        directory.withdraw(ident);
+        gossip.withdraw(ident);
         loop.runSeconds(0.1);
     }
 
@@ -48,9 +44,8 @@ class MeshSourceTest {
     @Test
     void shouldKnowContainersByWhatTheirDaemonsTell() {
         String id = "0123456789abcdef".repeat(4);
-        directory.announce(
-                new Entry(id, "shop", "", Map.of("a", "b"), List.of("10.32.0.1", "fd00::1", "?")));
-        directory.announce(new Entry("c2", "", "db", Map.of(), List.of()));
+        gossip.announce(id, "shop", "", Map.of("a", "b"), "10.32.0.1", "fd00::1");
+        gossip.announce("c2", "", "db", Map.of());
         loop.runSeconds(0.1);
         assertEquals(
                 Set.of(
@@ -92,5 +87,22 @@ class MeshSourceTest {
         // The labels of one that goes on living, too.
         announce("c2", "sql", "10.32.0.1");
         assertEquals(Set.of("default/sql[10.32.0.1]"), known());
+    }
+
+    @Test
+    void shouldOmitPodsWhenTheClusterSuppliesThem() {
+        // Any source can stand in for the cluster.
+        FakeGossip api = new FakeGossip();
+        MeshSource cluster = new MeshSource(api.registry(), loop, Optional.empty());
+        MeshSource mesh = new MeshSource(gossip.registry(), loop, Optional.of(cluster));
+        cluster.begin(() -> {});
+        mesh.begin(() -> {});
+        api.announce("p", "shop", "old", Map.of(), "10.32.0.2");
+        gossip.announce("cni:a:eth0", "shop", "cart", Map.of(), "10.32.0.1");
+        gossip.announce("attached-by-weave-net", "", "", Map.of(), "10.32.0.2");
+        announce("c3", "db", "10.32.0.3");
+        assertEquals(
+                List.of("default/db"),
+                mesh.snapshot().workloads().stream().map(Workload::fullName).toList());
     }
 }

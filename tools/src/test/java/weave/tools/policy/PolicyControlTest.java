@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,6 +23,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import weave.core.peer.PeerName;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
 import weave.core.policy.NamespacePolicy;
@@ -36,6 +38,7 @@ import weave.linux.bpf.SkBuff;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.tools.workload.WorkloadRegistry;
 
 /** What is in force at a port, here that of the loopback interface of a host of its own. */
 @Privileged
@@ -49,6 +52,9 @@ final class PolicyControlTest {
 
     private final NetworkNamespace host = NetworkNamespace.create("policy");
     private final Source source = new Source();
+    private final List<Tenant> local = new CopyOnWriteArrayList<>();
+    private final WorkloadRegistry registry =
+            new WorkloadRegistry(new PeerName(1), "lo", Optional.empty());
     private int sourcePort = 1024;
     @TempDir private Path folder;
 
@@ -103,7 +109,7 @@ final class PolicyControlTest {
     private void onHost(List<PolicySource> sources, Work work) throws Exception {
         host.call(() -> {
             try (PolicyEnforcer enforcer = PolicyEnforcer.open("lo");
-                    PolicyControl control = new PolicyControl(enforcer, sources)) {
+                    PolicyControl control = new PolicyControl(enforcer, sources, () -> local)) {
                 work.run(enforcer, control);
             }
             return null;
@@ -116,6 +122,23 @@ final class PolicyControlTest {
                 Optional.of(
                         new Workload(
                                 "default", name, Map.of("app", name), one.addresses(), List.of()));
+    }
+
+    private void begin(PolicyControl control, List<Tenant> present) {
+        local.addAll(present);
+        control.begin(_ -> {});
+    }
+
+    /** The newest comes first: the registry's order is not the order of arrival. */
+    private void attach(PolicyControl control, Tenant tenant) throws InterruptedException {
+        local.removeIf(one -> one.ident().equals(tenant.ident()));
+        local.addFirst(tenant);
+        control.refresh(Set.of(tenant.port()));
+    }
+
+    private void remove(PolicyControl control, String ident) throws InterruptedException {
+        local.removeIf(one -> one.ident().equals(ident));
+        control.refresh(Set.of(PORT));
     }
 
     private static Tenant tenant(String who, String... addresses) {
@@ -154,20 +177,20 @@ final class PolicyControlTest {
         Path file = folder.resolve("policy.yaml");
         Files.writeString(file, Texts.file("default", "db", "{podSelector: {names: [db]}}"));
         List<PolicySource> sources =
-                List.of(new FileSource(file), new HostSource(Optional.empty(), false));
+                List.of(new FileSource(file), new HostSource(registry, false));
         onHost(
                 sources,
                 (enforcer, control) -> {
-                    control.begin(List.of());
+                    begin(control, List.of());
                     assertFalse(passes(enforcer, true), "nobody is known to be there");
-                    control.attached(tenant("web", OWN));
+                    attach(control, tenant("web", OWN));
                     assertTrue(passes(enforcer, false));
-                    control.removed("c1");
-                    control.attached(tenant("db", OWN));
+                    remove(control, "c1");
+                    attach(control, tenant("db", OWN));
                     assertFalse(passes(enforcer, false));
                     assertTrue(passes(enforcer, true));
                     assertEquals(Optional.empty(), control.trouble());
-                    control.retainPorts(Set.of());
+                    remove(control, "c1");
                     Await.until(
                             "nobody is there", SOON, () -> control.state().localByPort().isEmpty());
                     Await.until("the port is closed", SOON, () -> !passes(enforcer, true));
@@ -179,13 +202,13 @@ final class PolicyControlTest {
         Path file = folder.resolve("policy.yaml");
         Files.writeString(file, Texts.file("$NS", "db", "{podSelector: {names: [db]}}"));
         onHost(
-                List.of(new FileSource(file), new HostSource(Optional.empty(), false)),
+                List.of(new FileSource(file), new HostSource(registry, false)),
                 (enforcer, control) -> {
-                    control.begin(List.of());
-                    control.attached(tenant("shop/web", OWN));
+                    begin(control, List.of());
+                    attach(control, tenant("shop/web", OWN));
                     assertTrue(passes(enforcer, false));
-                    control.removed("c1");
-                    control.attached(tenant("shop/db", OWN));
+                    remove(control, "c1");
+                    attach(control, tenant("shop/db", OWN));
                     assertFalse(passes(enforcer, false));
                     assertEquals("PolicyInvalid", control.findings().getFirst().reason());
                 });
@@ -206,9 +229,9 @@ final class PolicyControlTest {
                 List.of(source),
                 (_, control) -> {
                     long began = System.nanoTime();
-                    control.begin(List.of(tenant("", OWN)));
+                    begin(control, List.of(tenant("", OWN)));
                     for (int port = PORT + 1; port < PORT + 20; port++) {
-                        control.attached(new Tenant(port, "c" + port, "", Texts.addresses(OTHER)));
+                        attach(control, new Tenant(port, "c" + port, "", Texts.addresses(OTHER)));
                     }
                     long seconds = Duration.ofNanos(System.nanoTime() - began).toSeconds();
                     assertTrue(asked.get() <= 1 + seconds / 2, asked + " in " + seconds + " s");
@@ -226,19 +249,19 @@ final class PolicyControlTest {
         onHost(
                 List.of(source),
                 (enforcer, control) -> {
-                    control.begin(List.of(tenant("", OWN)));
+                    begin(control, List.of(tenant("", OWN)));
                     assertFalse(passes(enforcer, false));
                     assertTrue(passes(enforcer, true));
                     assertEquals(1, control.state().unknown().size());
-                    control.removed("c1");
-                    control.attached(tenant("shop/web", OWN));
+                    remove(control, "c1");
+                    attach(control, tenant("shop/web", OWN));
                     assertTrue(passes(enforcer, false));
                     assertFalse(passes(enforcer, true));
-                    control.removed("c1");
-                    control.attached(tenant("else/web", OWN));
+                    remove(control, "c1");
+                    attach(control, tenant("else/web", OWN));
                     assertTrue(passes(enforcer, false) && passes(enforcer, true));
-                    control.removed("c1");
-                    control.attached(tenant("", OWN));
+                    remove(control, "c1");
+                    attach(control, tenant("", OWN));
                     assertFalse(passes(enforcer, false));
                     source.register = called("web");
                     Await.until("they are asked for again", SOON, () -> passes(enforcer, false));
@@ -251,7 +274,7 @@ final class PolicyControlTest {
         onHost(
                 List.of(source),
                 (enforcer, control) -> {
-                    control.begin(List.of(tenant("", OWN)));
+                    begin(control, List.of(tenant("", OWN)));
                     assertTrue(passes(enforcer, false));
                     source.isReady = false;
                     source.policies = Texts.policies(Texts.file("default", "a", "{}"));
@@ -274,7 +297,7 @@ final class PolicyControlTest {
         onHost(
                 List.of(source),
                 (_, control) -> {
-                    control.begin(List.of(tenant("", OWN)));
+                    begin(control, List.of(tenant("", OWN)));
                     source.register =
                             _ -> {
                                 source.register = called("web");
@@ -285,13 +308,13 @@ final class PolicyControlTest {
                     source.changed.run();
                     await(asked);
                     // Nobody waits for the answer about others.
-                    control.attached(tenant("", OTHER));
+                    attach(control, tenant("", OWN, OTHER));
                     answered.countDown();
                     assertEquals(
                             Set.copyOf(Texts.addresses(OWN, OTHER)),
                             Set.copyOf(control.state().localByPort().get(PORT).addresses()));
                     source.register = _ -> Optional.empty();
-                    control.addressesRemoved("c1", Texts.addresses(OWN));
+                    attach(control, tenant("", OTHER));
                     Await.until(
                             "one address is left",
                             SOON,
@@ -317,31 +340,50 @@ final class PolicyControlTest {
                 List.of(source),
                 (enforcer, control) -> {
                     // Found by looking at the port: whoever is announced is known better.
-                    control.begin(List.of(new Tenant(PORT, "found", "", Texts.addresses(OWN))));
+                    begin(control, List.of(new Tenant(PORT, "found", "", Texts.addresses(OWN))));
                     assertTrue(passes(enforcer, false));
-                    control.attached(new Tenant(PORT, "first", "", Texts.addresses(OWN)));
+                    local.clear();
+                    attach(control, new Tenant(PORT, "first", "", Texts.addresses(OWN)));
                     assertFalse(passes(enforcer, false));
-                    control.attached(new Tenant(PORT, "second", "", Texts.addresses(OTHER)));
+                    attach(control, new Tenant(PORT, "second", "", Texts.addresses(OTHER)));
                     assertFalse(passes(enforcer, false));
                     assertEquals(2, control.state().localByPort().get(PORT).addresses().size());
-                    control.removed("first");
+                    remove(control, "first");
                     Await.until("the second is meant", SOON, () -> passes(enforcer, false));
                     assertTrue(passes(enforcer, true));
-                    control.removed("second");
+                    remove(control, "second");
                     Await.until("nobody is there", SOON, () -> !passes(enforcer, true));
                 });
     }
 
     @Test
+    void shouldUseTheNewWorkloadWhenAPortChangesDuringIdentification() throws Exception {
+        source.policies =
+                Texts.policies(Texts.file("default", "a", "{podSelector: {names: [db]}}"));
+        source.register =
+                one -> {
+                    local.set(0, tenant("db", OWN));
+                    return called(one.name()).apply(one);
+                };
+        onHost(
+                List.of(source),
+                (enforcer, control) -> {
+                    begin(control, List.of());
+                    attach(control, tenant("web", OWN));
+                    assertFalse(passes(enforcer, false));
+                });
+    }
+
+    @Test
     void shouldGoOnKnowingAPodThatIsGivenAnotherAddressByHand() throws Exception {
-        List<PolicySource> sources = List.of(source, new HostSource(Optional.empty(), false));
+        List<PolicySource> sources = List.of(source, new HostSource(registry, false));
         source.policies = Texts.policies(Texts.file("shop", "a", "{}"));
         onHost(
                 sources,
                 (enforcer, control) -> {
-                    control.begin(List.of(tenant("shop/web", OWN)));
+                    begin(control, List.of(tenant("shop/web", OWN)));
                     assertFalse(passes(enforcer, false));
-                    control.attached(tenant("", OTHER));
+                    attach(control, tenant("", OTHER));
                     assertFalse(passes(enforcer, false));
                     assertEquals("shop/web", control.state().localByPort().get(PORT).fullName());
                 });
@@ -383,8 +425,7 @@ final class PolicyControlTest {
         onHost(
                 List.of(source),
                 (enforcer, control) -> {
-                    control.begin(
-                            List.of(
+                    begin(control, List.of(
                                     new Tenant(100, "c0", "", List.of()),
                                     tenant("", OWN),
                                     new Tenant(102, "c2", "", List.of())));
@@ -413,9 +454,9 @@ final class PolicyControlTest {
         onHost(
                 List.of(source),
                 (enforcer, control) -> {
-                    control.begin(List.of());
+                    begin(control, List.of());
                     assertEquals(0, PolicyEnforcer.removeAll("lo"));
-                    control.discovered(tenant("", OWN));
+                    attach(control, tenant("", OWN));
                     assertEquals(1, PolicyEnforcer.removeAll("lo"));
                     Await.until(
                             "they are here", SOON, () -> control.state().localByPort().size() == 1);

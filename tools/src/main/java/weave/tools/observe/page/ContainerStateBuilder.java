@@ -1,148 +1,105 @@
 package weave.tools.observe.page;
 
-import java.util.Collection;
-import java.util.Collections;
+import io.netty.util.NetUtil;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import weave.core.peer.PeerName;
-import weave.core.policy.AddressPrefix;
-import weave.core.policy.Workload;
-import weave.gossip.containers.Entry;
 import weave.gossip.dns.NameEntry;
+import weave.gossip.dns.Nameserver;
+import weave.gossip.ipam.Cidr;
+import weave.tools.observe.trace.PodLocator;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.Identity;
+import weave.tools.workload.Workload;
 
 /**
- * The containers of all hosts, with their names. Hosts that announce none, like those of Weave Net,
- * have those that are in the DNS.
+ * Builds the {@code container/} values: the workloads of all hosts, with their DNS names. For hosts
+ * that announce no workloads, such as Weave Net peers, it lists the containers that have DNS names.
  */
 final class ContainerStateBuilder {
-    /** Under this the DNS has names of what is not in the network. */
-    private static final String OUTSIDE = "weave:extern";
-
-    /** What has names, by host and ident. */
-    private final Map<Owner, Named> named = new HashMap<>();
-
-    /** The addresses of those that are told of. */
-    private final Set<String> addressed = new HashSet<>();
-
     private final Map<String, Object> state;
 
-    private record Owner(PeerName host, String ident) {}
+    /** The DNS records of the containers that have not been added yet. */
+    private final Map<Owner, Records> records = new HashMap<>();
 
-    private record Named(Set<String> names, Set<String> addresses) {}
+    private record Owner(PeerName host, String id) {}
+
+    private record Records(Set<String> names, Set<String> addresses) {}
 
     private ContainerStateBuilder(Map<String, Object> state) {
         this.state = state;
     }
 
     /**
-     * @param known with stock
+     * @param snapshot must include the inventory
      */
-    static void addTo(Map<String, Object> state, DaemonSnapshot known) {
-        ContainerStateBuilder containers = new ContainerStateBuilder(state);
-        PeerName self = known.own().name();
-        DaemonSnapshot.Inventory stock = known.inventory().orElseThrow();
-        stock.names().forEach(containers::note);
-        Map<String, Entry> announced = new HashMap<>();
-        stock.containers()
-                .getOrDefault(self, List.of())
-                .forEach(entry -> announced.put(entry.ident(), entry));
-        Set<String> here = new HashSet<>();
-        for (DaemonSnapshot.Resident resident : stock.here()) {
-            here.add(resident.ident());
-            containers.put(self, resident, announced.get(resident.ident()));
+    static void addTo(Map<String, Object> state, DaemonSnapshot snapshot) {
+        ContainerStateBuilder builder = new ContainerStateBuilder(state);
+        PeerName self = snapshot.own().name();
+        DaemonSnapshot.Inventory inventory = snapshot.inventory().orElseThrow();
+        inventory.names().forEach(builder::index);
+        if (!inventory.exposed().isEmpty()) {
+            builder.put(new Owner(self, AddressPool.EXPOSE), texts(inventory.exposed()));
         }
-        stock.containers()
-                .forEach((host, entries) -> {
-                    for (Entry entry : entries) {
-                        if (!host.equals(self) || !here.contains(entry.ident())) {
-                            containers.put(host, entry);
-                        }
-                    }
-                });
-        containers.putRest();
-        if (!stock.cluster().isEmpty()) {
-            containers.putPods(stock.cluster(), new PodLocator(known.addresses()));
-        }
-    }
-
-    /** A cluster tells of all its pods, those that hosts have announced too. */
-    private void putPods(Collection<Workload> cluster, PodLocator pods) {
-        for (Workload pod : cluster) {
-            List<String> its = pod.addresses().stream().map(AddressPrefix::toString).toList();
-            if (Collections.disjoint(addressed, its)) {
-                pods.hostOf(pod)
-                        .ifPresent(host ->
-                                put(host, pod.fullName(), pod.name(), pod.namespace(), its, false));
+        PodLocator pods = new PodLocator(snapshot.addresses());
+        for (Workload workload : inventory.workloads().get()) {
+            if (!workload.addresses().isEmpty()) {
+                pods.hostOf(workload).ifPresent(host -> builder.put(host, workload, self));
             }
         }
+        Map.copyOf(builder.records)
+                .forEach((owner, rest) -> builder.put(owner, List.copyOf(rest.addresses())));
     }
 
-    private void note(NameEntry entry) {
-        if (entry.isLive() && entry.data().isAddress() && !entry.containerId().equals(OUTSIDE)) {
-            Named its =
-                    named.computeIfAbsent(
+    private void index(NameEntry entry) {
+        if (entry.isLive()
+                && entry.data().isAddress()
+                && !entry.containerId().equals(Nameserver.EXTERNAL)) {
+            Records owned =
+                    records.computeIfAbsent(
                             new Owner(entry.origin(), entry.containerId()),
-                            _ -> new Named(new LinkedHashSet<>(), new LinkedHashSet<>()));
-            its.names().add(entry.hostname());
-            its.addresses().add(entry.data().text());
+                            _ -> new Records(new TreeSet<>(), new LinkedHashSet<>()));
+            owned.names().add(entry.hostname());
+            owned.addresses().add(entry.data().text());
         }
     }
 
-    /**
-     * @param announced what others hear of it, which may have been found out later; or {@code null}
-     */
-    private void put(PeerName host, DaemonSnapshot.Resident resident, Entry announced) {
-        boolean isKnownLater = resident.who().isEmpty() && announced != null;
-        String who = isKnownLater ? announced.name() : resident.who();
-        int slash = who.indexOf('/');
-        put(
-                host,
-                resident.ident(),
-                who.substring(slash + 1),
-                who.substring(0, Math.max(0, slash)),
-                resident.addresses(),
-                resident.isHost());
-    }
-
-    private void put(PeerName host, Entry entry) {
-        put(host, entry.ident(), entry.name(), entry.namespace(), entry.addresses(), false);
-    }
-
-    private void putRest() {
-        Map<Owner, Named> rest = new HashMap<>(named);
-        rest.forEach((owner, its) ->
-                put(
-                        owner.host(),
-                        owner.ident(),
-                        "",
-                        "",
-                        List.copyOf(its.addresses()),
-                        owner.ident().equals(AddressPool.EXPOSE)));
-    }
-
-    private void put(
-            PeerName host,
-            String ident,
-            String name,
-            String namespace,
-            List<String> addresses,
-            boolean isHost) {
-        addressed.addAll(addresses);
-        Named its = named.remove(new Owner(host, ident));
-        List<String> names = its == null ? List.of() : its.names().stream().sorted().toList();
+    /** The released key of a remote pod is its {@code namespace/name}. */
+    private void put(PeerName host, Workload workload, PeerName self) {
+        boolean isRemotePod = workload.isPod() && !host.equals(self);
         state.put(
-                "container/" + host + "/" + ident,
+                key(host, isRemotePod ? workload.displayName() : workload.id()),
                 new PageJson.Container(
-                        name.isEmpty() && !isHost ? Identity.shown(ident) : name,
-                        namespace,
-                        addresses,
-                        names,
-                        isHost));
+                        workload.isPod() ? workload.name() : workload.displayName(),
+                        workload.namespace(),
+                        texts(workload.addresses()),
+                        takeNames(new Owner(host, workload.id())),
+                        false));
+    }
+
+    /** Adds a host's exposed addresses, or a container that is known only from DNS. */
+    private void put(Owner owner, List<String> addresses) {
+        boolean isHost = owner.id().equals(AddressPool.EXPOSE);
+        String name = isHost ? "" : Identity.shown(owner.id());
+        state.put(
+                key(owner.host(), owner.id()),
+                new PageJson.Container(name, "", addresses, takeNames(owner), isHost));
+    }
+
+    private List<String> takeNames(Owner owner) {
+        Records owned = records.remove(owner);
+        return owned == null ? List.of() : List.copyOf(owned.names());
+    }
+
+    private static String key(PeerName host, String id) {
+        return "container/" + host + "/" + id;
+    }
+
+    private static List<String> texts(List<Cidr> addresses) {
+        return addresses.stream().map(cidr -> NetUtil.toAddressString(cidr.address())).toList();
     }
 }

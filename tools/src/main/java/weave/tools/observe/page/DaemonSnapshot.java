@@ -1,18 +1,18 @@
 package weave.tools.observe.page;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import weave.core.peer.PeerName;
-import weave.core.policy.Workload;
-import weave.gossip.containers.Entry;
 import weave.gossip.dns.NameEntry;
+import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.links.LinkExchange;
 import weave.gossip.mesh.MeshStatus;
 import weave.gossip.topology.Connections;
 import weave.tools.daemon.findings.FindingReport;
+import weave.tools.workload.Workload;
 
 /**
  * The daemon's state at one instant. It is collected on the control loop, so it consists mostly of
@@ -49,24 +49,12 @@ public record DaemonSnapshot(
     public record Host(PeerName name, String nickName, Connections connections) {}
 
     /**
-     * What the hosts have.
+     * The containers of all hosts.
      *
-     * @param containers those that are announced, by their hosts
-     * @param here those of this host, announced or not, and its own addresses
-     * @param names everybody's, in no order, deleted ones too
-     * @param cluster whom network policies speak of, pods of all hosts among them
+     * @param workloads from the registry; evaluated later, off the control loop
+     * @param exposed this host's own addresses
+     * @param names the DNS table, unordered and including tombstones
      */
     public record Inventory(
-            Map<PeerName, List<Entry>> containers,
-            List<Resident> here,
-            List<NameEntry> names,
-            Collection<Workload> cluster) {}
-
-    /**
-     * Who has addresses on this host.
-     *
-     * @param who what people call it, like {@code default/web-1}; empty if nobody has said
-     * @param isHost whether these are the host's own
-     */
-    public record Resident(String ident, String who, List<String> addresses, boolean isHost) {}
+            Supplier<List<Workload>> workloads, List<Cidr> exposed, List<NameEntry> names) {}
 }

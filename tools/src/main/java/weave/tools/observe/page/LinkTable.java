@@ -105,10 +105,6 @@ final class LinkTable {
         return row(reported, host);
     }
 
-    boolean isEstablished(int from, int to) {
-        return row(established, from).get(to);
-    }
-
     /** The hosts to which a host reports no connection. */
     BitSet missing(int host) {
         BitSet missing = (BitSet) present.clone();

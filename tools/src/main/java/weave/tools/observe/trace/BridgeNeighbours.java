@@ -8,32 +8,18 @@ import weave.kernel.link.Links;
 import weave.kernel.link.Neighbours;
 import weave.linux.LinuxException;
 
-/**
- * What the kernel has learned on the bridge by ARP and neighbour discovery: those that this host
- * has talked to itself.
- */
-public final class BridgeNeighbours implements AddressOwner {
-    private final String bridge;
+/** The bridge's ARP and neighbour cache: the addresses that this host itself has contacted. */
+final class BridgeNeighbours {
+    private BridgeNeighbours() {}
 
-    /**
-     * @param bridge the name of a bridge in the daemon's namespace
-     */
-    public BridgeNeighbours(String bridge) {
-        this.bridge = bridge;
-    }
-
-    @Override
-    public Optional<Owner> ownerOf(InetAddress address) {
+    /** The MAC address for an IP address; empty if it is not cached or the lookup fails. */
+    static OptionalLong macOf(String bridge, InetAddress address) {
         try (Links links = new Links();
                 Neighbours neighbours = new Neighbours()) {
             Optional<Link> link = links.byName(bridge);
-            if (link.isEmpty()) {
-                return Optional.empty();
-            }
-            OptionalLong mac = neighbours.macOf(link.get(), address);
-            return mac.isPresent() ? Optional.of(new Owner.Mac(mac.getAsLong())) : Optional.empty();
+            return link.isEmpty() ? OptionalLong.empty() : neighbours.macOf(link.get(), address);
         } catch (LinuxException refused) {
-            return Optional.empty();
+            return OptionalLong.empty();
         }
     }
 }

@@ -1,65 +1,65 @@
 package weave.tools.observe.trace;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import weave.core.overlay.OverlayStatus;
 import weave.core.peer.PeerName;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.MeshStatus;
+import weave.gossip.topology.Routes;
 import weave.tools.observe.echo.EchoOutcome;
 import weave.tools.observe.echo.EchoService;
-import weave.tools.support.http.RefusalException;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
-import weave.tools.support.http.Routes;
 
 /**
- * One echo request a call, over the path of the frames. The answer is a {@code key: value} a line.
+ * The route behind {@code weave ping}. Each request sends one echo frame to a peer, or to the host
+ * of a container; the response has one {@code key: value} per line.
  */
-public final class EchoRoutes {
+final class EchoRoutes {
     private static final int TIMEOUT_MILLIS_MAX = 60_000;
 
     private final MeshRouter mesh;
+    private final PlaceResolver resolver;
     private final EchoService echoes;
 
-    private EchoRoutes(MeshRouter mesh, EchoService echoes) {
+    EchoRoutes(MeshRouter mesh, PlaceResolver resolver, EchoService echoes) {
         this.mesh = mesh;
+        this.resolver = resolver;
         this.echoes = echoes;
     }
 
-    /** Adds {@code /ping}. */
-    public static void addTo(Routes routes, MeshRouter mesh, EchoService echoes) {
-        EchoRoutes pings = new EchoRoutes(mesh, echoes);
-        routes.add("POST", "/ping", pings::ping);
-    }
-
-    private CompletionStage<Response> ping(Request request) {
+    CompletionStage<Response> ping(Request request) {
         request.expect("peer", "size", "timeout");
         int size = request.number("size", EchoService.SIZE_MIN, EchoService.SIZE_MAX);
         int timeoutMillis = request.number("timeout", 1, TIMEOUT_MILLIS_MAX);
-        String text = request.one("peer", "a name, a nickname or an address");
+        String target = request.one("peer", "a peer, container, MAC or IP address");
         MeshStatus status = mesh.status();
-        PeerName peer = peer(status, text);
+        Routes ways = mesh.routes();
+        return resolver.resolve(
+                status,
+                List.of(target),
+                peers -> probe(status, ways, peers.getFirst(), size, timeoutMillis));
+    }
+
+    private CompletionStage<Response> probe(
+            MeshStatus status, Routes ways, PeerName peer, int size, int timeoutMillis) {
         if (peer.equals(status.name())) {
-            throw new RefusalException(Response.NOT_FOUND, "that is this peer itself");
+            return notFound("that is this peer itself, or a container on it; specify a remote one");
         }
-        List<PeerName> path = mesh.routes().path(status.name(), peer);
+        List<PeerName> path = ways.path(status.name(), peer);
         if (path.isEmpty()) {
-            throw new RefusalException(
-                    Response.NOT_FOUND,
-                    "no frame gets to " + new Trace(status).label(peer) + "; weave trace says why");
+            return notFound(
+                    "no path to " + new Trace(status).label(peer) + "; weave trace shows why");
         }
         return echoes.probe(peer, size, TimeUnit.MILLISECONDS.toNanos(timeoutMillis))
                 .thenApply(outcome -> answer(status, path, outcome));
     }
 
-    private static PeerName peer(MeshStatus status, String text) {
-        try {
-            return new Places(status).peer(text);
-        } catch (UnknownPlaceException e) {
-            throw new RefusalException(Response.NOT_FOUND, e.getMessage());
-        }
+    private static CompletionStage<Response> notFound(String message) {
+        return CompletableFuture.completedStage(Response.refusal(Response.NOT_FOUND, message));
     }
 
     private static Response answer(MeshStatus status, List<PeerName> path, EchoOutcome outcome) {

@@ -1,85 +1,97 @@
 package weave.tools.observe.trace;
 
 import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import weave.core.dataplane.DataplaneStatus;
 import weave.core.peer.PeerName;
 import weave.gossip.mesh.MeshStatus;
 import weave.gossip.text.PlainText;
+import weave.tools.observe.trace.ContainerLocator.Match;
 
-/** What operators call a place of the overlay, and the peer it is at. */
-public final class Places {
+/**
+ * Resolves an argument of {@code weave trace} or {@code weave ping} to a peer.
+ *
+ * @param macs the datapath's MAC table
+ * @param isHere whether the text denotes something else on this host: an exposed address, or a
+ *     container by PID or namespace path. May block
+ * @param neighbours the MAC address that the kernel has learned for an IP address. May block
+ */
+record Places(
+        MeshStatus mesh,
+        ContainerLocator containers,
+        List<DataplaneStatus.MacEntry> macs,
+        Predicate<String> isHere,
+        Function<InetAddress, OptionalLong> neighbours) {
     private static final Pattern IPV4 = Pattern.compile("([0-9]{1,3}\\.){3}[0-9]{1,3}");
+    private static final Pattern IPV6 = Pattern.compile("[-0-9a-fA-F.]*(:[-0-9a-fA-F.]*){2,}");
     private static final Pattern PORT = Pattern.compile(":[0-9]+$");
 
-    private final MeshStatus mesh;
-    private final List<DataplaneStatus.MacEntry> macs;
-    private final Predicate<String> isHere;
-    private final List<AddressOwner> owners;
+    /** The most matches that an error message lists. */
+    private static final int LISTED_MAX = 5;
 
     /**
-     * @param macs who was seen where
-     * @param isHere whether a container of this host is called so, or has such an address
-     * @param owners asked in this order
-     */
-    public Places(
-            MeshStatus mesh,
-            List<DataplaneStatus.MacEntry> macs,
-            Predicate<String> isHere,
-            List<AddressOwner> owners) {
-        this.mesh = mesh;
-        this.macs = macs;
-        this.isHere = isHere;
-        this.owners = owners;
-    }
-
-    /** Where nothing is known but the peers. */
-    public Places(MeshStatus mesh) {
-        this(mesh, List.of(), _ -> false, List.of());
-    }
-
-    /**
-     * The peer of that name, nickname, or address of a connection; else the peer at which that
-     * container, MAC or IP address is.
+     * The peer with this name, nickname or connection address; otherwise the host of the container
+     * or pod with this name, ID, DNS name, IP address or MAC address.
      *
-     * @throws UnknownPlaceException if there is none, or more than one
+     * @throws UnknownPlaceException if nothing matches, or the matches are on different hosts
      */
-    public PeerName find(String place) throws UnknownPlaceException {
-        Optional<PeerName> peer = known(place);
+    PeerName find(String place) throws UnknownPlaceException {
+        Optional<PeerName> peer = peer(place);
         if (peer.isPresent()) {
             return peer.get();
-        }
-        if (isHere.test(place)) {
-            return mesh.name();
         }
         if (PlainText.isMac(place)) {
             return ofMac(PlainText.peerName(place).value(), place);
         }
-        if (IPV4.matcher(place).matches() || place.indexOf(':') != place.lastIndexOf(':')) {
+        if (IPV4.matcher(place).matches() || IPV6.matcher(place).matches()) {
             return ofAddress(place);
         }
-        throw new UnknownPlaceException(
-                "no peer, and no container of this host, is called "
-                        + shown(place)
-                        + "; weave status peers and weave ps list them");
-    }
-
-    /** A peer that is called so, and no container behind one. */
-    public PeerName peer(String name) throws UnknownPlaceException {
-        return known(name)
+        return host(containers.byName(place), place)
+                .or(() -> here(place))
                 .orElseThrow(() ->
                         new UnknownPlaceException(
-                                "no peer is called "
-                                        + shown(name)
-                                        + "; weave status peers lists them"));
+                                "no peer, container or DNS name matches "
+                                        + quoted(place)
+                                        + "; see weave status peers, weave status dns, and weave ps"
+                                        + " on the container's host"));
     }
 
-    private Optional<PeerName> known(String text) throws UnknownPlaceException {
+    private Optional<PeerName> here(String place) {
+        return isHere.test(place) ? Optional.of(mesh.name()) : Optional.empty();
+    }
+
+    /** Several matches on one host are not ambiguous: their frames take the same path. */
+    private Optional<PeerName> host(List<Match> matches, String place)
+            throws UnknownPlaceException {
+        if (matches.stream().map(Match::host).distinct().count() <= 1) {
+            return matches.stream().findFirst().map(Match::host);
+        }
+        Trace trace = new Trace(mesh);
+        String listed =
+                matches.stream()
+                        .sorted(Comparator.comparing(Match::host).thenComparing(Match::label))
+                        .limit(LISTED_MAX)
+                        .map(match -> printable(match.label()) + " on " + trace.label(match.host()))
+                        .collect(Collectors.joining(", "));
+        int more = matches.size() - LISTED_MAX;
+        throw new UnknownPlaceException(
+                quoted(place)
+                        + " is ambiguous: it matches "
+                        + listed
+                        + (more > 0 ? " and " + more + " more" : "")
+                        + "; specify a unique address, a container ID or the peer");
+    }
+
+    private Optional<PeerName> peer(String text) throws UnknownPlaceException {
         Set<PeerName> found = new TreeSet<>();
         for (MeshStatus.Peer peer : mesh.peers()) {
             if (peer.name().toString().equalsIgnoreCase(text) || peer.nickName().equals(text)) {
@@ -98,49 +110,61 @@ public final class Places {
         }
         if (found.size() > 1) {
             throw new UnknownPlaceException(
-                    shown(text) + " is more than one peer: " + found + "; say which");
+                    quoted(text)
+                            + " is ambiguous: it matches the peers "
+                            + found
+                            + "; specify the peer name");
         }
         return found.stream().findFirst();
     }
 
-    /** The port may be left out. */
+    /** The port may be omitted. */
     private static boolean isAt(String address, String text) {
         return address.equals(text) || PORT.matcher(address).replaceFirst("").equals(text);
     }
 
     private PeerName ofMac(long mac, String place) throws UnknownPlaceException {
-        for (DataplaneStatus.MacEntry entry : macs) {
-            if (entry.mac() == mac) {
-                return new PeerName(entry.peer());
-            }
-        }
-        throw new UnknownPlaceException(
-                "no frame of " + shown(place) + " has passed this host lately: ping from there");
+        return host(containers.byMac(mac), place)
+                .or(() ->
+                        macs.stream()
+                                .filter(entry -> entry.mac() == mac)
+                                .map(entry -> new PeerName(entry.peer()))
+                                .findFirst())
+                .or(() -> here(place))
+                .orElseThrow(() ->
+                        new UnknownPlaceException(
+                                "no known container has the MAC address "
+                                        + quoted(place)
+                                        + ", and this host has seen no recent frame from it;"
+                                        + " send a ping from that container"));
     }
 
     private PeerName ofAddress(String place) throws UnknownPlaceException {
         InetAddress address;
         try {
             address = InetAddress.ofLiteral(place);
-        } catch (IllegalArgumentException e) {
-            throw new UnknownPlaceException(shown(place) + " is no address");
+        } catch (IllegalArgumentException _) {
+            throw new UnknownPlaceException(quoted(place) + " is not a valid IP or MAC address");
         }
-        for (AddressOwner owner : owners) {
-            Optional<AddressOwner.Owner> found = owner.ownerOf(address);
-            if (found.isPresent()) {
-                return switch (found.get()) {
-                    case AddressOwner.Owner.Mac at -> ofMac(at.mac(), PeerName.format(at.mac()));
-                    case AddressOwner.Owner.Peer at -> new PeerName(at.name());
-                };
-            }
+        Optional<PeerName> host = host(containers.byAddress(address), place).or(() -> here(place));
+        if (host.isPresent()) {
+            return host.get();
         }
-        throw new UnknownPlaceException(
-                "nobody here knows at which peer "
-                        + shown(place)
-                        + " is: give its MAC address, or the peer's name");
+        OptionalLong mac = neighbours.apply(address);
+        if (mac.isEmpty()) {
+            throw new UnknownPlaceException(
+                    "no known container has the address "
+                            + quoted(place)
+                            + "; specify its MAC address or its peer");
+        }
+        return ofMac(mac.getAsLong(), PeerName.format(mac.getAsLong()));
     }
 
-    private static String shown(String text) {
-        return '"' + text.replaceAll("\\p{Cntrl}", "?") + '"';
+    private static String quoted(String text) {
+        return '"' + printable(text) + '"';
+    }
+
+    private static String printable(String text) {
+        return text.replaceAll("\\p{Cntrl}", "?");
     }
 }

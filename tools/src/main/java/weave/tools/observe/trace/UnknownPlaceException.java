@@ -1,7 +1,7 @@
 package weave.tools.observe.trace;
 
-/** Nobody knows what an operator means; the message is one line. */
-public final class UnknownPlaceException extends Exception {
+/** An argument matches no host, or several; the message is one line. */
+final class UnknownPlaceException extends Exception {
     private static final long serialVersionUID = 1L;
 
     UnknownPlaceException(String message) {

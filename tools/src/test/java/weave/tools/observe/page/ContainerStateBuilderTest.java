@@ -6,13 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import weave.core.policy.AddressPrefix;
-import weave.core.policy.Workload;
-import weave.gossip.containers.Entry;
 import weave.gossip.dns.NameEntry;
 import weave.gossip.dns.RecordData;
+import weave.gossip.ipam.Cidr;
 
-/** Who tells of containers, and what the page says of them. */
+/** The page's containers, from the workload registry and from DNS. */
 class ContainerStateBuilderTest {
     private static final String HOST1 = "container/" + FakeMesh.name(1) + "/";
     private static final String HOST2 = "container/" + FakeMesh.name(2) + "/";
@@ -33,11 +31,10 @@ class ContainerStateBuilderTest {
 
     @Test
     void shouldKnowContainersByWhateverTellsOfThem() {
-        announce(1, "late", "found out later", "10.32.0.4");
-        announce(2, "c1", "box", "10.32.0.1");
-        mesh.here.add(new DaemonSnapshot.Resident("weave:expose", "", List.of("10.32.0.9"), true));
-        mesh.here.add(new DaemonSnapshot.Resident("p1", "default/web-1", List.of("10.32.0.2"), false));
-        mesh.here.add(new DaemonSnapshot.Resident("late", "", List.of("10.32.0.4"), false));
+        mesh.addWorkload(1, "late", "", "found out later", "10.32.0.4");
+        mesh.addWorkload(2, "c1", "", "box", "10.32.0.1");
+        mesh.addWorkload(1, "p1", "default", "web-1", "10.32.0.2");
+        mesh.exposed.add(Cidr.parse("10.32.0.9/12"));
         name("c1", 2, "www", "10.32.0.1");
         name("c1", 2, "box", "10.32.0.1");
         name("of-weave-net", 3, "old", "10.32.0.3");
@@ -57,12 +54,6 @@ class ContainerStateBuilderTest {
                 tell());
     }
 
-    private void announce(int host, String ident, String name, String address) {
-        mesh.containers.put(
-                FakeMesh.name(host),
-                List.of(new Entry(ident, "", name, Map.of(), List.of(address))));
-    }
-
     private void name(String ident, int host, String name, String address) {
         mesh.names.add(
                 new NameEntry(
@@ -77,10 +68,9 @@ class ContainerStateBuilderTest {
     /** The range is divided among four hosts. */
     @Test
     void shouldKnowThePodsOfAClusterByTheirAddresses() {
-        mesh.here.add(new DaemonSnapshot.Resident("p1", "default/web-1", List.of("10.32.0.2"), false));
-        mesh.cluster.add(pod("web-1", "10.32.0.2"));
-        mesh.cluster.add(pod("web-2", "10.40.0.7"));
-        mesh.cluster.add(pod("outside", "192.0.2.7"));
+        mesh.addWorkload(1, "p1", "default", "web-1", "10.32.0.2");
+        mesh.addWorkload(0, "default/web-2", "default", "web-2", "10.40.0.7");
+        mesh.addWorkload(0, "default/outside", "default", "outside", "192.0.2.7");
         assertEquals(
                 Map.of(
                         HOST1 + "p1",
@@ -90,12 +80,14 @@ class ContainerStateBuilderTest {
                 tell());
     }
 
-    private static Workload pod(String name, String address) {
-        return new Workload(
-                "default",
-                name,
-                Map.of(),
-                List.of(AddressPrefix.parse(address).orElseThrow()),
-                List.of());
+    @Test
+    void shouldKeepTheReleasedKeyWhenARemotePodIsAnnounced() {
+        mesh.addWorkload(2, "cni:c:eth0", "shop", "cart", "10.32.0.2");
+        name("cni:c:eth0", 2, "cart", "10.32.0.2");
+        assertEquals(
+                Map.of(
+                        HOST2 + "shop/cart",
+                        container("cart", "shop", "10.32.0.2", "cart.weave.local.")),
+                tell());
     }
 }

@@ -16,8 +16,6 @@ import weave.core.overlay.OverlayTraffic;
 import weave.core.overlay.PathFault;
 import weave.core.peer.PeerName;
 import weave.core.policy.AddressPrefix;
-import weave.core.policy.Workload;
-import weave.gossip.containers.Entry;
 import weave.gossip.dns.NameEntry;
 import weave.gossip.dns.RecordData;
 import weave.gossip.ipam.Cidr;
@@ -34,16 +32,16 @@ import weave.gossip.topology.TopologyException;
 import weave.tools.daemon.findings.FindingReport;
 import weave.tools.mesh.diagnosis.AbsentHosts;
 import weave.tools.mesh.diagnosis.FindingList;
+import weave.tools.workload.Workload;
 
 /** A mesh as the daemon of its first host knows it, in which tests have things happen. */
 final class FakeMesh {
     static final Cidr RANGE = Cidr.parse("10.32.0.0/12");
     private static final long START = 1_800_000_000_000L;
 
-    final Map<PeerName, List<Entry>> containers = new HashMap<>();
-    final List<DaemonSnapshot.Resident> here = new ArrayList<>();
+    final List<Workload> workloads = new ArrayList<>();
+    final List<Cidr> exposed = new ArrayList<>();
     final List<NameEntry> names = new ArrayList<>();
-    final List<Workload> cluster = new ArrayList<>();
     final List<FindingReport> services = new ArrayList<>();
     final Map<Integer, String> overlays = new HashMap<>();
     final Map<Integer, String> nickNames = new HashMap<>();
@@ -152,7 +150,7 @@ final class FakeMesh {
                 links,
                 FindingList.of(true, services, own, absent.list(), FakeMesh::peerAt),
                 Optional.of(addresses()),
-                Optional.of(new DaemonSnapshot.Inventory(containers, here, names, cluster)));
+                Optional.of(new DaemonSnapshot.Inventory(() -> workloads, exposed, names)));
     }
 
     /** Only those who have something new to say raise their versions. */
@@ -270,14 +268,29 @@ final class FakeMesh {
                 null);
     }
 
+    /**
+     * @param host 0 for a pod that only the API server reports
+     */
+    void addWorkload(int host, String id, String namespace, String name, String address) {
+        List<Cidr> addresses = List.of(Cidr.parse(address + "/12"));
+        workloads.add(
+                new Workload(
+                        id,
+                        host == 0 ? Optional.empty() : Optional.of(name(host)),
+                        namespace,
+                        name,
+                        Map.of(),
+                        List.of(new Workload.Interface(Workload.Source.GOSSIP, 0, 0, addresses)),
+                        Optional.empty()));
+    }
+
     /** Gives every host so many containers, each with a name. */
     FakeMesh fill(int each) {
         for (int host : there) {
-            List<Entry> its = new ArrayList<>();
             for (int i = 0; i < each; i++) {
                 String ident = "%064x".formatted(host * 1000L + i);
                 String address = "10." + (32 + i) + "." + host / 250 + "." + (host % 250 + 1);
-                its.add(new Entry(ident, "", "web-" + host + "-" + i, Map.of(), List.of(address)));
+                addWorkload(host, ident, "", "web-" + host + "-" + i, address);
                 names.add(
                         new NameEntry(
                                 ident,
@@ -287,7 +300,6 @@ final class FakeMesh {
                                 0,
                                 0));
             }
-            containers.put(name(host), its);
         }
         return this;
     }

@@ -122,8 +122,8 @@ class LivePageTest {
             for (int round = 0; round < 3; round++) {
                 String who = round + "x".repeat(2 << 20);
                 synchronized (mesh) {
-                    mesh.here.clear();
-                    mesh.here.add(new DaemonSnapshot.Resident("c", who, List.of(), false));
+                    mesh.workloads.clear();
+                    mesh.addWorkload(1, "c", "", who, "10.32.0.1");
                 }
                 String beginning = "\"name\":\"" + round + "x";
                 Await.until("round " + round, SOON, () -> has(lines, beginning));

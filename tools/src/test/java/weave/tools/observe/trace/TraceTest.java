@@ -9,12 +9,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import weave.core.dataplane.DataplaneStatus;
 import weave.core.overlay.OverlayStatus;
 import weave.core.overlay.OverlayTraffic;
 import weave.core.peer.PeerName;
+import weave.gossip.dns.NameEntry;
+import weave.gossip.dns.Nameserver;
+import weave.gossip.dns.RecordData;
+import weave.gossip.ipam.Cidr;
 import weave.gossip.mesh.MeshStatus;
+import weave.tools.workload.Workload;
 
 /** Seen from one, who is connected to two, who says that it is connected to three. */
 class TraceTest {
@@ -24,6 +30,10 @@ class TraceTest {
     private static final PeerName FOUR = PeerName.parse("02:00:5e:00:53:04");
     private static final long BOX = 0x0A5800000005L;
 
+    private static final String ID = "cafe0123456789ab".repeat(4);
+
+    private final List<Workload> workloads = new ArrayList<>();
+    private final List<NameEntry> names = new ArrayList<>();
     private final MeshStatus mesh = mesh();
     private final Trace trace = new Trace(mesh);
 
@@ -65,19 +75,18 @@ class TraceTest {
 
     @Test
     void shouldFindPeersByWhatOperatorsCallThem() throws UnknownPlaceException {
-        Places places = places(List.of());
+        Places places = places();
         assertEquals(TWO, places.find("02:00:5e:00:53:02"));
         assertEquals(TWO, places.find("02:00:5E:00:53:02"));
         assertEquals(TWO, places.find("two"));
         assertEquals(TWO, places.find("192.0.2.2:6783"));
         assertEquals(TWO, places.find("192.0.2.2"));
-        assertEquals(TWO, places.peer("two"));
         assertEquals(THREE, places.find("0a:58:00:00:00:05"));
     }
 
     @Test
     void shouldFindTheContainersOfThisHost() throws UnknownPlaceException {
-        Places places = places(List.of());
+        Places places = places();
         assertEquals(ONE, places.find("web"));
         assertEquals(ONE, places.find("10.32.0.7"));
         assertEquals(TWO, places.find("two"), "peers come first");
@@ -85,30 +94,100 @@ class TraceTest {
 
     @Test
     void shouldRefuseWhatIsUnknownOrAmbiguousInOneLine() {
-        Places places = places(List.of());
-        assertRefusal("no peer, and no container of this host, is called \"five\"", places, "five");
-        assertRefusal("\"box\" is more than one peer: [02:00:5e:00:53:03, ", places, "box");
-        assertRefusal("no frame of \"0a:58:00:00:00:06\"", places, "0a:58:00:00:00:06");
-        assertRefusal("nobody here knows at which peer \"10.32.0.9\"", places, "10.32.0.9");
-        assertRefusal("\"10.32.0.999\" is no address", places, "10.32.0.999");
-        assertRefusal("\"02:00-5e:00:53:02\" is no address", places, "02:00-5e:00:53:02");
-        assertRefusal("no peer, and no container of this host, is called \"a?b\"", places, "a\nb");
-        assertThrows(UnknownPlaceException.class, () -> places.peer("0a:58:00:00:00:05"));
+        Places places = places();
+        assertRefusal("no peer, container or DNS name matches \"five\"", places, "five");
+        assertRefusal("\"box\" is ambiguous: it matches the peers [" + THREE, places, "box");
+        String mac = "0a:58:00:00:00:06";
+        assertRefusal("no known container has the MAC address \"" + mac, places, mac);
+        assertRefusal("no known container has the address \"10.32.0.9\"", places, "10.32.0.9");
+        assertRefusal("\"10.32.0.999\" is not a valid IP", places, "10.32.0.999");
+        assertRefusal("\"02:00-5e:00:53:02\" is not a valid IP", places, "02:00-5e:00:53:02");
+        assertRefusal("no peer, container or DNS name matches \"a?b\"", places, "a\nb");
     }
 
     @Test
-    void shouldAskInTurnWhoKnowsAnAddress() throws Exception {
-        List<InetAddress> asked = new ArrayList<>();
-        AddressOwner ignorant =
-                address -> {
-                    asked.add(address);
-                    return Optional.empty();
-                };
-        Places byMac = places(List.of(ignorant, _ -> Optional.of(new AddressOwner.Owner.Mac(BOX))));
-        assertEquals(THREE, byMac.find("10.32.0.5"));
-        assertEquals(List.of(InetAddress.ofLiteral("10.32.0.5")), asked);
-        Places byName = places(List.of(_ -> Optional.of(new AddressOwner.Owner.Peer(TWO.value()))));
-        assertEquals(TWO, byName.find("fd00::5"));
+    void shouldUseTheNeighbourCacheWhenNoWorkloadHasAnAddress() throws UnknownPlaceException {
+        assertEquals(THREE, places().find("fd00::5"));
+    }
+
+    @Test
+    void shouldFindAWorkloadByAnyOfItsNames() throws UnknownPlaceException {
+        workload(TWO, ID, "", "api", "10.32.0.2");
+        workload(THREE, "cni:box:eth0", "shop", "cart", "10.32.0.3");
+        name(TWO, ID, "www", "10.32.0.2");
+        name(ONE, Nameserver.EXTERNAL, "alias", "10.32.0.2");
+        for (String place :
+                List.of(
+                        "api",
+                        ID,
+                        "cafe",
+                        "www",
+                        "WWW.weave.local",
+                        "www.weave.local.",
+                        "alias",
+                        "10.32.0.2",
+                        "0A:00:00:00:00:01")) {
+            assertEquals(TWO, places().find(place), place);
+        }
+        for (String place : List.of("shop/cart", "cart", "cni:box:eth0")) {
+            assertEquals(THREE, places().find(place), place);
+        }
+        assertRefusal("no peer, container", places(), "caf");
+        assertRefusal("no peer, container", places(), "other/cart");
+    }
+
+    @Test
+    void shouldPreferNamesToDnsNamesAndThoseToIdPrefixes() throws UnknownPlaceException {
+        workload(TWO, ID, "", "api", "10.32.0.2");
+        name(THREE, "c3", "cafe", "10.32.0.3");
+        assertEquals(THREE, places().find("cafe"));
+        workload(FOUR, "c4", "", "cafe", "10.32.0.4");
+        assertEquals(FOUR, places().find("cafe"));
+    }
+
+    @Test
+    void shouldFindAContainerInDnsWhenItsHostAnnouncesNone() throws UnknownPlaceException {
+        name(THREE, "c3", "old", "10.32.0.3");
+        name(THREE, Nameserver.EXTERNAL, "outside", "198.51.100.1");
+        assertEquals(THREE, places().find("old"));
+        assertEquals(THREE, places().find("10.32.0.3"));
+        assertRefusal("no peer, container", places(), "outside");
+        names.replaceAll(entry -> entry.deleted(1));
+        assertRefusal("no peer, container", places(), "old");
+    }
+
+    @Test
+    void shouldListTheMatchesWhenTheyAreOnSeveralHosts() throws UnknownPlaceException {
+        workload(TWO, "c1", "a", "db", "10.32.0.1");
+        workload(TWO, "c2", "b", "db", "10.32.0.2");
+        assertEquals(TWO, places().find("db"));
+        workload(ONE, "c3", "", "db", "10.32.0.3");
+        assertRefusal(
+                "\"db\" is ambiguous: it matches 10.32.0.3 on 02:00:5e:00:53:01(one), 10.32.0.1 on"
+                        + " 02:00:5e:00:53:02(two), 10.32.0.2 on 02:00:5e:00:53:02(two); specify",
+                places(),
+                "db");
+        workload(THREE, "c4", "", "twin", "10.32.0.3");
+        assertRefusal("\"10.32.0.3\" is ambiguous", places(), "10.32.0.3");
+    }
+
+    private void workload(PeerName host, String id, String namespace, String name, String address) {
+        long mac = 0x0A0000000001L + workloads.size();
+        List<Cidr> addresses = List.of(Cidr.parse(address + "/12"));
+        workloads.add(
+                new Workload(
+                        id,
+                        Optional.of(host),
+                        namespace,
+                        name,
+                        Map.of(),
+                        List.of(new Workload.Interface(Workload.Source.GOSSIP, 0, mac, addresses)),
+                        Optional.empty()));
+    }
+
+    private void name(PeerName origin, String id, String name, String address) {
+        RecordData data = RecordData.address(address).orElseThrow();
+        names.add(new NameEntry(id, origin, data, name + ".weave.local.", 0, 0));
     }
 
     private static void assertRefusal(String start, Places places, String place) {
@@ -118,12 +197,17 @@ class TraceTest {
         assertEquals(1, line.lines().count());
     }
 
-    private Places places(List<AddressOwner> owners) {
+    private Places places() {
         return new Places(
                 mesh,
+                new ContainerLocator(
+                        workloads, names, "weave.local.", new PodLocator(Optional.empty())),
                 List.of(new DataplaneStatus.MacEntry(BOX, THREE.value(), 0)),
                 List.of("web", "10.32.0.7", "two")::contains,
-                owners);
+                address ->
+                        address.equals(InetAddress.ofLiteral("fd00::5"))
+                                ? OptionalLong.of(BOX)
+                                : OptionalLong.empty());
     }
 
     private static MeshStatus mesh() {
