@@ -191,7 +191,7 @@ class DockerJoinIT {
 
             // A qualified host name means no search domain, and short names must still resolve.
             first.docker("network", "create", "own").orFail();
-            for (String options : List.of("--name=a", "-h b.example.com", "--name=c --net=own")) {
+            for (String options : List.of("--name=a1", "-h b.example.com", "--name=c1 --net=own")) {
                 String run = "run --rm " + options + " busy sh -c";
                 String script = "busybox ping -c 1 -W 5 web && busybox cat /etc/resolv.conf";
                 String output = proxied(one, run, script).orFail();
