@@ -37,7 +37,13 @@ class DockerJoinIT {
     void shouldBeginProgramsWhenTheyAreOnTheSwitch() throws Exception {
         Host host = lab.host("one");
         try (Docker docker = new Docker(host)) {
-            start(host, docker, "--proxy", "--rewrite-inspect");
+            String[] flags = {
+                "--proxy",
+                "--rewrite-inspect",
+                "--hostname-match=^(?P<app_name>[a-z]+)$",
+                "--hostname-replacement=my-$app_name"
+            };
+            start(host, docker, flags);
             for (String options :
                     List.of("", " --user=7:7 --read-only --cap-drop=ALL", " --init")) {
                 String run = RUN + "10.2.0.1/16" + options + " busy sh -c";
@@ -54,8 +60,12 @@ class DockerJoinIT {
                     "exec: \"nosuch\": executable file not found in $PATH\n", absent.stderr());
 
             proxied(host, "run -d --name=app -eWEAVE_CIDR=10.2.0.9/16 busy sleep 99").orFail();
-            String address = "{{.NetworkSettings.IPAddress}}/{{.NetworkSettings.IPPrefixLen}}";
-            assertEquals("10.2.0.9/16\n", proxied(host, "inspect app -f", address).orFail());
+            String format =
+                    "{{.NetworkSettings.IPAddress}}/{{.NetworkSettings.IPPrefixLen}}"
+                            + " {{.NetworkSettings.MacAddress}}";
+            String mac = docker.exec("app", "cat", "/sys/class/net/ethwe/address").orFail();
+            assertEquals("10.2.0.9/16 " + mac, proxied(host, "inspect app -f", format).orFail());
+            assertEquals("10.2.0.9\n", host.weave("dns-lookup", "my-app").orFail());
             assertEquals(
                     "sleep\0" + "99\0",
                     proxied(host, "exec app busybox cat /proc/1/cmdline").orFail());
@@ -64,6 +74,15 @@ class DockerJoinIT {
                     "addr:10.2.0.8\n",
                     proxied(host, RUN + "10.2.0.8/16 copy sh -c", TELL).orFail());
             assertEquals("", proxied(host, RUN + "none copy sh -c", TELL).stdout());
+
+            host.terminate();
+            docker.docker("rename", "app", "next").orFail();
+            start(host, docker, flags);
+            Await.until(
+                    "the DNS name follows the rename",
+                    Host.SOON,
+                    () -> host.weave("dns-lookup", "my-next").stdout().equals("10.2.0.9\n"));
+            assertEquals("10.2.0.9/16 " + mac, proxied(host, "inspect next -f", format).orFail());
         }
     }
 

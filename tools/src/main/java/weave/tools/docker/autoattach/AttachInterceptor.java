@@ -7,13 +7,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.List;
 import java.util.Optional;
+import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.tools.docker.DockerClient;
 import weave.tools.docker.proxy.Interceptor;
 import weave.tools.docker.proxy.InterceptorException;
 import weave.tools.workload.AttachException;
+import weave.tools.workload.Workload;
+import weave.tools.workload.WorkloadRegistry;
 
 /** Intercepts Docker API calls so that containers are attached before their command runs. */
 final class AttachInterceptor implements Interceptor {
@@ -22,16 +24,19 @@ final class AttachInterceptor implements Interceptor {
     private final DockerClient docker;
     private final CreateRewriter rewriter;
     private final AutoAttacher attacher;
+    private final WorkloadRegistry workloads;
     private final boolean rewritesInspect;
 
     AttachInterceptor(
             DockerClient docker,
             CreateRewriter rewriter,
             AutoAttacher attacher,
+            WorkloadRegistry workloads,
             boolean rewritesInspect) {
         this.docker = docker;
         this.rewriter = rewriter;
         this.attacher = attacher;
+        this.workloads = workloads;
         this.rewritesInspect = rewritesInspect;
     }
 
@@ -95,21 +100,27 @@ final class AttachInterceptor implements Interceptor {
         }
     }
 
-    /** Where there is one address only, it is the one on the switch. */
+    /** Shows the weave interface in the fields that have room for only one interface. */
     @Override
     public ObjectNode inspected(ObjectNode container) {
-        List<Cidr> addresses =
-                rewritesInspect
-                        ? attacher.addresses(container.path("Id").asText()).stream()
-                                .filter(Cidr::isIpv4)
-                                .toList()
-                        : List.of();
-        if (!addresses.isEmpty()
-                && container.path("NetworkSettings") instanceof ObjectNode settings) {
-            settings.put("IPAddress", addresses.getFirst().addressText());
-            settings.put("IPPrefixLen", addresses.getFirst().prefixLength());
+        if (rewritesInspect && container.path("NetworkSettings") instanceof ObjectNode settings) {
+            workloads.snapshot().local(container.path("Id").asText()).stream()
+                    .flatMap(workload -> workload.interfaces().stream())
+                    .filter(one -> one.source() == Workload.Source.ATTACH)
+                    .findFirst()
+                    .ifPresent(attached -> show(attached, settings));
         }
         return container;
+    }
+
+    private static void show(Workload.Interface attached, ObjectNode settings) {
+        Optional<Cidr> address = attached.addresses().stream().filter(Cidr::isIpv4).findFirst();
+        if (address.isPresent()) {
+            settings.put("IPAddress", address.get().addressText());
+            settings.put("IPPrefixLen", address.get().prefixLength());
+            // A peer name has the format of a MAC.
+            settings.put("MacAddress", new PeerName(attached.mac()).toString());
+        }
     }
 
     @Override

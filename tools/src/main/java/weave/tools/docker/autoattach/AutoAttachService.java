@@ -7,34 +7,38 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import weave.tools.daemon.Service;
 import weave.tools.docker.DockerClient;
+import weave.tools.docker.DockerMonitor;
 import weave.tools.docker.proxy.Interceptor;
 import weave.tools.docker.proxy.ProxySettings;
 import weave.tools.host.Distribution;
 import weave.tools.host.HostException;
 import weave.tools.workload.Attacher;
+import weave.tools.workload.WorkloadRegistry;
 
 /** Attaches Docker containers when they start, and provides the proxy's interceptor. */
 public final class AutoAttachService implements Service {
     private static final Logger LOG = System.getLogger("weaved.docker");
     private static final String WAIT_PROGRAM = "weavewait";
+    private static final String OUTAGE = "no container is attached until Docker answers: ";
 
     /** Appended to the prefix of the state files: {@code /var/lib/weave/weavewait}. */
     private static final String FOLDER = "wait";
 
+    private final DockerMonitor monitor;
     private final AutoAttacher attacher;
-    private final ContainerWatch watch;
     private final Optional<Interceptor> interceptor;
     private final Optional<String> proxyFailure;
 
     private AutoAttachService(
-            DockerClient docker,
+            DockerMonitor monitor,
             AutoAttacher attacher,
             Optional<Interceptor> interceptor,
             Optional<String> proxyFailure) {
+        this.monitor = monitor;
         this.attacher = attacher;
-        this.watch = new ContainerWatch(docker, attacher);
         this.interceptor = interceptor;
         this.proxyFailure = proxyFailure;
     }
@@ -54,18 +58,20 @@ public final class AutoAttachService implements Service {
             boolean byLabel,
             Optional<ProxySettings> proxySettings,
             String databasePrefix,
-            Optional<DockerClient> client,
+            Optional<DockerMonitor> dockerMonitor,
             Attacher attacher,
+            WorkloadRegistry workloads,
             Optional<String> domain,
             Supplier<Optional<String>> nameServer,
             Set<String> drivers) {
         if (!byLabel && proxySettings.isEmpty()) {
             return Optional.empty();
         }
-        DockerClient docker =
-                client.orElseThrow(() ->
+        DockerMonitor monitor =
+                dockerMonitor.orElseThrow(() ->
                         new HostException(
                                 "--proxy and --attach need Docker: set --docker-api"));
+        DockerClient docker = monitor.client();
         AutoAttacher automatic =
                 new AutoAttacher(
                         docker,
@@ -85,13 +91,17 @@ public final class AutoAttachService implements Service {
                 interceptor =
                         Optional.of(
                                 new AttachInterceptor(
-                                        docker, rewriter, automatic, settings.rewritesInspect()));
+                                        docker,
+                                        rewriter,
+                                        automatic,
+                                        workloads,
+                                        settings.rewritesInspect()));
             } catch (HostException unusable) {
                 LOG.log(Level.WARNING, unusable.getMessage());
                 failure = Optional.of(unusable.getMessage());
             }
         }
-        return Optional.of(new AutoAttachService(docker, automatic, interceptor, failure));
+        return Optional.of(new AutoAttachService(monitor, automatic, interceptor, failure));
     }
 
     private static Path waitProgram() {
@@ -102,9 +112,17 @@ public final class AutoAttachService implements Service {
         }
     }
 
-    /** For the proxy; {@code null} if there is none. */
-    public Interceptor changes() {
-        return interceptor.orElse(null);
+    /** The function by which the proxy derives a host name from a container's name. */
+    public static UnaryOperator<String> hostnameRule(
+            Optional<ProxySettings> proxy, Optional<String> domain) {
+        return proxy.isPresent()
+                ? new HostnameAssigner(proxy.get(), domain)::derive
+                : UnaryOperator.identity();
+    }
+
+    /** Empty if the proxy is disabled or cannot work. */
+    public Optional<Interceptor> interceptor() {
+        return interceptor;
     }
 
     @Override
@@ -114,17 +132,16 @@ public final class AutoAttachService implements Service {
 
     @Override
     public void begin() {
-        watch.start();
+        monitor.subscribe(attacher);
     }
 
     @Override
     public Optional<String> trouble() {
-        return proxyFailure.or(watch::trouble);
+        return proxyFailure.or(() -> monitor.outage().map(reason -> OUTAGE + reason));
     }
 
     @Override
     public void close() {
-        watch.close();
         attacher.close();
     }
 }

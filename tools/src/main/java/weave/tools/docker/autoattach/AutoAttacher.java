@@ -15,9 +15,10 @@ import weave.gossip.ipam.Cidr;
 import weave.tools.docker.DockerClient;
 import weave.tools.workload.AttachException;
 import weave.tools.workload.Attacher;
+import weave.tools.workload.ContainerRuntime;
 
 /** Attaches eligible containers each time they start. Thread-safe. */
-final class AutoAttacher implements AutoCloseable {
+final class AutoAttacher implements ContainerRuntime.Listener, AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved.docker");
 
     /** Longer than peers take to respond. The client that starts a container waits this long. */
@@ -60,7 +61,8 @@ final class AutoAttacher implements AutoCloseable {
     }
 
     /** Attaches a running container in the background if it is eligible, with retries. */
-    void started(String id) {
+    @Override
+    public void started(String id) {
         try {
             attempts.execute(() -> attachWithRetries(id));
         } catch (RejectedExecutionException _) {
@@ -68,7 +70,13 @@ final class AutoAttacher implements AutoCloseable {
         }
     }
 
-    void ended(String id) {
+    @Override
+    public void died(String id) {
+        runs.remove(id);
+    }
+
+    @Override
+    public void destroyed(String id) {
         runs.remove(id);
     }
 
@@ -188,11 +196,6 @@ final class AutoAttacher implements AutoCloseable {
         } catch (AttachException gone) {
             return false;
         }
-    }
-
-    /** What a container was given. */
-    List<Cidr> addresses(String id) {
-        return attacher.addresses(id);
     }
 
     static String reason(Exception failure) {

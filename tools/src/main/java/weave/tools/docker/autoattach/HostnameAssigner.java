@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import weave.tools.docker.proxy.ProxySettings;
+import weave.tools.workload.RuntimeContainer;
 
 /** Derives a host name from the name or a label of a container that has none. */
 final class HostnameAssigner {
@@ -32,17 +33,38 @@ final class HostnameAssigner {
         if (sharesHostUts || !request.path("Hostname").asText("").isEmpty()) {
             return;
         }
-        String derived = settings.hostnameRewrite().apply(source(request, name));
-        String own = request.path("Domainname").asText("");
-        String whole = own.isEmpty() ? domain : own;
-        int room = Math.min(LENGTH_MAX, WHOLE_LENGTH_MAX - whole.length() - 1);
-        String hostname =
-                derived.substring(0, Math.clamp(room, 0, derived.length()))
-                        .replaceFirst("[._-]+$", "");
-        if (!hostname.isEmpty()) {
-            request.put("Hostname", hostname);
-            request.put("Domainname", whole);
+        Optional<String> label =
+                settings.hostnameLabel()
+                        .map(key -> request.path("Labels").path(key).asText(""))
+                        .filter(value -> !value.isEmpty());
+        String ownDomain = request.path("Domainname").asText("");
+        String domainname = ownDomain.isEmpty() ? domain : ownDomain;
+        String hostname = derive(label.orElse(name.replaceFirst("^/", "")), domainname);
+        if (hostname.isEmpty()) {
+            return;
         }
+        request.put("Hostname", hostname);
+        request.put("Domainname", domainname);
+        if (label.isEmpty() && !name.isEmpty()) {
+            // Makes the DNS name follow docker rename.
+            ObjectNode labels =
+                    request.path("Labels") instanceof ObjectNode present
+                            ? present
+                            : request.putObject("Labels");
+            labels.put(RuntimeContainer.DERIVED_HOSTNAME, hostname);
+        }
+    }
+
+    /** The host name for a container with this name, in the default domain. */
+    String derive(String name) {
+        return derive(name, domain);
+    }
+
+    private String derive(String source, String domainname) {
+        String derived = settings.hostnameRewrite().apply(source);
+        int room = Math.min(LENGTH_MAX, WHOLE_LENGTH_MAX - domainname.length() - 1);
+        return derived.substring(0, Math.clamp(room, 0, derived.length()))
+                .replaceFirst("[._-]+$", "");
     }
 
     /** Whether a create request gives the container a host name with a domain. */
@@ -50,13 +72,5 @@ final class HostnameAssigner {
         String hostname = request.path("Hostname").asText("");
         return hostname.contains(".")
                 || (!hostname.isEmpty() && !request.path("Domainname").asText("").isEmpty());
-    }
-
-    private String source(ObjectNode request, String name) {
-        JsonNode labels = request.path("Labels");
-        return settings.hostnameLabel()
-                .map(label -> labels.path(label).asText(""))
-                .filter(value -> !value.isEmpty())
-                .orElse(name.replaceFirst("^/", ""));
     }
 }

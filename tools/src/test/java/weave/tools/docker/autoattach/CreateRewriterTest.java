@@ -27,6 +27,7 @@ import weave.tools.docker.DockerClient;
 import weave.tools.docker.proxy.HostnameRewrite;
 import weave.tools.docker.proxy.ProxySettings;
 import weave.tools.support.http.HttpAddress;
+import weave.tools.workload.RuntimeContainer;
 
 /** Rewrites create requests against a fake Docker API. */
 class CreateRewriterTest {
@@ -102,6 +103,7 @@ class CreateRewriterTest {
                                         "'/a:/b','" + folder.resolve("wait") + ":/w:ro,z'",
                                         ",'Dns':['172.17.0.1'],'DnsSearch':['.']")
                                 + ",'Hostname':'web','Domainname':'weave.local'"
+                                + ",'Labels':{'works.weave.derived-hostname':'web'}"
                                 + ",'Entrypoint':['/w/w'],'Cmd':['serve']"),
                 changed(known.formatted("'/a:/b','" + folder.resolve("wait") + ":/w:ro'", "")));
     }
@@ -247,6 +249,25 @@ class CreateRewriterTest {
         assertEquals("web", hostname("k8s_web_1", "", label, "^k8s_(.*)_.*$", "$1"));
         assertEquals("a-b", hostname("web", "a_b", label, "_", "-"));
         assertEquals("x".repeat(52), hostname("x".repeat(70), "", Optional.empty(), "(.*)", "$1"));
+    }
+
+    @Test
+    void shouldLetTheDnsNameFollowARenameOnlyWhenItCameFromTheName() throws Exception {
+        image = "{'Config':{'Cmd':['serve']}}";
+        ProxySettings settings = settings(Optional.of("app"), "(.*)", "my-$1");
+        String name = "x".repeat(70);
+        ObjectNode named = request(",'Labels':null");
+        creation(settings).rewrite(name, named);
+        assertEquals(
+                AutoAttachService.hostnameRule(Optional.of(settings), Optional.of("weave.local."))
+                        .apply(name),
+                named.path("Labels").path(RuntimeContainer.DERIVED_HOSTNAME).asText());
+
+        for (String rest : List.of(",'Labels':{'app':'a'}", ",'Hostname':'a'")) {
+            ObjectNode other = request(rest);
+            creation(settings).rewrite(name, other);
+            assertFalse(other.path("Labels").has(RuntimeContainer.DERIVED_HOSTNAME));
+        }
     }
 
     @Test
