@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import weave.core.dataplane.Dataplane;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamStatus;
@@ -201,7 +200,7 @@ final class NodeServices {
                         store,
                         liveness,
                         workloads,
-                        UnaryOperator.identity()));
+                        AutoAttachService.hostnameRule(config.of(ProxyOptions.class), domain)));
     }
 
     private Optional<DirectoryService> directory() {
@@ -286,8 +285,9 @@ final class NodeServices {
                 config.of(AutoAttachOptions.class),
                 config.of(ProxyOptions.class),
                 node.databasePrefix(),
-                docker,
+                monitor,
                 attach.attacher(),
+                workloads,
                 domain,
                 () -> dns.flatMap(DnsService::addressForContainers),
                 config.of(PluginOptions.class).map(PluginSettings::drivers).orElse(Set.of()));
@@ -295,8 +295,10 @@ final class NodeServices {
 
     private Optional<ProxyService> proxy(AutoAttachService autoAttach) {
         return config.of(ProxyOptions.class)
-                .filter(_ -> autoAttach.changes() != null)
-                .map(settings -> new ProxyService(settings, node.docker(), autoAttach.changes()));
+                .flatMap(settings ->
+                        autoAttach
+                                .interceptor()
+                                .map(calls -> new ProxyService(settings, node.docker(), calls)));
     }
 
     private Optional<KubernetesService> kubernetes(

@@ -4,10 +4,6 @@ package weave.tools.docker.proxy;
 public final class InterceptorException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    public InterceptorException(String message) {
-        super(message);
-    }
-
     public InterceptorException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -20,7 +20,6 @@ public record Body(Kind kind, int lengthMax) {
     /** How it is written. */
     enum Kind {
         FORM("application/x-www-form-urlencoded"),
-        JSON("application/json"),
         BYTES("application/octet-stream");
 
         private final String type;
@@ -30,12 +29,7 @@ public record Body(Kind kind, int lengthMax) {
         }
     }
 
-    /** One value, read by {@link Request#json}. */
-    public static Body json(int lengthMax) {
-        return new Body(Kind.JSON, lengthMax);
-    }
-
-    /** Whatever it is, for {@link Request#body}. */
+    /** Whatever it is, for {@link Request#body} or {@link Request#json}. */
     public static Body bytes(int lengthMax) {
         return new Body(Kind.BYTES, lengthMax);
     }
@@ -49,14 +43,7 @@ public record Body(Kind kind, int lengthMax) {
      */
     void require(String named) {
         String type = named.strip().toLowerCase(Locale.ROOT);
-        boolean fits =
-                type.isEmpty()
-                        || switch (kind) {
-                            case FORM -> type.startsWith(kind.type);
-                            case JSON -> type.split(";", 2)[0].strip().endsWith("json");
-                            case BYTES -> true;
-                        };
-        if (!fits) {
+        if (kind == Kind.FORM && !type.isEmpty() && !type.startsWith(kind.type)) {
             throw new RefusalException(
                     Response.UNSUPPORTED_MEDIA_TYPE,
                     "the body is " + named + ": want " + kind.type);

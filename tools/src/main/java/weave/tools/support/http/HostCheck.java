@@ -16,17 +16,14 @@ import java.util.Set;
  */
 final class HostCheck {
     private final Set<String> names;
-    private final Set<String> others = new HashSet<>();
 
     /**
      * @param hostName this host's name; its first label is accepted, too
-     * @param others accepted as well, and there by https, too: of proxies that add TLS
      */
-    HostCheck(String hostName, Set<String> others) {
+    HostCheck(String hostName) {
         String name = hostName.toLowerCase(Locale.ROOT);
         names = new HashSet<>(List.of("localhost", name));
         names.add(name.split("\\.", 2)[0]);
-        others.forEach(other -> this.others.add(other.toLowerCase(Locale.ROOT)));
     }
 
     /**
@@ -57,16 +54,12 @@ final class HostCheck {
         String name = name(host);
         return name.isEmpty()
                 || names.contains(name)
-                || others.contains(name)
                 || NetUtil.isValidIpV4Address(name)
                 || NetUtil.isValidIpV6Address(name);
     }
 
     private boolean isSame(String origin, String host) {
-        return host != null
-                && (origin.equalsIgnoreCase("http://" + host.strip())
-                        || others.contains(name(host))
-                                && origin.equalsIgnoreCase("https://" + host.strip()));
+        return host != null && origin.equalsIgnoreCase("http://" + host.strip());
     }
 
     private static String name(String host) {

@@ -72,7 +72,7 @@ public final class HttpServer implements AutoCloseable {
             Routes routes,
             long requestDeadlineNanos)
             throws IOException {
-        Clients clients = new Clients(routes, admission(address, access), requestDeadlineNanos);
+        Clients clients = new Clients(routes, admission(address), requestDeadlineNanos);
         ServerBootstrap bootstrap =
                 new ServerBootstrap()
                         .group(loop)
@@ -124,10 +124,10 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /** Browsers do not reach unix sockets. */
-    private static Consumer<HttpHeaders> admission(HttpAddress address, Access access) {
+    private static Consumer<HttpHeaders> admission(HttpAddress address) {
         return address instanceof HttpAddress.Unix
                 ? _ -> {}
-                : new HostCheck(hostName(), access.names())::require;
+                : new HostCheck(hostName())::require;
     }
 
     /** As the kernel has it: asking a name server could take long. */

@@ -55,7 +55,6 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         deadline.stop();
-        answers.end();
         if (working != null) {
             working.cancel(false);
         }

@@ -33,9 +33,6 @@ public final class Response {
         /** All of it, there already. */
         record Whole(byte[] bytes) implements Content {}
 
-        /** Made while the client takes it; {@code length} is negative if nobody knows it yet. */
-        record Written(long length, BodyWriter writer) implements Content {}
-
         /** {@code first}, and all that the stream has behind {@code since}. */
         record Events(EventStream stream, byte[] first, EventStream.Event since, Set<String> wishes)
                 implements Content {}
@@ -74,24 +71,6 @@ public final class Response {
     /** A refusal in one line, whatever the reason held. */
     public static Response refusal(int status, String reason) {
         return text(status, String.valueOf(reason).replaceAll("\\s*[\r\n]+\\s*", " ") + "\n");
-    }
-
-    /**
-     * An answer that is too long to be held, or takes its time: {@code writer} makes it while the
-     * client takes it.
-     */
-    public static Response written(String contentType, BodyWriter writer) {
-        return written(contentType, -1, writer);
-    }
-
-    /**
-     * The same, with its length known beforehand.
-     *
-     * @param length in bytes; if {@code writer} writes another number, the connection is broken off
-     */
-    public static Response written(String contentType, long length, BodyWriter writer) {
-        return new Response(
-                OK, Map.of(CONTENT_TYPE, contentType), new Content.Written(length, writer));
     }
 
     static Response events(Content.Events events) {

@@ -10,7 +10,6 @@
  *                                                                    │
  *       AnswerWriter ◀───────────────── Response ◀───────────────────┘
  *         as a whole
- *         by a BodyWriter, through LongAnswer, on a thread of its own
  *         from an EventStream, by EventReader
  *   BareHttp        the client; LongReply, a response that is read as it arrives
  *   MessageReader   the parser for blocking connections, with MessageHead and BodyFraming

@@ -26,7 +26,7 @@ final class RecordingInterceptor implements Interceptor {
     public void started(String container) {
         calls.add("started " + container);
         if (container.equals("bad")) {
-            throw new InterceptorException("cannot attach bad");
+            throw new InterceptorException("cannot attach bad", null);
         }
     }
 
@@ -50,7 +50,7 @@ final class RecordingInterceptor implements Interceptor {
 
     private ObjectNode changed(ObjectNode object) {
         if (object.has("refuse")) {
-            throw new InterceptorException("not\nthis");
+            throw new InterceptorException("not\nthis", null);
         }
         if (object.has("fail")) {
             throw new IllegalStateException("a mistake");

@@ -21,7 +21,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -127,24 +126,6 @@ class AccessTest {
             assertEquals("next", ask(next));
         }
         assertFalse(Files.exists(path));
-    }
-
-    @Test
-    void shouldKnowWebPagesByFurtherNames() throws IOException {
-        Access named = Access.OWNER.withNames(Set.of("Weave.example"));
-        try (HttpServer server =
-                HttpServer.listen(loop, HttpAddress.parse("127.0.0.1:0"), named, routes("fine"))) {
-            assertEquals("200 fine", get(server, "weave.example:443", ""));
-            assertEquals(
-                    "200 fine", get(server, "weave.example", "Origin: https://weave.example\r\n"));
-            assertEquals(
-                    "403 asked for by a web page of \"https://evil.example\"\n",
-                    get(server, "weave.example", "Origin: https://evil.example\r\n"));
-            assertEquals(
-                    "403 Host \"evil.example\" is not known here: ask by address, or as"
-                            + " localhost\n",
-                    get(server, "evil.example", ""));
-        }
     }
 
     @Test

@@ -166,12 +166,12 @@ class HostileRequestsTest {
                             postponed.add(answer);
                             return answer;
                         })
-                .add("GET", "/long", _ -> answered(Response.written("a/b", out -> out.write(much))))
+                .add("GET", "/long", _ -> answered(new Response(200, "a/b", much)))
                 .add("GET", "/events", _ -> answered(events.answer("all", () -> "state")))
                 .add(
                         "POST",
                         "/json",
-                        Body.json(100_000),
+                        Body.bytes(100_000),
                         request -> answered(request.json().toString()))
                 .add(
                         "POST",
