@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Workload;
+import weave.tools.policy.LocalEndpoint;
 import weave.tools.policy.PolicyControl;
 import weave.tools.policy.PolicySource;
-import weave.tools.policy.Tenant;
 
 /**
  * The cluster's network policies and the pods, namespaces and services they refer to. A policy that
@@ -149,14 +149,14 @@ public final class ClusterPolicies implements PolicySource {
 
     /** Looks the pod up by name: the API server learns its addresses only after it has started. */
     @Override
-    public Optional<Workload> identify(Tenant tenant) {
-        Matcher pod = POD.matcher(tenant.name());
+    public Optional<Workload> identify(LocalEndpoint endpoint) {
+        Matcher pod = POD.matcher(endpoint.name());
         if (!pod.matches()) {
             return Optional.empty();
         }
         return pods.find(pod.group(1), pod.group(2))
                 .or(() -> lookUp(pod.group(1), pod.group(2)))
-                .map(found -> found.at(tenant.addresses()));
+                .map(found -> found.at(endpoint.addresses()));
     }
 
     /** Queries the API server directly, because the watch may be lagging or broken. */

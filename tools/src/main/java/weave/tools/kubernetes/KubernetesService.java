@@ -65,7 +65,8 @@ public final class KubernetesService implements Service {
                 new NodeReconciler(
                         reporter,
                         reclaim.map(addresses ->
-                                new DepartedNodeReclaimer(api, self, addresses, settings.reclaimAfter())),
+                                new DepartedNodeReclaimer(
+                                        api, self, addresses, settings.reclaimAfter())),
                         () -> checkSettings(range, enforcesPolicy));
     }
 
@@ -146,7 +147,10 @@ public final class KubernetesService implements Service {
 
     @Override
     public Optional<String> trouble() {
-        return watch.trouble().or(reconciler::trouble).or(events::trouble).or(this::unknownNodeError);
+        return watch.trouble()
+                .or(reconciler::trouble)
+                .or(events::trouble)
+                .or(this::unknownNodeError);
     }
 
     private Optional<String> unknownNodeError() {

@@ -41,22 +41,22 @@ final class HostSource implements PolicySource {
     }
 
     @Override
-    public Optional<Workload> identify(Tenant tenant) {
-        if (tenant.isPod()) {
-            String name = tenant.name().substring(tenant.name().indexOf('/') + 1);
-            return hasClusterSource ? Optional.empty() : workload(tenant, name, Map.of());
+    public Optional<Workload> identify(LocalEndpoint endpoint) {
+        if (endpoint.isPod()) {
+            String name = endpoint.name().substring(endpoint.name().indexOf('/') + 1);
+            return hasClusterSource ? Optional.empty() : workload(endpoint, name, Map.of());
         }
         Optional<RuntimeContainer> container;
         try {
-            container = registry.container(tenant.ident());
+            container = registry.container(endpoint.ident());
         } catch (IOException _) {
             // Fail closed: an unidentified container is isolated, and identification is retried.
             return Optional.empty();
         }
         if (container.isPresent()) {
-            return workload(tenant, container.get().name(), container.get().labels());
+            return workload(endpoint, container.get().name(), container.get().labels());
         }
-        return workload(tenant, nameOr(tenant.name(), tenant.ident()), Map.of());
+        return workload(endpoint, nameOr(endpoint.name(), endpoint.ident()), Map.of());
     }
 
     /** The name that policies match: without a name, the short container ID. */
@@ -69,9 +69,9 @@ final class HostSource implements PolicySource {
     }
 
     private static Optional<Workload> workload(
-            Tenant tenant, String name, Map<String, String> labels) {
+            LocalEndpoint endpoint, String name, Map<String, String> labels) {
         return Optional.of(
-                new Workload(tenant.namespace(), name, labels, tenant.addresses(), List.of()));
+                new Workload(endpoint.namespace(), name, labels, endpoint.addresses(), List.of()));
     }
 
     @Override

@@ -85,7 +85,7 @@ final class MeshSource implements PolicySource {
                 remote.isPod() ? remote.namespace() : PolicyControl.DEFAULT_NAMESPACE,
                 HostSource.nameOr(remote.name(), remote.id()),
                 remote.labels(),
-                Tenant.prefixes(remote.addresses()),
+                LocalEndpoint.prefixes(remote.addresses()),
                 List.of());
     }
 

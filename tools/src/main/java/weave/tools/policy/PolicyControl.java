@@ -55,7 +55,7 @@ public final class PolicyControl implements AutoCloseable {
 
     private final PolicyEnforcer enforcer;
     private final List<PolicySource> sources;
-    private final Supplier<List<Tenant>> local;
+    private final Supplier<List<LocalEndpoint>> local;
     private final Map<Integer, PortOccupant> occupants = new ConcurrentHashMap<>();
 
     /** New ports that may lack the policy programs, because another program attached them. */
@@ -90,7 +90,9 @@ public final class PolicyControl implements AutoCloseable {
      * @param local the registry's current local workloads
      */
     PolicyControl(
-            PolicyEnforcer enforcer, List<PolicySource> sources, Supplier<List<Tenant>> local) {
+            PolicyEnforcer enforcer,
+            List<PolicySource> sources,
+            Supplier<List<LocalEndpoint>> local) {
         this.enforcer = enforcer;
         this.sources = List.copyOf(sources);
         this.local = local;
@@ -130,12 +132,12 @@ public final class PolicyControl implements AutoCloseable {
     /** Identifying can take seconds, so it is repeated if the registry has changed meanwhile. */
     private void load(int port) {
         while (true) {
-            List<Tenant> sharers = tenantsAt(port);
+            List<LocalEndpoint> sharers = endpointsAt(port);
             Optional<PortOccupant> before = Optional.ofNullable(occupants.get(port));
             Optional<PortOccupant> after =
                     sharers.isEmpty() ? Optional.empty() : Optional.of(occupant(sharers, before));
             synchronized (this) {
-                if (sharers.equals(tenantsAt(port))) {
+                if (sharers.equals(endpointsAt(port))) {
                     after.ifPresentOrElse(
                             one -> occupants.put(port, one), () -> occupants.remove(port));
                     if (before.isEmpty() && after.isPresent()) {
@@ -147,20 +149,20 @@ public final class PolicyControl implements AutoCloseable {
         }
     }
 
-    private List<Tenant> tenantsAt(int port) {
+    private List<LocalEndpoint> endpointsAt(int port) {
         return local.get().stream().filter(one -> one.port() == port).toList();
     }
 
     /** A failed lookup does not isolate a workload that was already identified. */
-    private PortOccupant occupant(List<Tenant> sharers, Optional<PortOccupant> before) {
-        Tenant tenant = PortOccupant.select(sharers, before.map(PortOccupant::tenant));
+    private PortOccupant occupant(List<LocalEndpoint> sharers, Optional<PortOccupant> before) {
+        LocalEndpoint endpoint = PortOccupant.select(sharers, before.map(PortOccupant::endpoint));
         Optional<Workload> earlier =
-                before.filter(one -> one.is(tenant)).flatMap(PortOccupant::workload);
-        return new PortOccupant(tenant, identify(tenant).or(() -> earlier));
+                before.filter(one -> one.is(endpoint)).flatMap(PortOccupant::workload);
+        return new PortOccupant(endpoint, identify(endpoint).or(() -> earlier));
     }
 
-    private Optional<Workload> identify(Tenant tenant) {
-        return sources.stream().flatMap(one -> one.identify(tenant).stream()).findFirst();
+    private Optional<Workload> identify(LocalEndpoint endpoint) {
+        return sources.stream().flatMap(one -> one.identify(endpoint).stream()).findFirst();
     }
 
     private void sourceChanged() {
@@ -239,14 +241,14 @@ public final class PolicyControl implements AutoCloseable {
         try {
             for (PortOccupant one : List.copyOf(occupants.values())) {
                 if (one.workload().isEmpty()) {
-                    Optional<Workload> known = identify(one.tenant());
+                    Optional<Workload> known = identify(one.endpoint());
                     // Identifying can take seconds, during which the entry may change or go.
                     isAnyIdentified |=
                             known.isPresent()
                                     && occupants.replace(
-                                            one.tenant().port(),
+                                            one.endpoint().port(),
                                             one,
-                                            new PortOccupant(one.tenant(), known));
+                                            new PortOccupant(one.endpoint(), known));
                 }
             }
         } finally {
@@ -271,12 +273,12 @@ public final class PolicyControl implements AutoCloseable {
         Map<String, Workload> byName = new HashMap<>();
         desired.workloads().forEach(one -> byName.putIfAbsent(one.fullName(), one));
         Map<Integer, Workload> localByPort = new LinkedHashMap<>();
-        List<Tenant> unknown = new ArrayList<>();
+        List<LocalEndpoint> unknown = new ArrayList<>();
         occupants.forEach((port, occupant) ->
                 currentWorkload(occupant, byName)
                         .ifPresentOrElse(
                                 one -> localByPort.put(port, one),
-                                () -> unknown.add(occupant.tenant())));
+                                () -> unknown.add(occupant.endpoint())));
         Set<String> localNamespaces = new HashSet<>(Set.of(DEFAULT_NAMESPACE));
         localByPort.values().forEach(one -> localNamespaces.add(one.namespace()));
         unknown.forEach(one -> localNamespaces.add(one.namespace()));
@@ -317,16 +319,16 @@ public final class PolicyControl implements AutoCloseable {
     /** The source's current data, else the result of identification, with the local addresses. */
     private static Optional<Workload> currentWorkload(
             PortOccupant occupant, Map<String, Workload> byName) {
-        return Optional.ofNullable(byName.get(occupant.tenant().name()))
+        return Optional.ofNullable(byName.get(occupant.endpoint().name()))
                 .or(occupant::workload)
-                .map(one -> one.at(occupant.tenant().addresses()));
+                .map(one -> one.at(occupant.endpoint().addresses()));
     }
 
     /**
      * An unidentified container is blocked in each direction that its namespace has a policy for.
      */
-    private static Sides sidesOfUnknown(Tenant tenant, List<NamespacePolicy> policies) {
-        String namespace = tenant.namespace();
+    private static Sides sidesOfUnknown(LocalEndpoint endpoint, List<NamespacePolicy> policies) {
+        String namespace = endpoint.namespace();
         return new Sides(
                 sideOfUnknown(namespace, Direction.INGRESS, policies),
                 sideOfUnknown(namespace, Direction.EGRESS, policies));

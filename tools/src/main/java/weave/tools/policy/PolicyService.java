@@ -72,7 +72,9 @@ public final class PolicyService implements Service, WorkloadListener {
                     refused);
         }
         bypass.guardBy(enforcer.pastPort());
-        control = new PolicyControl(enforcer, sources, () -> Tenant.of(registry.snapshot().local()));
+        control =
+                new PolicyControl(
+                        enforcer, sources, () -> LocalEndpoint.of(registry.snapshot().local()));
         bridgeGuard = new BridgeGuard(bridge, enforcer);
         drops = new DropWatch(enforcer::drops, control::state);
     }

@@ -71,10 +71,10 @@ public interface PolicySource extends AutoCloseable {
     /**
      * Identifies a container that has just been attached, or is about to be. May block for seconds.
      *
-     * @param tenant the container as reported by the component that attaches it
+     * @param endpoint the container as reported by the component that attaches it
      * @return empty if this source does not know the container
      */
-    default Optional<Workload> identify(Tenant tenant) {
+    default Optional<Workload> identify(LocalEndpoint endpoint) {
         return Optional.empty();
     }
 

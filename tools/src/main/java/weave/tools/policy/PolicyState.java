@@ -24,7 +24,7 @@ public record PolicyState(
         Map<Integer, Workload> localByPort,
         Collection<Workload> workloads,
         List<PolicyReport.Container> containers,
-        List<Tenant> unknown,
+        List<LocalEndpoint> unknown,
         Optional<String> trouble,
         long applyNanos) {
     static final PolicyState NONE =

@@ -10,7 +10,7 @@ import weave.core.policy.Workload;
  *
  * @param workload the result of identification; empty while no source knows its labels
  */
-record PortOccupant(Tenant tenant, Optional<Workload> workload) {
+record PortOccupant(LocalEndpoint endpoint, Optional<Workload> workload) {
     /**
      * Chooses the subject of a port. Containers may share a network namespace and thus a port;
      * policies then apply to the pod or else the first container, with the addresses of all.
@@ -18,17 +18,18 @@ record PortOccupant(Tenant tenant, Optional<Workload> workload) {
      * @param sharers the registry's workloads at the port; not empty
      * @param previous the subject so far
      */
-    static Tenant select(List<Tenant> sharers, Optional<Tenant> previous) {
-        String previousIdent = previous.map(Tenant::ident).orElse("");
-        Tenant first =
+    static LocalEndpoint select(List<LocalEndpoint> sharers, Optional<LocalEndpoint> previous) {
+        String previousIdent = previous.map(LocalEndpoint::ident).orElse("");
+        LocalEndpoint first =
                 sharers.stream()
                         .min(
-                                Comparator.comparing((Tenant one) -> !one.isPod())
+                                Comparator.comparing((LocalEndpoint one) -> !one.isPod())
                                         .thenComparing(one -> !one.ident().equals(previousIdent)))
                         .orElseThrow();
         // A pod remains a pod when an operator attaches another address to it.
-        Tenant named = first.isPod() ? first : previous.filter(Tenant::isPod).orElse(first);
-        return new Tenant(
+        LocalEndpoint named =
+                first.isPod() ? first : previous.filter(LocalEndpoint::isPod).orElse(first);
+        return new LocalEndpoint(
                 first.port(),
                 first.ident(),
                 named.name(),
@@ -36,7 +37,7 @@ record PortOccupant(Tenant tenant, Optional<Workload> workload) {
     }
 
     /** Whether it is the same workload, whatever its addresses. */
-    boolean is(Tenant other) {
-        return tenant.ident().equals(other.ident()) && tenant.name().equals(other.name());
+    boolean is(LocalEndpoint other) {
+        return endpoint.ident().equals(other.ident()) && endpoint.name().equals(other.name());
     }
 }

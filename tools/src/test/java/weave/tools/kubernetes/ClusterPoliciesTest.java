@@ -29,8 +29,8 @@ import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Protocol;
 import weave.core.policy.Selector;
 import weave.core.policy.Workload;
+import weave.tools.policy.LocalEndpoint;
 import weave.tools.policy.PolicySource;
-import weave.tools.policy.Tenant;
 
 class ClusterPoliciesTest {
     private static final ObjectWatch.Timeouts TIMES =
@@ -73,8 +73,8 @@ class ClusterPoliciesTest {
                 .collect(Collectors.toMap(NamespacePolicy::name, policy -> policy));
     }
 
-    private static Tenant tenant(String who) {
-        return new Tenant(7, "container", who, List.of(address("10.32.0.77")));
+    private static LocalEndpoint endpoint(String who) {
+        return new LocalEndpoint(7, "container", who, List.of(address("10.32.0.77")));
     }
 
     @Test
@@ -221,21 +221,21 @@ class ClusterPoliciesTest {
                 ClusterPolicies source = follow(api)) {
             untilTold();
             int asked = api.requests().size();
-            Workload web = source.identify(tenant("shop/web-1")).orElseThrow();
+            Workload web = source.identify(endpoint("shop/web-1")).orElseThrow();
             assertEquals("web", web.labels().get("app"));
             assertEquals(List.of(address("10.32.0.77")), web.addresses());
-            assertEquals(Optional.empty(), source.identify(tenant("")));
-            assertEquals(Optional.empty(), source.identify(tenant("shop/../nodes/n1")));
+            assertEquals(Optional.empty(), source.identify(endpoint("")));
+            assertEquals(Optional.empty(), source.identify(endpoint("shop/../nodes/n1")));
             assertEquals(asked, api.requests().size(), "the server was asked in vain");
-            web = source.identify(tenant("shop/web-2")).orElseThrow();
+            web = source.identify(endpoint("shop/web-2")).orElseThrow();
             assertEquals("shop/web-2", web.fullName());
             assertEquals(List.of(address("10.32.0.77")), web.addresses());
-            assertEquals(Optional.empty(), source.identify(tenant("shop/nobody")));
+            assertEquals(Optional.empty(), source.identify(endpoint("shop/nobody")));
             long began = System.nanoTime();
-            assertEquals(Optional.empty(), source.identify(tenant("shop/slow")));
+            assertEquals(Optional.empty(), source.identify(endpoint("shop/slow")));
             assertTrue(System.nanoTime() - began < 10_000_000_000L, "waited for ever");
             asked = api.requests().size();
-            assertEquals(Optional.empty(), source.identify(tenant("shop/web-2")));
+            assertEquals(Optional.empty(), source.identify(endpoint("shop/web-2")));
             assertEquals(asked, api.requests().size(), "each pod waits for a server that is away");
         }
     }
@@ -295,7 +295,7 @@ class ClusterPoliciesTest {
         try (FakeApiServer api = FakeApiServer.start(stage);
                 ClusterPolicies source = follow(api)) {
             untilTold();
-            source.identify(tenant("shop/nobody"));
+            source.identify(endpoint("shop/nobody"));
             until(() ->
                     api.requests().stream().filter(FakeApiServer.Request::isWatch).count() == 5);
             for (FakeApiServer.Request request : api.requests()) {

@@ -42,8 +42,8 @@ class HostSourceTest {
         public void subscribe(Listener listener) {}
     }
 
-    private static Tenant tenant(String ident, String who) {
-        return new Tenant(7, ident, who, Texts.addresses("10.32.0.1"));
+    private static LocalEndpoint endpoint(String ident, String who) {
+        return new LocalEndpoint(7, ident, who, Texts.addresses("10.32.0.1"));
     }
 
     private static Optional<Workload> called(
@@ -55,37 +55,40 @@ class HostSourceTest {
     @Test
     void shouldKnowContainersByWhatDockerTells() {
         HostSource source = new HostSource(registry, false);
-        assertEquals(called("default", "web", LABELS), source.identify(tenant(ID, "")));
+        assertEquals(called("default", "web", LABELS), source.identify(endpoint(ID, "")));
         registry.attached(ID, "", new Interface(Source.ATTACH, 7, 0, List.of()));
         runtime.isDown = true;
-        assertEquals(called("default", "web", LABELS), source.identify(tenant(ID, "web")));
+        assertEquals(called("default", "web", LABELS), source.identify(endpoint(ID, "web")));
     }
 
     @Test
     void shouldKnowNobodyWhileDockerDoesNotAnswer() {
         HostSource source = new HostSource(registry, false);
         runtime.isDown = true;
-        assertEquals(Optional.empty(), source.identify(tenant(ID, "")));
+        assertEquals(Optional.empty(), source.identify(endpoint(ID, "")));
         runtime.isDown = false;
         runtime.container = Optional.empty();
         assertEquals(
-                called("default", ID.substring(0, 12), Map.of()), source.identify(tenant(ID, "")));
+                called("default", ID.substring(0, 12), Map.of()),
+                source.identify(endpoint(ID, "")));
     }
 
     @Test
     void shouldKnowOthersByTheirNames() {
         HostSource source = new HostSource(registry, false);
-        assertEquals(called("shop", "web-1", Map.of()), source.identify(tenant(ID, "shop/web-1")));
         assertEquals(
-                called("default", "lab", Map.of()), source.identify(tenant("weave:lab:eth0", "")));
-        assertEquals(called("default", "box", Map.of()), source.identify(tenant("x", "box")));
+                called("shop", "web-1", Map.of()), source.identify(endpoint(ID, "shop/web-1")));
+        assertEquals(
+                called("default", "lab", Map.of()),
+                source.identify(endpoint("weave:lab:eth0", "")));
+        assertEquals(called("default", "box", Map.of()), source.identify(endpoint("x", "box")));
         assertEquals(0, runtime.queries);
     }
 
     @Test
     void shouldLeavePodsToTheClusterWhereOneIsServed() {
         HostSource source = new HostSource(registry, true);
-        assertEquals(Optional.empty(), source.identify(tenant(ID, "shop/web-1")));
-        assertEquals(called("default", "lab", Map.of()), source.identify(tenant("lab", "")));
+        assertEquals(Optional.empty(), source.identify(endpoint(ID, "shop/web-1")));
+        assertEquals(called("default", "lab", Map.of()), source.identify(endpoint("lab", "")));
     }
 }

@@ -40,7 +40,7 @@ import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.tools.workload.WorkloadRegistry;
 
-/** What is in force at a port, here that of the loopback interface of a host of its own. */
+/** Tests enforcement at a port: the loopback interface of a separate network namespace. */
 @Privileged
 final class PolicyControlTest {
     private static final int PORT = 1;
@@ -52,7 +52,7 @@ final class PolicyControlTest {
 
     private final NetworkNamespace host = NetworkNamespace.create("policy");
     private final Source source = new Source();
-    private final List<Tenant> local = new CopyOnWriteArrayList<>();
+    private final List<LocalEndpoint> local = new CopyOnWriteArrayList<>();
     private final WorkloadRegistry registry =
             new WorkloadRegistry(new PeerName(1), "lo", Optional.empty());
     private int sourcePort = 1024;
@@ -63,12 +63,13 @@ final class PolicyControlTest {
         host.close();
     }
 
-    /** Somebody whose policies and knowledge a test decides about. */
+    /** A source whose policies and workloads the test sets. */
     private static final class Source implements PolicySource {
         private volatile boolean isReady = true;
         private volatile List<NamespacePolicy> policies = List.of();
         private volatile List<Workload> workloads = List.of();
-        private volatile Function<Tenant, Optional<Workload>> register = _ -> Optional.empty();
+        private volatile Function<LocalEndpoint, Optional<Workload>> register =
+                _ -> Optional.empty();
         private volatile Runnable changed = () -> {};
 
         @Override
@@ -87,8 +88,8 @@ final class PolicyControlTest {
         }
 
         @Override
-        public Optional<Workload> identify(Tenant tenant) {
-            return register.apply(tenant);
+        public Optional<Workload> identify(LocalEndpoint endpoint) {
+            return register.apply(endpoint);
         }
 
         @Override
@@ -100,7 +101,7 @@ final class PolicyControlTest {
         public void close() {}
     }
 
-    /** What a test does on the host. */
+    /** The body of a test, run on the host. */
     @FunctionalInterface
     private interface Work {
         void run(PolicyEnforcer enforcer, PolicyControl control) throws Exception;
@@ -116,24 +117,24 @@ final class PolicyControlTest {
         });
     }
 
-    /** Everybody is called so. */
-    private static Function<Tenant, Optional<Workload>> called(String name) {
+    /** Gives every container this name. */
+    private static Function<LocalEndpoint, Optional<Workload>> called(String name) {
         return one ->
                 Optional.of(
                         new Workload(
                                 "default", name, Map.of("app", name), one.addresses(), List.of()));
     }
 
-    private void begin(PolicyControl control, List<Tenant> present) {
+    private void begin(PolicyControl control, List<LocalEndpoint> present) {
         local.addAll(present);
         control.begin(_ -> {});
     }
 
     /** The newest comes first: the registry's order is not the order of arrival. */
-    private void attach(PolicyControl control, Tenant tenant) throws InterruptedException {
-        local.removeIf(one -> one.ident().equals(tenant.ident()));
-        local.addFirst(tenant);
-        control.refresh(Set.of(tenant.port()));
+    private void attach(PolicyControl control, LocalEndpoint endpoint) throws InterruptedException {
+        local.removeIf(one -> one.ident().equals(endpoint.ident()));
+        local.addFirst(endpoint);
+        control.refresh(Set.of(endpoint.port()));
     }
 
     private void remove(PolicyControl control, String ident) throws InterruptedException {
@@ -141,8 +142,8 @@ final class PolicyControlTest {
         control.refresh(Set.of(PORT));
     }
 
-    private static Tenant tenant(String who, String... addresses) {
-        return new Tenant(PORT, "c1", who, Texts.addresses(addresses));
+    private static LocalEndpoint endpoint(String who, String... addresses) {
+        return new LocalEndpoint(PORT, "c1", who, Texts.addresses(addresses));
     }
 
     /** Whether a connection to TCP port 80 passes at the port. */
@@ -173,20 +174,19 @@ final class PolicyControlTest {
     }
 
     @Test
-    void shouldHaveThePoliciesOfAFileInForceWhenAnArrivalIsAnswered() throws Exception {
+    void shouldEnforceAFilesPoliciesWhenAnAttachReturns() throws Exception {
         Path file = folder.resolve("policy.yaml");
         Files.writeString(file, Texts.file("default", "db", "{podSelector: {names: [db]}}"));
-        List<PolicySource> sources =
-                List.of(new FileSource(file), new HostSource(registry, false));
+        List<PolicySource> sources = List.of(new FileSource(file), new HostSource(registry, false));
         onHost(
                 sources,
                 (enforcer, control) -> {
                     begin(control, List.of());
                     assertFalse(passes(enforcer, true), "nobody is known to be there");
-                    attach(control, tenant("web", OWN));
+                    attach(control, endpoint("web", OWN));
                     assertTrue(passes(enforcer, false));
                     remove(control, "c1");
-                    attach(control, tenant("db", OWN));
+                    attach(control, endpoint("db", OWN));
                     assertFalse(passes(enforcer, false));
                     assertTrue(passes(enforcer, true));
                     assertEquals(Optional.empty(), control.trouble());
@@ -205,17 +205,17 @@ final class PolicyControlTest {
                 List.of(new FileSource(file), new HostSource(registry, false)),
                 (enforcer, control) -> {
                     begin(control, List.of());
-                    attach(control, tenant("shop/web", OWN));
+                    attach(control, endpoint("shop/web", OWN));
                     assertTrue(passes(enforcer, false));
                     remove(control, "c1");
-                    attach(control, tenant("shop/db", OWN));
+                    attach(control, endpoint("shop/db", OWN));
                     assertFalse(passes(enforcer, false));
                     assertEquals("PolicyInvalid", control.findings().getFirst().reason());
                 });
     }
 
     @Test
-    void shouldNotAskForThoseWhoAreUnknownWheneverSomebodyArrives() throws Exception {
+    void shouldNotRetryUnknownContainersOnEveryAttach() throws Exception {
         AtomicInteger asked = new AtomicInteger();
         source.register =
                 one -> {
@@ -229,9 +229,11 @@ final class PolicyControlTest {
                 List.of(source),
                 (_, control) -> {
                     long began = System.nanoTime();
-                    begin(control, List.of(tenant("", OWN)));
+                    begin(control, List.of(endpoint("", OWN)));
                     for (int port = PORT + 1; port < PORT + 20; port++) {
-                        attach(control, new Tenant(port, "c" + port, "", Texts.addresses(OTHER)));
+                        attach(
+                                control,
+                                new LocalEndpoint(port, "c" + port, "", Texts.addresses(OTHER)));
                     }
                     long seconds = Duration.ofNanos(System.nanoTime() - began).toSeconds();
                     assertTrue(asked.get() <= 1 + seconds / 2, asked + " in " + seconds + " s");
@@ -241,7 +243,7 @@ final class PolicyControlTest {
     }
 
     @Test
-    void shouldCutOffWhoIsUnknownOnlyWhereAPolicyCouldMeanThem() throws Exception {
+    void shouldBlockUnknownContainersOnlyWhenAPolicyCouldSelectThem() throws Exception {
         source.policies =
                 Texts.policies(
                         Texts.file("default", "a", "{podSelector: {names: [nobody]}}"),
@@ -249,19 +251,19 @@ final class PolicyControlTest {
         onHost(
                 List.of(source),
                 (enforcer, control) -> {
-                    begin(control, List.of(tenant("", OWN)));
+                    begin(control, List.of(endpoint("", OWN)));
                     assertFalse(passes(enforcer, false));
                     assertTrue(passes(enforcer, true));
                     assertEquals(1, control.state().unknown().size());
                     remove(control, "c1");
-                    attach(control, tenant("shop/web", OWN));
+                    attach(control, endpoint("shop/web", OWN));
                     assertTrue(passes(enforcer, false));
                     assertFalse(passes(enforcer, true));
                     remove(control, "c1");
-                    attach(control, tenant("else/web", OWN));
+                    attach(control, endpoint("else/web", OWN));
                     assertTrue(passes(enforcer, false) && passes(enforcer, true));
                     remove(control, "c1");
-                    attach(control, tenant("", OWN));
+                    attach(control, endpoint("", OWN));
                     assertFalse(passes(enforcer, false));
                     source.register = called("web");
                     Await.until("they are asked for again", SOON, () -> passes(enforcer, false));
@@ -269,12 +271,12 @@ final class PolicyControlTest {
     }
 
     @Test
-    void shouldChangeNothingUntilEverySourceKnowsAll() throws Exception {
+    void shouldChangeNothingUntilEverySourceIsReady() throws Exception {
         source.register = called("web");
         onHost(
                 List.of(source),
                 (enforcer, control) -> {
-                    begin(control, List.of(tenant("", OWN)));
+                    begin(control, List.of(endpoint("", OWN)));
                     assertTrue(passes(enforcer, false));
                     source.isReady = false;
                     source.policies = Texts.policies(Texts.file("default", "a", "{}"));
@@ -291,13 +293,13 @@ final class PolicyControlTest {
     }
 
     @Test
-    void shouldKeepWhatIsNewsWhileSomebodyIsAskedFor() throws Exception {
+    void shouldKeepUpdatesWhenTheyArriveDuringIdentification() throws Exception {
         CountDownLatch asked = new CountDownLatch(1);
         CountDownLatch answered = new CountDownLatch(1);
         onHost(
                 List.of(source),
                 (_, control) -> {
-                    begin(control, List.of(tenant("", OWN)));
+                    begin(control, List.of(endpoint("", OWN)));
                     source.register =
                             _ -> {
                                 source.register = called("web");
@@ -307,14 +309,14 @@ final class PolicyControlTest {
                             };
                     source.changed.run();
                     await(asked);
-                    // Nobody waits for the answer about others.
-                    attach(control, tenant("", OWN, OTHER));
+                    // An attach must not wait for the identification of other containers.
+                    attach(control, endpoint("", OWN, OTHER));
                     answered.countDown();
                     assertEquals(
                             Set.copyOf(Texts.addresses(OWN, OTHER)),
                             Set.copyOf(control.state().localByPort().get(PORT).addresses()));
                     source.register = _ -> Optional.empty();
-                    attach(control, tenant("", OTHER));
+                    attach(control, endpoint("", OTHER));
                     Await.until(
                             "one address is left",
                             SOON,
@@ -331,7 +333,7 @@ final class PolicyControlTest {
     }
 
     @Test
-    void shouldMeanTheFirstOfThoseWhoShareAPort() throws Exception {
+    void shouldApplyToTheFirstContainerWhenSeveralShareAPort() throws Exception {
         source.register = one -> called(one.ident()).apply(one);
         source.policies =
                 Texts.policies(
@@ -339,13 +341,15 @@ final class PolicyControlTest {
         onHost(
                 List.of(source),
                 (enforcer, control) -> {
-                    // Found by looking at the port: whoever is announced is known better.
-                    begin(control, List.of(new Tenant(PORT, "found", "", Texts.addresses(OWN))));
+                    // Discovered at the port: a reported attach takes precedence.
+                    begin(
+                            control,
+                            List.of(new LocalEndpoint(PORT, "found", "", Texts.addresses(OWN))));
                     assertTrue(passes(enforcer, false));
                     local.clear();
-                    attach(control, new Tenant(PORT, "first", "", Texts.addresses(OWN)));
+                    attach(control, new LocalEndpoint(PORT, "first", "", Texts.addresses(OWN)));
                     assertFalse(passes(enforcer, false));
-                    attach(control, new Tenant(PORT, "second", "", Texts.addresses(OTHER)));
+                    attach(control, new LocalEndpoint(PORT, "second", "", Texts.addresses(OTHER)));
                     assertFalse(passes(enforcer, false));
                     assertEquals(2, control.state().localByPort().get(PORT).addresses().size());
                     remove(control, "first");
@@ -362,34 +366,34 @@ final class PolicyControlTest {
                 Texts.policies(Texts.file("default", "a", "{podSelector: {names: [db]}}"));
         source.register =
                 one -> {
-                    local.set(0, tenant("db", OWN));
+                    local.set(0, endpoint("db", OWN));
                     return called(one.name()).apply(one);
                 };
         onHost(
                 List.of(source),
                 (enforcer, control) -> {
                     begin(control, List.of());
-                    attach(control, tenant("web", OWN));
+                    attach(control, endpoint("web", OWN));
                     assertFalse(passes(enforcer, false));
                 });
     }
 
     @Test
-    void shouldGoOnKnowingAPodThatIsGivenAnotherAddressByHand() throws Exception {
+    void shouldKeepAPodsIdentityWhenAnotherAddressIsAttached() throws Exception {
         List<PolicySource> sources = List.of(source, new HostSource(registry, false));
         source.policies = Texts.policies(Texts.file("shop", "a", "{}"));
         onHost(
                 sources,
                 (enforcer, control) -> {
-                    begin(control, List.of(tenant("shop/web", OWN)));
+                    begin(control, List.of(endpoint("shop/web", OWN)));
                     assertFalse(passes(enforcer, false));
-                    attach(control, tenant("", OTHER));
+                    attach(control, endpoint("", OTHER));
                     assertFalse(passes(enforcer, false));
                     assertEquals("shop/web", control.state().localByPort().get(PORT).fullName());
                 });
     }
 
-    /** Ports of which no two are neighbours: as many entries as the kernel's table has at most. */
+    /** Non-adjacent ports, enough to fill the kernel's table. */
     private static PortSet scattered(int from, int to) {
         if (to - from <= 2) {
             PortSet all = PortSet.NONE;
@@ -403,7 +407,7 @@ final class PolicyControlTest {
     }
 
     @Test
-    void shouldIsolateWhomPoliciesAreAboutWhenTheKernelHasNoRoomForThem() throws Exception {
+    void shouldBlockSelectedContainersWhenTheKernelTablesAreFull() throws Exception {
         source.register = one -> called(one.ident()).apply(one);
         List<NamespacePolicy> policies = new ArrayList<>();
         PortSet most = scattered(0, 65_536);
@@ -425,10 +429,12 @@ final class PolicyControlTest {
         onHost(
                 List.of(source),
                 (enforcer, control) -> {
-                    begin(control, List.of(
-                                    new Tenant(100, "c0", "", List.of()),
-                                    tenant("", OWN),
-                                    new Tenant(102, "c2", "", List.of())));
+                    begin(
+                            control,
+                            List.of(
+                                    new LocalEndpoint(100, "c0", "", List.of()),
+                                    endpoint("", OWN),
+                                    new LocalEndpoint(102, "c2", "", List.of())));
                     assertTrue(passes(enforcer, false));
                     source.policies = policies;
                     source.changed.run();
@@ -456,7 +462,7 @@ final class PolicyControlTest {
                 (enforcer, control) -> {
                     begin(control, List.of());
                     assertEquals(0, PolicyEnforcer.removeAll("lo"));
-                    attach(control, tenant("", OWN));
+                    attach(control, endpoint("", OWN));
                     assertEquals(1, PolicyEnforcer.removeAll("lo"));
                     Await.until(
                             "they are here", SOON, () -> control.state().localByPort().size() == 1);

@@ -31,8 +31,8 @@ class PolicyStatusTest {
                         known.workloads(),
                         known.containers(),
                         List.of(
-                                new Tenant(8, "c8", "", List.of()),
-                                new Tenant(9, "c9", "shop/late", List.of())),
+                                new LocalEndpoint(8, "c8", "", List.of()),
+                                new LocalEndpoint(9, "c9", "shop/late", List.of())),
                         Optional.empty(),
                         0);
         assertEquals(

@@ -12,17 +12,17 @@ import weave.tools.workload.Workload;
  * @param ident the workload's ID in the registry
  * @param name {@code namespace/name} for a pod, otherwise the runtime's name; empty if unknown
  */
-public record Tenant(int port, String ident, String name, List<AddressPrefix> addresses) {
+public record LocalEndpoint(int port, String ident, String name, List<AddressPrefix> addresses) {
     /** One for each interface of these workloads. */
-    static List<Tenant> of(List<Workload> local) {
+    static List<LocalEndpoint> of(List<Workload> local) {
         return local.stream()
                 .flatMap(workload -> workload.interfaces().stream().map(at -> of(workload, at)))
                 .toList();
     }
 
-    private static Tenant of(Workload workload, Workload.Interface at) {
+    private static LocalEndpoint of(Workload workload, Workload.Interface at) {
         String name = workload.isPod() ? workload.displayName() : workload.name();
-        return new Tenant(at.port(), workload.id(), name, prefixes(at.addresses()));
+        return new LocalEndpoint(at.port(), workload.id(), name, prefixes(at.addresses()));
     }
 
     /** The host addresses, without their subnets. */
