@@ -70,7 +70,7 @@ class UplinkRefusalsIT {
                         .call(() ->
                                 XdpAttachment.attach(
                                         new RedirectAll(), index, XdpMode.DRIVER, 1))) {
-            assertRefused("in the driver, held by a BPF link is there already", XDP, UPLINK);
+            assertRefused("in the driver, held by a BPF link is already attached", XDP, UPLINK);
             assertTrue(foreign.isAttached());
 
             host.start(XDP, UPLINK, "--xdp-force");
