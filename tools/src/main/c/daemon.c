@@ -10,8 +10,8 @@ enum {
     LEVEL_SOCKET = 1,
     RECEIVE_TIMEOUT = 20,
     SEND_TIMEOUT = 21,
-    THINKS_SECONDS_MAX = 60,
-    BETWEEN_TRIES_MILLIS = 50,
+    RESPONSE_TIMEOUT_SECONDS = 60,
+    RETRY_INTERVAL_MILLIS = 50,
     TOO_BUSY = 503,
     NO_ADDRESS = -22
 };
@@ -21,7 +21,7 @@ struct unix_address {
     char path[108];
 };
 
-/* See ip(7); port and host are as they go over the wire. */
+/* See ip(7); port and host are in network byte order. */
 struct ipv4_address {
     uint16_t family;
     uint8_t port[2];
@@ -29,7 +29,7 @@ struct ipv4_address {
     uint8_t padding[8];
 };
 
-/* Reads a number up to its end. Returns what follows, or 0 if there is none, or it is too large. */
+/* Parses a decimal number. Returns the rest of the text, or 0 if there is no number or it is too large. */
 static const char *read_number(const char *text, unsigned long largest, unsigned long *number) {
     const char *at = text;
     for (*number = 0; *at >= '0' && *at <= '9' && *number <= largest; at++) {
@@ -70,9 +70,9 @@ static long connected(const char *where) {
     if (socket < 0) {
         return socket;
     }
-    int64_t patience[] = {THINKS_SECONDS_MAX, 0};
-    kernel_call(CALL_SETSOCKOPT, socket, LEVEL_SOCKET, RECEIVE_TIMEOUT, (long)patience, sizeof patience);
-    kernel_call(CALL_SETSOCKOPT, socket, LEVEL_SOCKET, SEND_TIMEOUT, (long)patience, sizeof patience);
+    int64_t timeout[] = {RESPONSE_TIMEOUT_SECONDS, 0};
+    kernel_call(CALL_SETSOCKOPT, socket, LEVEL_SOCKET, RECEIVE_TIMEOUT, (long)timeout, sizeof timeout);
+    kernel_call(CALL_SETSOCKOPT, socket, LEVEL_SOCKET, SEND_TIMEOUT, (long)timeout, sizeof timeout);
     long refused = kernel_call(CALL_CONNECT, socket, (long)address, (long)length, 0, 0);
     if (refused < 0) {
         kernel_call(CALL_CLOSE, socket, 0, 0, 0, 0);
@@ -81,7 +81,7 @@ static long connected(const char *where) {
     return socket;
 }
 
-/* A field of the head; the daemon writes their names in small letters. */
+/* The value of a numeric header. The daemon writes header names in lower case. */
 static unsigned long number_of(const char *head, const char *end, const char *field) {
     unsigned long number = 0;
     for (; head < end; head++) {
@@ -95,7 +95,7 @@ static unsigned long number_of(const char *head, const char *end, const char *fi
     return number;
 }
 
-/* An answer that is cut off, because the daemon ended, is none. */
+/* A response that is truncated, because the daemon exited, counts as no response. */
 static struct answer read_answer(const char *bytes, size_t length) {
     static const char beginning[] = "HTTP/1.1 ";
     struct answer none = {0, 0, 0};
@@ -117,13 +117,13 @@ static struct answer read_answer(const char *bytes, size_t length) {
     return none;
 }
 
-static struct answer ask_once(const char *where, const struct text *question, struct text *room) {
+static struct answer ask_once(const char *where, const struct text *request, struct text *room) {
     struct answer answer = {0, 0, 0};
     long socket = connected(where);
     if (socket < 0) {
         return answer;
     }
-    if (write_all((int)socket, question->bytes, question->length) >= 0) {
+    if (write_all((int)socket, request->bytes, request->length) >= 0) {
         long length = read_all((int)socket, room->bytes, room->room - 1);
         if (length > 0 && (size_t)length < room->room) {
             room->bytes[length] = 0;
@@ -135,16 +135,16 @@ static struct answer ask_once(const char *where, const struct text *question, st
 }
 
 struct answer ask_daemon(
-        const char *where, const struct text *question, int patience_millis, struct text *room) {
-    int64_t deadline = now_millis() + patience_millis;
+        const char *where, const struct text *request, int retry_millis, struct text *room) {
+    int64_t deadline = now_millis() + retry_millis;
     for (;;) {
-        struct answer answer = ask_once(where, question, room);
+        struct answer answer = ask_once(where, request, room);
         if (answer.status != 0 && answer.status != TOO_BUSY) {
             return answer;
         }
         if (now_millis() >= deadline) {
             return (struct answer){0, 0, 0};
         }
-        sleep_millis(BETWEEN_TRIES_MILLIS);
+        sleep_millis(RETRY_INTERVAL_MILLIS);
     }
 }

@@ -1,4 +1,4 @@
-/* How a program begins and ends, and what is the same for every file and clock. */
+/* Program start and exit, clocks, and file I/O. */
 #include "kernel.h"
 
 enum { INTERRUPTED = -4, REAL_TIME = 0, MONOTONIC = 1 };
@@ -94,7 +94,7 @@ long read_all(int file, char *into, size_t room) {
     return (long)length + (kernel_call(CALL_READ, file, (long)&beyond, 1, 0, 0) > 0 ? 1 : 0);
 }
 
-/* The compiler makes calls of these out of loops and assignments. */
+/* The compiler may turn loops and assignments into calls of these. */
 void *memcpy(void *restrict to, const void *restrict from, size_t length) {
     char *target = to;
     for (const char *source = from; length > 0; length--) {

@@ -1,6 +1,6 @@
 /*
- * The kernel's calls as these programs need them, without a C library: so they run on any host, and
- * a compiler is all it takes to build them. Results are the kernel's, errors being negative.
+ * The system calls that these programs need. Without a C library they run on any host, and need only a
+ * compiler to build. Errors are returned as -errno.
  */
 #ifndef KERNEL_H
 #define KERNEL_H
@@ -53,32 +53,32 @@ static inline long kernel_call(long number, long a, long b, long c, long d, long
 
 enum { STDIN = 0, STDOUT = 1, STDERR = 2 };
 
-/* In place of a folder that paths begin in. */
+/* AT_FDCWD */
 enum { HERE = -100 };
 
-/* A program begins here, in place of main. Its result is the exit status. */
+/* The entry point, in place of main. Returns the exit status. */
 int run(int count, char **arguments, char **environment);
 
-/* Milliseconds since some moment. */
+/* The monotonic clock. */
 int64_t now_millis(void);
 
 void sleep_millis(int millis);
 
-/* How long ago a file was written, or less than 0 if there is none. */
+/* The age of a file's last modification; negative if it does not exist. */
 int64_t seconds_since_written(const char *path);
 
-/* Ends the program at once. */
+/* Exits immediately. */
 __attribute__((noreturn)) void end(int status);
 
-/* The value of a variable of the environment; 0 if there is none. */
+/* An environment variable; 0 if it is not set. */
 const char *variable(char **environment, const char *name);
 
-/* Writes all of it, as far as the other side takes it. */
+/* Writes all bytes, or returns an error. */
 long write_all(int file, const char *bytes, size_t length);
 
 /*
- * Reads up to the end.
- * Returns how many bytes there are, which may be more than fit, or an error.
+ * Reads until end of file.
+ * Returns the length, which exceeds `room` if the input does not fit, or an error.
  */
 long read_all(int file, char *into, size_t room);
 

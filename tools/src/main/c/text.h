@@ -1,4 +1,4 @@
-/* Text that is put together piece by piece. What does not fit is left out, and remembered. */
+/* A string builder with a fixed buffer. On overflow it truncates, and sets `is_cut`. */
 #ifndef TEXT_H
 #define TEXT_H
 
@@ -20,7 +20,7 @@ void append_bytes(struct text *text, const char *more, size_t length);
 void append(struct text *text, const char *more);
 void append_number(struct text *text, unsigned long number);
 
-/* As the value of a parameter in the query of an URL. */
+/* Percent-encodes the value of a query parameter. */
 void append_encoded(struct text *text, const char *value);
 
 #endif
