@@ -35,12 +35,25 @@ static void print_response(struct answer response) {
     write_all(STDOUT, response.body + json, response.length - json);
 }
 
+/* For `weave setup-cni`, whose network needs no validation, and which may run before the daemon. */
+static int echo_network(void) {
+    static char network[1 << 16];
+    long length = read_all(STDIN, network, sizeof network);
+    if (length < 0 || (size_t)length > sizeof network) {
+        return fail("cannot read the network from stdin");
+    }
+    write_all(STDOUT, network, (size_t)length);
+    return 0;
+}
+
 int run(int count, char **arguments, char **environment) {
-    (void)environment;
     const char *command = count > 1 ? arguments[1] : "";
     if (is_same(command, "info")) {
         print("{\"version\":\"1.0.0\",\"api_version\":\"1.0.0\",\"daemon\":\"weaved\"}\n");
         return 0;
+    }
+    if (is_same(command, "create") && variable(environment, "WEAVE_NETWORK_IS_VALID") != 0) {
+        return echo_network();
     }
     bool is_teardown = is_same(command, "teardown");
     if (!is_teardown && !is_same(command, "create") && !(is_same(command, "setup") && count > 2)) {

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,20 +21,34 @@ import weave.tools.host.firewall.FirewallException;
 
 /**
  * Installs the netavark plugin and Podman's network {@code weave}, and checks that Podman can use
- * them. The network is written as a file, so that neither Podman nor the daemon has to run.
+ * them. The daemon does not have to run.
  *
  * @param plugins netavark's folder for plugins
- * @param networks Podman's folder for network definitions
+ * @param networks where to write the network's definition; if empty, Podman creates it wherever its
+ *     configuration says
+ * @param say receives lines that say what was done
  */
-record PodmanSetup(Path plugins, Path networks) {
+record PodmanSetup(Path plugins, Optional<Path> networks, Consumer<String> say) {
     static final Path PLUGINS = Path.of("/usr/local/libexec/netavark");
-    static final Path NETWORKS = Path.of("/etc/containers/networks");
+    private static final Path NETWORKS = Path.of("/etc/containers/networks");
 
     /** Of the plugin, and of the network. */
     private static final String NAME = "weave";
 
     /** The package's link to the plugin. */
     private static final Path PACKAGED = Path.of("/usr/libexec/netavark", NAME);
+
+    /** With this variable the plugin accepts the network as it is, without asking the daemon. */
+    private static final List<String> CREATE =
+            List.of(
+                    "env",
+                    "WEAVE_NETWORK_IS_VALID=1",
+                    "podman",
+                    "network",
+                    "create",
+                    "--driver=" + NAME,
+                    "--ipam-driver=none",
+                    NAME);
 
     private static final Pattern VERSION = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})");
     private static final int ID_LENGTH_BYTES = 32;
@@ -45,9 +60,18 @@ record PodmanSetup(Path plugins, Path networks) {
     /**
      * Keeps an existing network of that name.
      *
-     * @return a line that says what was done
+     * @return why the installed Podman cannot use weaved; empty if it can, or there is none
      */
-    String install(Path program) throws IOException {
+    Optional<String> install(Path program) throws IOException {
+        installPlugin(program);
+        boolean hasPodman = Commands.exist("podman");
+        if (networks.isPresent() || !hasPodman) {
+            writeNetwork(networks.orElse(NETWORKS));
+        }
+        return hasPodman ? configure(command -> Commands.run(command, "")) : Optional.empty();
+    }
+
+    private void installPlugin(Path program) throws IOException {
         // A copy would hide the package's link, and would not be upgraded with it.
         boolean isPackaged =
                 plugins.equals(PLUGINS)
@@ -57,14 +81,18 @@ record PodmanSetup(Path plugins, Path networks) {
         if (!isPackaged) {
             CniFiles.installProgram(program, plugins, NAME);
         }
-        Path file = networks.resolve(NAME + ".json");
+    }
+
+    void writeNetwork(Path folder) throws IOException {
+        Path file = folder.resolve(NAME + ".json");
         if (Files.exists(file)) {
-            return CniFiles.kept(file);
+            say.accept(CniFiles.kept(file));
+            return;
         }
-        Files.createDirectories(networks);
-        Path next = Files.writeString(networks.resolve("." + NAME + ".new"), definition());
+        Files.createDirectories(folder);
+        Path next = Files.writeString(folder.resolve("." + NAME + ".new"), definition());
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        return CniFiles.written(file);
+        say.accept(CniFiles.written(file));
     }
 
     /** The result of {@code podman network create --driver=weave weave}. */
@@ -86,17 +114,13 @@ record PodmanSetup(Path plugins, Path networks) {
                 .formatted(HexFormat.of().formatHex(id), Instant.now());
     }
 
-    /** Why the installed Podman cannot use the network; empty if it can, or there is none. */
-    Optional<String> problem() {
-        return Commands.exist("podman")
-                ? problem(command -> Commands.run(command, ""))
-                : Optional.empty();
-    }
-
     /**
+     * Checks the installed Podman, and creates its network if that is missing.
+     *
      * @param run returns a command's output, or throws {@link FirewallException}
+     * @return why Podman cannot use weaved
      */
-    Optional<String> problem(Function<List<String>, String> run) {
+    Optional<String> configure(Function<List<String>, String> run) {
         JsonNode info;
         try {
             info = new JsonMapper().readTree(run.apply(List.of("podman", "info", "--format=json")));
@@ -106,7 +130,12 @@ record PodmanSetup(Path plugins, Path networks) {
                             + e.getMessage().lines().findFirst().orElse(""));
         }
         if (!info.at("/host/networkBackend").asText().equals("netavark")) {
-            return Optional.empty();
+            return driver(run).isPresent()
+                    ? Optional.empty()
+                    : Optional.of(
+                            "Podman's CNI backend does not find the network weave: pass the"
+                                    + " network_config_dir and cni_plugin_dirs of containers.conf"
+                                    + " as --conf-dir and --bin-dir");
         }
         String podman = "Podman " + info.at("/version/Version").asText();
         String netavark = info.at("/host/networkBackendInfo/version").asText();
@@ -124,28 +153,43 @@ record PodmanSetup(Path plugins, Path networks) {
                             + " to netavark_plugin_dirs in containers.conf, or pass one of those"
                             + " folders as --podman-plugin-dir");
         }
-        return networkProblem(run);
+        return ensureNetwork(run);
     }
 
-    private Optional<String> networkProblem(Function<List<String>, String> run) {
-        String driver;
-        try {
-            driver =
-                    run.apply(List.of("podman", "network", "inspect", "--format={{.Driver}}", NAME))
-                            .strip();
-        } catch (FirewallException _) {
+    private Optional<String> ensureNetwork(Function<List<String>, String> run) {
+        Optional<String> driver = driver(run);
+        if (driver.isPresent()) {
+            return driver.filter(found -> !found.equals(NAME))
+                    .map(found ->
+                            "Podman's network weave has the driver "
+                                    + found
+                                    + ", not weave: run podman network rm weave, then weave"
+                                    + " setup-cni");
+        }
+        if (networks.isPresent()) {
             return Optional.of(
                     "Podman does not find the network in "
-                            + networks
-                            + ": pass the network_config_dir of containers.conf as"
-                            + " --podman-network-dir");
+                            + networks.get()
+                            + ": omit --podman-network-dir");
         }
-        return driver.equals(NAME)
-                ? Optional.empty()
-                : Optional.of(
-                        "Podman's network weave has the driver "
-                                + driver
-                                + ", not weave: run podman network rm weave, then weave setup-cni");
+        try {
+            run.apply(CREATE);
+        } catch (FirewallException failed) {
+            return Optional.of("cannot create Podman's network: " + failed.getMessage());
+        }
+        say.accept("Podman's network weave is created");
+        return Optional.empty();
+    }
+
+    /** The driver of Podman's network {@code weave}; empty if there is no such network. */
+    private static Optional<String> driver(Function<List<String>, String> run) {
+        try {
+            return Optional.of(
+                    run.apply(List.of("podman", "network", "inspect", "--format={{.Driver}}", NAME))
+                            .strip());
+        } catch (FirewallException _) {
+            return Optional.empty();
+        }
     }
 
     /** False if the text contains no version. */

@@ -81,7 +81,7 @@ final class SetupCniCommand implements Callable<Integer> {
     @Option(
             names = "--podman-network-dir",
             paramLabel = "<folder>",
-            description = "Where Podman keeps its networks. [/etc/containers/networks]")
+            description = "Write Podman's network to this folder, instead of running podman.")
     private Path podmanNetworks;
 
     @Override
@@ -139,13 +139,13 @@ final class SetupCniCommand implements Callable<Integer> {
         PodmanSetup podman =
                 new PodmanSetup(
                         Objects.requireNonNullElse(podmanPlugins, PodmanSetup.PLUGINS),
-                        Objects.requireNonNullElse(podmanNetworks, PodmanSetup.NETWORKS));
+                        Optional.ofNullable(podmanNetworks),
+                        this::say);
         try {
-            say(podman.install(Distribution.program("weave-netavark")));
+            return podman.install(Distribution.program("weave-netavark"));
         } catch (FileSystemException refused) {
             return Optional.of("Podman is not set up: " + cannotWrite(refused));
         }
-        return podman.problem();
     }
 
     private static String cannotWrite(FileSystemException refused) {

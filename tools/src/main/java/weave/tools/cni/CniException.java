@@ -43,10 +43,6 @@ final class CniException extends RuntimeException {
         return new CniException(code, getMessage(), getCause(), true);
     }
 
-    int code() {
-        return code;
-    }
-
     /** The error object that the plugin prints. */
     String json() {
         if (isForNetavark) {

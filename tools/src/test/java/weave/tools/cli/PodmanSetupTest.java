@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,20 +40,18 @@ class PodmanSetupTest {
             String expected) {
         String info = INFO.formatted(backend, netavark, plugin, podman);
         String problem =
-                new PodmanSetup(folder, folder)
-                        .problem(command -> command.contains("info") ? info : driver + "\n")
+                new PodmanSetup(folder, Optional.empty(), _ -> {})
+                        .configure(command -> command.contains("info") ? info : driver + "\n")
                         .orElse("");
         assertTrue(expected.isEmpty() ? problem.isEmpty() : problem.startsWith(expected), problem);
     }
 
     @Test
     void shouldKeepTheNetworkWhenItExists() throws IOException {
-        Path program = Files.writeString(folder.resolve("program"), "new");
         Path network = Files.writeString(folder.resolve("weave.json"), "{}");
 
-        new PodmanSetup(folder, folder).install(program);
+        new PodmanSetup(folder, Optional.empty(), _ -> {}).writeNetwork(folder);
 
         assertEquals("{}", Files.readString(network));
-        assertEquals("new", Files.readString(folder.resolve("weave")));
     }
 }

@@ -40,7 +40,7 @@ class NetavarkIT {
         two = lab.host("two");
         lab.cable(one, two);
         podman = new NetavarkPodman(one);
-        NetworkNamespace.Result installed = podman.setUp("networks");
+        NetworkNamespace.Result installed = podman.setUp();
         assertTrue(installed.orFail().contains("weaved is not running"), installed.toString());
         assertFalse(installed.stderr().contains("Podman"), installed.toString());
         one.launch(flagsOfOne());
@@ -182,9 +182,11 @@ class NetavarkIT {
 
     @Test
     @Soak
-    void shouldFailWhenPodmanKeepsItsNetworksElsewhere() throws IOException {
+    void shouldSucceedOnlyWhenTheNetworkIsWrittenWherePodmanReadsIt() throws IOException {
         NetavarkPodman other = new NetavarkPodman(lab.host("other").keepMounts());
-        assertRefused("Podman does not find the network in", other.setUp("elsewhere"));
+        String option = "--podman-network-dir=" + other.networks();
+        assertRefused("Podman does not find the network in", other.setUp(option + "-elsewhere"));
+        other.setUp(option).orFail();
     }
 
     private static void assertRefused(String message, NetworkNamespace.Result result) {

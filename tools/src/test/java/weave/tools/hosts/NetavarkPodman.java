@@ -75,18 +75,25 @@ final class NetavarkPodman {
         return installation;
     }
 
-    /** Runs {@code weave setup-cni}, with Podman's networks in the given subfolder. */
-    NetworkNamespace.Result setUp(String networks) {
-        return host.run(
-                List.of(
-                        "env",
-                        "PATH=" + folder.resolve("bin") + ":" + System.getenv("PATH"),
-                        Host.DIST.resolve("bin/weave").toString(),
-                        "setup-cni",
-                        "--bin-dir=" + folder.resolve("cni"),
-                        "--conf-dir=" + folder.resolve("cni"),
-                        "--podman-plugin-dir=" + folder.resolve("plugins"),
-                        "--podman-network-dir=" + folder.resolve(networks)));
+    /** Runs {@code weave setup-cni} with further options. */
+    NetworkNamespace.Result setUp(String... options) {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "env",
+                                "PATH=" + folder.resolve("bin") + ":" + System.getenv("PATH"),
+                                Host.DIST.resolve("bin/weave").toString(),
+                                "setup-cni",
+                                "--bin-dir=" + folder.resolve("cni"),
+                                "--conf-dir=" + folder.resolve("cni"),
+                                "--podman-plugin-dir=" + folder.resolve("plugins")));
+        command.addAll(List.of(options));
+        return host.run(command);
+    }
+
+    /** Where this Podman keeps its networks. */
+    Path networks() {
+        return folder.resolve("networks");
     }
 
     /** Runs {@code podman}; the arguments are separated by blanks. */
