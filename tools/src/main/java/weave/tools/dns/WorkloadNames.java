@@ -237,7 +237,10 @@ final class WorkloadNames implements WorkloadListener {
         Set<RecordData> held = addresses(listed);
         loop.execute(() -> {
             Optional<Workload> attached = registry.snapshot().local(id);
-            if (attached.isEmpty() && container.isEmpty() && !hasProcess) {
+            boolean isAttached =
+                    registry.snapshot().local().stream()
+                            .anyMatch(one -> one.containerId().equals(id));
+            if (!isAttached && container.isEmpty() && !hasProcess) {
                 removeContainer(id);
                 return;
             }
