@@ -30,6 +30,7 @@ class DockerNamesIT {
             docker.sleeper("blue", WEAVE, "--network-alias=shop");
             docker.sleeper("db", WEAVE);
             docker.sleeper("cache");
+            docker("network", "disconnect", "none", "cache");
             docker("network", "connect", "weave", "cache");
             docker.sleeper("manual", "--hostname=fixed.weave.local");
             host.weave("attach", "manual").orFail();

@@ -1,5 +1,6 @@
 package weave.tools.workload;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
@@ -61,7 +62,9 @@ class DirectoryServiceTest {
 
         @Override
         public void broadcast(GossipData data) {
-            data.encode().forEach(message -> channels.getLast().onBroadcast(NEAR, message));
+            for (byte[] message : data.encode()) {
+                assertDoesNotThrow(() -> channels.getLast().onBroadcast(NEAR, message));
+            }
         }
 
         @Override
