@@ -44,6 +44,7 @@ public final class DockerMonitor implements ContainerRuntime, Service {
     /** The interval of the daemon's other periodic work, so that an idle host wakes only once. */
     private static final Duration IDLE_RETRY_INTERVAL = Duration.ofSeconds(5);
 
+    private static final Duration SLOW_FAILURE = Duration.ofSeconds(10);
     private static final int CONCURRENT_INSPECTIONS_MAX = 8;
 
     private final DockerClient client;
@@ -71,6 +72,12 @@ public final class DockerMonitor implements ContainerRuntime, Service {
     private volatile boolean isClosed;
     private volatile String outage;
 
+    /**
+     * A starting dockerd waits for this daemon's network driver. One timeout for each container
+     * would delay both, so lookups fail at once after the first.
+     */
+    private volatile long unresponsiveUntilNanos = System.nanoTime();
+
     public DockerMonitor(DockerClient client) {
         this(client, COMPARISON_INTERVAL);
     }
@@ -92,8 +99,19 @@ public final class DockerMonitor implements ContainerRuntime, Service {
     /** Docker does not list a container's address on {@code docker_gwbridge}; the kernel does. */
     @Override
     public Optional<RuntimeContainer> container(String idOrName) throws IOException {
-        return client.container(idOrName)
-                .map(found -> found.withAddresses(AddressesInUse.ofProcess(found.pid())));
+        long start = System.nanoTime();
+        if (!isConnected && start - unresponsiveUntilNanos < 0) {
+            throw new IOException("Docker did not respond to the previous request");
+        }
+        try {
+            return client.container(idOrName)
+                    .map(found -> found.withAddresses(AddressesInUse.ofProcess(found.pid())));
+        } catch (IOException e) {
+            if (System.nanoTime() - start > SLOW_FAILURE.toNanos()) {
+                unresponsiveUntilNanos = System.nanoTime() + interval.toNanos();
+            }
+            throw e;
+        }
     }
 
     @Override
@@ -222,7 +240,8 @@ public final class DockerMonitor implements ContainerRuntime, Service {
         } catch (IOException e) {
             String reason = "cannot list Docker's containers: " + e.getMessage();
             if (isConnected && !isClosed && !reason.equals(outage)) {
-                LOG.log(Level.WARNING, reason + "; retrying");
+                // No warning: dockerd removes its socket before it ends the event stream.
+                LOG.log(Level.INFO, reason + "; retrying");
                 outage = reason;
             }
         } catch (ExecutionException | RuntimeException bug) {

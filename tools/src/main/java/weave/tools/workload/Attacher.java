@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -192,6 +193,7 @@ public final class Attacher {
         List<Cidr> unwanted = unwanted(place.keeper(), requests, present);
         Set<String> concerned = new TreeSet<>(tracker.behind(port).keySet());
         concerned.add(place.ident());
+        concerned.add(place.keeper());
         Set<Cidr> given = tracker.given(place, port);
         List<Cidr> free = tracker.giveUp(place, port, unwanted);
         if (plug.detach(free)) {
@@ -263,8 +265,13 @@ public final class Attacher {
         for (Attached attached : present) {
             String keeper = tracker.keeper(attached.port());
             attached.addresses().forEach(cidr -> pool.adopt(keeper, cidr));
-            tracker.behind(attached.port())
-                    .forEach((ident, addresses) -> report(ident, attached, addresses));
+            Map<String, Set<Cidr>> given = tracker.behind(attached.port());
+            List<Cidr> rest = new ArrayList<>(attached.addresses());
+            given.values().forEach(rest::removeAll);
+            if (!rest.isEmpty()) {
+                report(keeper, attached, rest, false);
+            }
+            given.forEach((ident, addresses) -> report(ident, attached, addresses, true));
         }
         for (Attached attached : containers.listOfDocker()) {
             for (Cidr cidr : attached.addresses()) {
@@ -274,11 +281,9 @@ public final class Attacher {
         }
     }
 
-    private void report(String ident, Attached attached, Collection<Cidr> addresses) {
-        registry.attached(
-                ident,
-                "",
-                attachment(attached.port(), attached.mac(), List.copyOf(addresses), true));
+    private void report(String ident, Attached at, Collection<Cidr> addresses, boolean isNamed) {
+        Interface found = attachment(at.port(), at.mac(), List.copyOf(addresses), isNamed);
+        registry.attached(ident, "", found);
     }
 
     /** Looks who has ended, and puts those back on the bridge whose bridge was deleted. */

@@ -277,8 +277,8 @@ final class AttachmentTracker {
         PluggedNamespace namespace = namespaces.get(port);
         if (!namespace.isIn(ident, containersIn)
                 && !namespace.others(ident, containersIn).isEmpty()) {
-            registry.ended(ident);
             leave(ident, port);
+            registry.ended(ident);
         }
     }
 
@@ -291,8 +291,8 @@ final class AttachmentTracker {
                 return false;
             }
         }
-        registry.ended(ident);
         ports.forEach(port -> leave(ident, port));
+        registry.ended(ident);
         return true;
     }
 
@@ -316,6 +316,7 @@ final class AttachmentTracker {
             pool.all(ident).forEach(cidr -> pool.handOver(ident, next, cidr));
             namespace.keeper(next);
         }
+        registry.handOver(ident, namespace.keeper(), port);
         LOG.log(
                 Level.INFO,
                 "{0} is gone; its addresses stay with {1}",

@@ -38,18 +38,6 @@ public record RuntimeContainer(
      */
     public static final String DERIVED_HOSTNAME = "works.weave.derived-hostname";
 
-    /** A container that is on none of the runtime's networks. */
-    public RuntimeContainer(
-            String id,
-            String name,
-            long pid,
-            String hostname,
-            String domainname,
-            Path hostsFile,
-            Map<String, String> labels) {
-        this(id, name, pid, hostname, domainname, hostsFile, labels, List.of(), List.of());
-    }
-
     /**
      * A container's connection to one network of the runtime.
      *

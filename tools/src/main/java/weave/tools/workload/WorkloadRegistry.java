@@ -202,6 +202,20 @@ public final class WorkloadRegistry {
         inOrder(container.id(), () -> update(container.id(), replace));
     }
 
+    /** Reports that a container has left a shared namespace, where its addresses stay in use. */
+    void handOver(String from, String to, int port) {
+        Predicate<Interface> isShared = own -> own.port() == port;
+        if (from.equals(to)) {
+            return;
+        }
+        snapshot.local(from).stream()
+                .flatMap(one -> one.interfaces().stream())
+                .filter(isShared)
+                .map(own -> new Interface(own.source(), port, own.mac(), own.addresses()))
+                .forEach(unnamed -> attached(to, "", unnamed));
+        inOrder(from, () -> update(from, one -> without(one, isShared)));
+    }
+
     /** Reports that the runtime has stopped a container, which disconnects it from its networks. */
     void stopped(String id) {
         Predicate<Interface> isEndpoint = own -> own.source() == Source.DOCKER_NETWORK;

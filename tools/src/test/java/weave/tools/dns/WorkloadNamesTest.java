@@ -125,7 +125,8 @@ class WorkloadNamesTest {
     /** A container that the proxy created as {@code blue}. */
     private static RuntimeContainer container(String name, String label) {
         Map<String, String> labels = Map.of(RuntimeContainer.DERIVED_HOSTNAME, label);
-        return new RuntimeContainer(ID, name, 7, "blue", "weave.local", null, labels);
+        return new RuntimeContainer(
+                ID, name, 7, "blue", "weave.local", null, labels, List.of(), List.of());
     }
 
     private static Interface named(Source source, String... aliases) {

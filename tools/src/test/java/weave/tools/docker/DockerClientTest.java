@@ -15,11 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import weave.gossip.ipam.Cidr;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.workload.RuntimeContainer;
+import weave.tools.workload.RuntimeContainer.Endpoint;
 
 /** The client against a server that says what it is told to. */
 class DockerClientTest {
@@ -69,11 +72,32 @@ class DockerClientTest {
                                 "a1",
                                 "weave.local",
                                 Path.of("/x/hosts"),
-                                Map.of("tier", "front"))),
+                                Map.of("tier", "front"),
+                                List.of(),
+                                List.of())),
                 client().container("web"));
         assertEquals("GET /containers/web/json", asked);
         client().container("../images/x");
         assertEquals("GET /containers/..%2Fimages%2Fx/json", asked);
+    }
+
+    @Test
+    void shouldReadEndpointsWhenSomeOfTheirFieldsAreMissingOrMalformed() throws IOException {
+        // The server gives the same response about the network.
+        body =
+                """
+                {"Id":"%s","Internal":true,"NetworkSettings":{"Networks":{
+                 "front":{"NetworkID":"n","EndpointID":"e","MacAddress":"02:00:00:00:00:07",
+                  "IPAddress":"10.32.0.1","IPPrefixLen":12,"Aliases":["dbdbdbdbdbdb","db"]},
+                 "odd":{"MacAddress":7,"IPAddress":"10.1","IPPrefixLen":99,"Aliases":null}}}}
+                """
+                        .formatted("db".repeat(32));
+        List<Cidr> addresses = List.of(Cidr.parse("10.32.0.1/12"));
+        assertEquals(
+                List.of(
+                        new Endpoint("front", "e", 0x020000000007L, addresses, Set.of("db"), true),
+                        new Endpoint("odd", "", 0, List.of(), Set.of(), false)),
+                client().container("db").orElseThrow().endpoints());
     }
 
     @Test

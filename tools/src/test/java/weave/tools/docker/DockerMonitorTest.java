@@ -171,7 +171,7 @@ class DockerMonitorTest {
     }
 
     @Test
-    void shouldRetryAndWarnOnceWhenDockerRefusesTheList() {
+    void shouldRetryAndLogOnceWhenDockerRefusesTheList() {
         refusals.set(2);
         try (CapturedLog log = new CapturedLog()) {
             begin(NEVER);

@@ -23,6 +23,8 @@ import weave.kernel.link.Namespace;
 import weave.tools.support.log.CapturedLog;
 import weave.tools.workload.AttachedContainers.Attached;
 import weave.tools.workload.AttachmentTracker.Place;
+import weave.tools.workload.Workload.Interface;
+import weave.tools.workload.Workload.Source;
 
 /** Two containers in one network namespace, and what becomes of its addresses. */
 class AttachmentTrackerTest {
@@ -38,6 +40,8 @@ class AttachmentTrackerTest {
     private final Namespace namespace = Namespace.current();
     private final List<String> running = new ArrayList<>(List.of(APP, SIDE));
     private final PoolInMemory pool = new PoolInMemory();
+    private final WorkloadRegistry registry =
+            new WorkloadRegistry(new PeerName(1), "weave", Optional.empty());
     private StateStore store;
     private AttachmentTracker attendance;
 
@@ -77,7 +81,11 @@ class AttachmentTrackerTest {
         end(APP);
         assertEquals(Map.of(FIRST, SIDE, SECOND, SIDE), pool.owners);
         assertEquals(List.of(SIDE), attendance.present());
+        assertEquals(
+                List.of(List.of(SECOND, FIRST)),
+                registry.snapshot().local().stream().map(Workload::addresses).toList());
         end(SIDE);
+        assertEquals(List.of(), registry.snapshot().local());
         assertEquals(Map.of(), pool.owners);
         assertEquals(List.of(), attendance.present());
     }
@@ -197,8 +205,6 @@ class AttachmentTrackerTest {
     }
 
     private AttachmentTracker attendance() {
-        WorkloadRegistry registry =
-                new WorkloadRegistry(new PeerName(1), "weave", Optional.empty());
         return new AttachmentTracker(store, pool, registry, _ -> List.copyOf(running));
     }
 
@@ -208,6 +214,7 @@ class AttachmentTrackerTest {
         Place place = attendance.place(container(ident), port);
         List.of(addresses).forEach(cidr -> pool.claim(place.keeper(), cidr));
         attendance.attached(place, container(ident), PORT, List.of(addresses));
+        registry.attached(ident, "", new Interface(Source.ATTACH, PORT, 0, List.of(addresses)));
         return place;
     }
 

@@ -69,7 +69,8 @@ class WorkloadRegistryTest {
     }
 
     private static RuntimeContainer described(String name) {
-        return new RuntimeContainer(ID, name, 7, "h", "", null, LABELS)
+        return new RuntimeContainer(
+                ID, name, 7, "h", "", null, LABELS, List.of(), List.of())
                 .withAddresses(List.of(Cidr.literal("172.17.0.2")));
     }
 
