@@ -215,7 +215,7 @@ public final class DockerClient {
     }
 
     /** What becomes of containers. */
-    public interface Events {
+    interface Events {
         /** From now on nothing is missed. */
         void begun();
 
@@ -238,7 +238,7 @@ public final class DockerClient {
      *
      * @throws IOException if Docker does not answer; the message is one line
      */
-    public void follow(Events events) throws IOException {
+    void follow(Events events) throws IOException {
         // Asked for again and again where there is no Docker: so that costs next to nothing.
         if (address instanceof HttpAddress.Unix(Path path) && Files.notExists(path)) {
             throw new IOException("there is no " + path);

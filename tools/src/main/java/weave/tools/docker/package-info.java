@@ -1,2 +1,2 @@
-/** What is asked of Docker, over its socket. COLD. */
+/** The client of Docker's API, and the daemon's one subscription to its events. COLD. */
 package weave.tools.docker;

@@ -228,11 +228,6 @@ public final class Attacher {
         }
     }
 
-    /** The addresses that an attached container was given, in their order; none for others. */
-    public List<Cidr> addresses(String ident) {
-        return tracker.addresses(ident);
-    }
-
     /**
      * Under what a container's addresses and names go, however it is called.
      *

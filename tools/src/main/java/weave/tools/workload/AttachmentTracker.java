@@ -193,13 +193,6 @@ final class AttachmentTracker {
         return behind;
     }
 
-    /** What somebody was given, behind any port. */
-    synchronized List<Cidr> addresses(String ident) {
-        return portsOf(ident).stream()
-                .flatMap(port -> namespaces.get(port).addressesOf(ident).stream())
-                .toList();
-    }
-
     /** Under whom the pool has the addresses of those behind a port that somebody has. */
     synchronized String keeper(int port) {
         return namespaces.get(port).keeper();

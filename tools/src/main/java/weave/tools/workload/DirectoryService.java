@@ -80,11 +80,6 @@ public final class DirectoryService implements Service, WorkloadListener {
         return this;
     }
 
-    /** The containers of all hosts; to be used on the control loop. */
-    public ContainerDirectory directory() {
-        return containers;
-    }
-
     @Override
     public String name() {
         return "directory";

@@ -17,7 +17,10 @@ import weave.tools.host.OwnLinks;
 import weave.tools.workload.AttachException.Kind;
 import weave.tools.workload.AttachedContainers.Attached;
 
-/** Tells who is attached to the bridge at this moment. Any number of threads may ask. */
+/**
+ * Reads the current addresses and counters of attached interfaces from the kernel. Unlike the
+ * registry, it shows an address that a container has configured itself. Thread-safe.
+ */
 public final class Roster {
     private static final Logger LOG = System.getLogger("weaved.host");
 
@@ -105,26 +108,17 @@ public final class Roster {
     }
 
     /**
-     * Whether somebody is attached who is called so, by any name that a container is found by, or
-     * has such an address. The bridge's own addresses count, too.
+     * Whether the text is an address of the bridge, or denotes an attached container in a way that
+     * the registry does not know, such as by a pid or the path of its namespace.
      */
     public boolean isHere(String place) {
         try {
-            List<Attached> present = new AttachedContainers(bridge).list();
-            return pods().containsValue(place)
-                    || present.stream().anyMatch(one -> isCalled(one, place))
-                    || isAmong(ContainerInterface.of(bridge), place)
-                    || isFound(place, present);
+            return isAmong(ContainerInterface.of(bridge), place)
+                    || isFound(place, new AttachedContainers(bridge).list());
         } catch (LinuxException refused) {
             LOG.log(Level.DEBUG, refused.getMessage());
             return false;
         }
-    }
-
-    private static boolean isCalled(Attached attached, String place) {
-        return attached.ident().equals(place)
-                || Identity.shown(attached.ident()).equals(place)
-                || isAmong(attached.addresses(), place);
     }
 
     private static boolean isAmong(List<Cidr> addresses, String place) {

@@ -71,13 +71,6 @@ public final class WorkloadSnapshot {
         return local.values().stream().flatMap(one -> one.interfaces().stream()).toList();
     }
 
-    /** The workload behind a port; one of them if containers share a network namespace. */
-    public Optional<Workload> localByPort(int port) {
-        return local.values().stream()
-                .filter(one -> one.interfaces().stream().anyMatch(own -> own.port() == port))
-                .findFirst();
-    }
-
     /** The local workload with this address, on the weave network or any other. */
     public Optional<Workload> localByAddress(InetAddress address) {
         return Optional.ofNullable(localByAddress.get(address));

@@ -1,6 +1,6 @@
 /**
- * Containers on the switch: found by what people call them, plugged in, given addresses, and let go
- * again; and the host's own place on it. COLD. Called on any thread but the control loop, which it
- * would block.
+ * Workloads: the registry of the containers and pods of all hosts, and attaching containers and the
+ * host itself to the bridge. COLD. Most methods block on the kernel or the runtime, so they do not
+ * run on the control loop.
  */
 package weave.tools.workload;

@@ -25,7 +25,8 @@ class HostSourceTest {
 
     private static final class FakeRuntime implements ContainerRuntime {
         private Optional<RuntimeContainer> container =
-                Optional.of(new RuntimeContainer(ID, "web", 1, "h", "", null, LABELS));
+                Optional.of(new RuntimeContainer(
+                        ID, "web", 1, "h", "", null, LABELS, List.of(), List.of()));
         private boolean isDown;
         private int queries;
 

@@ -142,7 +142,7 @@ class WorkloadRegistryTest {
         registry.attached("box", "", port(Source.DISCOVERED, 7, "10.32.0.1/12"));
 
         assertEquals(List.of(1, 1), sizes);
-        Workload pod = registry.snapshot().localByPort(7).orElseThrow();
+        Workload pod = registry.snapshot().local().getFirst();
         assertTrue(pod.isPod());
         assertEquals(ID, pod.containerId());
         assertEquals(0, lookups);
