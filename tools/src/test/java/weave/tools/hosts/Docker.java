@@ -86,6 +86,10 @@ final class Docker implements AutoCloseable {
             throws IOException {
         // As on a machine: who has it mounted sees what Docker mounts there.
         host.run(List.of("mount", "--make-shared", "/run")).orFail();
+        // The plugin writes a file there, which must not reach the machine's own Docker.
+        Path settings = Files.createDirectories(host.folder().resolve("etc-docker"));
+        host.run(List.of("mount", "--bind", "--mkdir", settings.toString(), "/etc/docker"))
+                .orFail();
         List<String> program =
                 new ArrayList<>(
                         List.of(

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
@@ -105,6 +106,36 @@ class DockerPluginIT {
         docker.docker(run.toArray(String[]::new)).orFail();
     }
 
+    /** The subnet has two addresses besides the reserved ones, wherever they are allocated. */
+    private static void assertReservedOnBothHosts(Docker first, Docker second) {
+        String create =
+                "network create --driver=weavemesh --ipam-driver=weavemesh --subnet=10.33.4.0/29"
+                        + " --gateway=10.33.4.1 --aux-address=a=10.33.4.2"
+                        + " --aux-address=b=10.33.4.3 --aux-address=c=10.33.4.5 ";
+        first.docker((create + "gate").split(" ")).orFail();
+        second.docker((create + "gate").split(" ")).orFail();
+        second.docker((create + "twin").split(" ")).orFail();
+        second.docker("network", "rm", "twin").orFail();
+        first.docker("network", "rm", "gate").orFail();
+        first.docker((create.replaceFirst(" --gateway.*", " plain")).split(" ")).orFail();
+        for (String reserved : List.of("--ip=10.33.4.1", "--ip=10.33.4.2")) {
+            String error = refusal(first, "run", "--rm", "--network=plain", reserved, "busy", "sh");
+            assertTrue(error.contains("is reserved by a Docker network on"), error);
+        }
+        first.sleeper("near", "--network=plain", QUICK);
+        second.sleeper("far", "--network=gate", QUICK);
+        assertEquals(
+                Set.of("10.33.4.4", "10.33.4.6"),
+                Set.of(addressOf(first, "near", "plain"), addressOf(second, "far", "gate")));
+        second.docker("rm", "-f", "far").orFail();
+        second.docker("network", "rm", "gate").orFail();
+        String[] free = {"run", "--rm", "--network=plain", "--ip=10.33.4.1", "busy", "sh"};
+        Await.until(
+                "the gateway is free",
+                Host.SOON,
+                () -> first.docker(free).exit() == 0);
+    }
+
     private static boolean reaches(Docker docker, String from, String to) {
         return docker.exec(from, "ping", "-c", "1", "-W", "1", to).exit() == 0;
     }
@@ -138,6 +169,7 @@ class DockerPluginIT {
                 awaitName(one, "db", db);
                 awaitName(one, "db1", db);
                 assertFoundWithDnsArgs(one, first, "db");
+                assertReservedOnBothHosts(first, second);
 
                 one.kill();
                 one.start(
@@ -225,7 +257,7 @@ class DockerPluginIT {
                     .orFail();
             assertTrue(
                     refusal(docker, "run", "--rm", "--network=far", "busy", "sh")
-                            .contains("take a subnet of 10.32.0.0/12"));
+                            .contains("use a subnet of 10.32.0.0/12"));
 
             // Before its program runs, a container has no namespace to look at.
             docker.docker("create", "--name=both", WEAVE, QUICK, "busy", "sleep", "600").orFail();

@@ -10,6 +10,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -24,10 +25,10 @@ import weave.tools.support.http.Routes;
 import weave.tools.workload.AttachException;
 
 /**
- * Where dockerd asks its drivers: POST and JSON over a unix socket of root's. Each call runs on a
- * thread of its own, as it may wait.
+ * Serves Docker's plugin protocol: POST requests with JSON, on a unix socket that only root can
+ * open. Each request runs on its own thread, because it may block.
  */
-public final class DriverSocket {
+final class DriverSocket {
     private static final Logger LOG = System.getLogger("weaved.plugin");
 
     /** A network with the options and addresses of thousands of hosts stays far below. */
@@ -38,20 +39,24 @@ public final class DriverSocket {
     private DriverSocket() {}
 
     /**
-     * Begins to answer.
+     * Starts to listen.
      *
-     * @param addresses empty where Docker hands them out
-     * @throws IOException if the socket cannot be had; the message is one line
+     * @param networkCalls the handlers of the network driver, by path
+     * @param ipam empty if Docker allocates the addresses
+     * @throws IOException if the socket cannot be bound; the message is one line
      */
-    public static HttpServer listen(
-            EventLoopGroup loop, Path path, NetworkDriver networks, IpamDriver addresses)
+    static HttpServer listen(
+            EventLoopGroup loop,
+            Path path,
+            Map<String, UnaryOperator<JsonNode>> networkCalls,
+            Optional<IpamDriver> ipam)
             throws IOException {
         Routes routes = new Routes();
-        Map<String, UnaryOperator<JsonNode>> calls = new TreeMap<>(networks.calls());
+        Map<String, UnaryOperator<JsonNode>> calls = new TreeMap<>(networkCalls);
         ObjectNode drivers = JsonNodeFactory.instance.objectNode();
         drivers.putArray("Implements").add("NetworkDriver");
-        if (addresses != null) {
-            calls.putAll(addresses.calls());
+        if (ipam.isPresent()) {
+            calls.putAll(ipam.get().calls());
             drivers.withArray("Implements").add("IpamDriver");
         }
         calls.put("/Plugin.Activate", _ -> drivers);
@@ -63,26 +68,26 @@ public final class DriverSocket {
 
     private static CompletableFuture<Response> begin(
             Request request, UnaryOperator<JsonNode> work) {
-        CompletableFuture<Response> answer = new CompletableFuture<>();
+        CompletableFuture<Response> response = new CompletableFuture<>();
         Thread.ofVirtual()
                 .name("weaved-plugin")
-                .start(() -> answer.complete(answer(request, work)));
-        return answer;
+                .start(() -> response.complete(respond(request, work)));
+        return response;
     }
 
-    private static Response answer(Request request, UnaryOperator<JsonNode> work) {
-        JsonNode asked;
+    private static Response respond(Request request, UnaryOperator<JsonNode> work) {
+        JsonNode body;
         try {
-            asked = JSON.readTree(request.body());
+            body = JSON.readTree(request.body());
         } catch (IOException malformed) {
             String reason = malformed.getMessage().lines().findFirst().orElse("");
             return Response.refusal(
                     Response.BAD_REQUEST, "Unable to decode JSON payload: " + reason);
         }
         try {
-            return Response.text(Response.OK, work.apply(asked) + "\n");
+            return Response.text(Response.OK, work.apply(body) + "\n");
         } catch (PluginException | AttachException | LinuxException refused) {
-            LOG.log(Level.INFO, "refused Docker " + request.path() + ": " + refused.getMessage());
+            LOG.log(Level.INFO, "refused " + request.path() + ": " + refused.getMessage());
             return refusal(refused.getMessage());
         } catch (RuntimeException bug) {
             LOG.log(Level.ERROR, request.path() + " failed", bug);

@@ -1,56 +1,51 @@
 package weave.tools.docker.plugin;
 
-import java.util.Optional;
 import java.util.regex.Pattern;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.tools.host.OwnLinks;
 
 /**
- * An interface of a container as Docker names it: by ids, of which the names of the cable's ends
- * are made as Weave Net does it.
+ * A container's interface on a network, by Docker's ids. The ends of its veth pair are named after
+ * the endpoint's id, as in Weave Net.
  */
 record Endpoint(String network, String id) {
-    private static final int PART_LENGTH = 9;
-    private static final Pattern ID = Pattern.compile("[0-9a-zA-Z]{" + PART_LENGTH + ",128}");
+    private static final int PREFIX_LENGTH = 9;
+    private static final Pattern ID = Pattern.compile("[0-9a-zA-Z]{" + PREFIX_LENGTH + ",128}");
 
     /**
-     * @throws PluginException if that is no id
+     * @throws PluginException if the id is malformed
      */
     static Endpoint of(String network, String id) {
         if (!ID.matcher(id).matches()) {
-            throw new PluginException("EndpointID is \"" + id + "\": want 64 hex digits");
+            throw new PluginException("invalid EndpointID \"" + id + "\": expected 64 hex digits");
         }
         return new Endpoint(network, id);
     }
 
-    /** That of a port that was there before; of its id only the part is known, and no network. */
-    static Optional<Endpoint> ofPort(String name) {
-        return name.startsWith(OwnLinks.DOCKER_PORT_PREFIX)
-                ? Optional.of(
-                        new Endpoint("", name.substring(OwnLinks.DOCKER_PORT_PREFIX.length())))
-                : Optional.empty();
+    /** Whether a link is the host's end of an endpoint. */
+    static boolean isPort(Link link) {
+        return link.name().startsWith(OwnLinks.DOCKER_PORT_PREFIX) && link.kind().equals("veth");
     }
 
-    /** The host's end, a port of the switch. */
+    /** The name of the host's end, which is a port of the bridge. */
     String port() {
-        return OwnLinks.DOCKER_PORT_PREFIX + part();
+        return OwnLinks.DOCKER_PORT_PREFIX + prefix();
     }
 
-    /** The index of that port; 0 if it is not there. */
+    /** The interface index of that port; 0 if it does not exist. */
     int portIndex() {
         try (Links links = new Links()) {
             return links.byName(port()).map(Link::index).orElse(0);
         }
     }
 
-    /** The other one, until Docker fetches it. */
-    String member() {
-        return "vethwg" + part();
+    /** The name of the container's end while it is in the host's namespace. */
+    String containerEnd() {
+        return "vethwg" + prefix();
     }
 
-    /** How its id begins: all that is left of it in the names. */
-    String part() {
-        return id.substring(0, Math.min(id.length(), PART_LENGTH));
+    private String prefix() {
+        return id.substring(0, Math.min(id.length(), PREFIX_LENGTH));
     }
 }

@@ -3,52 +3,61 @@ package weave.tools.docker.plugin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.Claims;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.AddressesInUse;
+import weave.tools.workload.AttachException;
 
 /**
- * Hands out addresses to Docker's networks, of the pool that all hosts share, so that networks of
- * the same name on several hosts are one. Docker does not say for whom an address is: each goes
- * under an ident made of itself.
+ * Docker's IPAM driver. It allocates from the pool that all hosts share, so networks with the same
+ * subnet on several hosts form one network.
+ *
+ * <p>Docker does not name the container in a request, so each address is filed under an ident made
+ * from the address. Gateways and auxiliary addresses are the same on every host of a network, and
+ * are filed under {@link Claims#EXCLUDED}.
  */
-public final class IpamDriver {
+final class IpamDriver {
     private static final String ADDRESS_TYPE = "RequestAddressType";
 
-    /** dockerd waits without an end, and keeps whoever asked it waiting. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    /** dockerd has no timeout of its own, and blocks its client meanwhile. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /**
-     * Docker asks again and again, holding what it has got, as long as that overlaps a route of the
-     * host.
-     */
-    private static final int SAME_QUESTIONS_MAX = 8;
+    /** Docker requests one pool after another for as long as they overlap a route of the host. */
+    private static final int DEFAULT_POOL_REQUESTS_MAX = 8;
 
-    /** The first and the last address of a subnet are nobody's. */
+    /** The first and the last address of a subnet are never allocated. */
     private static final int SUBNET_MIN = 4;
 
-    /** Between the two, Docker makes the container. */
-    private static final long SOON_ON_INTERFACE_NANOS = Duration.ofMinutes(1).toNanos();
-
+    private final String name;
     private final AddressPool pool;
-    private int sameQuestions;
-
-    /** When those were given away that somebody had chosen. */
-    private final Map<InetAddress, Long> givenNanos = new ConcurrentHashMap<>();
+    private final Optional<DockerNetworks> networks;
+    private final RecentRequests requests;
+    private int defaultPoolRequests;
 
     /**
+     * @param name Docker's name for this driver, and for the network driver on the same socket
      * @param pool one that has a range
+     * @param networks empty without Docker's API
      */
-    public IpamDriver(AddressPool pool) {
-        this.pool = pool.within(PATIENCE);
+    IpamDriver(
+            String name,
+            AddressPool pool,
+            Optional<DockerNetworks> networks,
+            RecentRequests requests) {
+        this.name = name;
+        this.pool = pool.within(TIMEOUT);
+        this.networks = networks;
+        this.requests = requests;
     }
 
     /** For networks without a subnet of their own. */
@@ -56,8 +65,14 @@ public final class IpamDriver {
         return pool.defaultSubnet().orElseThrow();
     }
 
-    static String ident(String address) {
-        return AddressPool.DOCKER + address;
+    /** The ident of a container's address, which is also its key in {@link RecentRequests}. */
+    static String ident(Cidr address) {
+        return AddressPool.DOCKER + address.addressText();
+    }
+
+    /** The key of an excluded address in {@link RecentRequests}. */
+    static String exclusion(Cidr address) {
+        return "the reserved address " + address.addressText();
     }
 
     Map<String, UnaryOperator<JsonNode>> calls() {
@@ -72,7 +87,7 @@ public final class IpamDriver {
                 "/IpamDriver.RequestPool",
                 this::requestPool,
                 "/IpamDriver.ReleasePool",
-                _ -> object(),
+                this::releasePool,
                 "/IpamDriver.RequestAddress",
                 this::requestAddress,
                 "/IpamDriver.ReleaseAddress",
@@ -83,129 +98,210 @@ public final class IpamDriver {
         return JsonNodeFactory.instance.objectNode();
     }
 
-    private JsonNode requestPool(JsonNode asked) {
-        if (asked.path("V6").asBoolean()) {
-            throw new PluginException("addresses of IPv6 are not handed out: leave --ipv6 out");
+    private JsonNode requestPool(JsonNode request) {
+        if (request.path("V6").asBoolean()) {
+            throw new PluginException(name + " does not allocate IPv6 addresses: omit --ipv6");
         }
-        String wished = asked.path("Pool").asText("");
-        noteQuestion(wished.isEmpty());
-        Cidr subnet = wished.isEmpty() ? defaultSubnet() : subnet(wished);
-        String part = asked.path("SubPool").asText("");
+        String wanted = request.path("Pool").asText("");
+        countRequest(wanted.isEmpty());
+        Cidr subnet = wanted.isEmpty() ? defaultSubnet() : subnet(wanted);
+        String part = request.path("SubPool").asText("");
         Cidr range = part.isEmpty() ? subnet : subnet(part);
         if (!range.isWithin(subnet)) {
             throw new PluginException("the range " + range + " is not within " + subnet);
         }
         if (range.size() < SUBNET_MIN) {
-            throw new PluginException(range + ": want " + SUBNET_MIN + " addresses or more");
+            throw new PluginException(
+                    range + " is too small: use at least " + SUBNET_MIN + " addresses");
         }
-        ObjectNode answer = object().put("Error", "");
-        answer.put("PoolID", new PoolId(subnet, range).toString()).put("Pool", subnet.toString());
-        // Else Docker takes an address away for a gateway that there is none of.
-        answer.putObject("Data").put("com.docker.network.gateway", subnet.toString());
-        return answer;
+        requests.add(subnet.toString());
+        ObjectNode response = object().put("Error", "");
+        response.put("PoolID", new PoolId(subnet, range).toString()).put("Pool", subnet.toString());
+        // Otherwise Docker allocates an address for a gateway that does not exist.
+        response.putObject("Data").put("com.docker.network.gateway", subnet.toString());
+        return response;
     }
 
-    private synchronized void noteQuestion(boolean isForAny) {
-        sameQuestions = isForAny ? sameQuestions + 1 : 0;
-        if (sameQuestions > SAME_QUESTIONS_MAX) {
-            sameQuestions = 0;
+    /** Docker also sends this instead of CreateNetwork when it fails to create a network. */
+    private JsonNode releasePool(JsonNode request) {
+        PoolId id = PoolId.parse(request.path("PoolID").asText(""), defaultSubnet());
+        requests.remove(id.subnet().toString());
+        return object();
+    }
+
+    private synchronized void countRequest(boolean isForDefaultPool) {
+        defaultPoolRequests = isForDefaultPool ? defaultPoolRequests + 1 : 0;
+        if (defaultPoolRequests > DEFAULT_POOL_REQUESTS_MAX) {
+            defaultPoolRequests = 0;
             throw new PluginException(
-                    defaultSubnet()
-                            + " overlaps a route of this host: name it by --subnet="
-                            + defaultSubnet()
-                            + ", or another subnet");
+                    "%s overlaps a route of this host: specify --subnet=%1$s or another subnet"
+                            .formatted(defaultSubnet()));
         }
     }
 
     private static Cidr subnet(String text) {
-        try {
-            return Cidr.parseIpv4(text).network();
-        } catch (IllegalArgumentException malformed) {
-            throw new PluginException("invalid CIDR address: " + text, malformed);
-        }
+        return DockerNetwork.ipv4(text)
+                .orElseThrow(() -> new PluginException("invalid CIDR address: " + text))
+                .network();
     }
 
-    private JsonNode requestAddress(JsonNode asked) {
-        noteQuestion(false);
-        PoolId id = PoolId.parse(asked.path("PoolID").asText(""), defaultSubnet());
-        String wished = asked.path("Address").asText("");
+    private static Cidr address(PoolId id, String text) {
+        return DockerNetwork.ipv4(text + "/" + id.subnet().prefixLength())
+                .orElseThrow(() -> new PluginException("invalid address: " + text));
+    }
+
+    private JsonNode requestAddress(JsonNode request) {
+        countRequest(false);
+        PoolId id = PoolId.parse(request.path("PoolID").asText(""), defaultSubnet());
+        String wanted = request.path("Address").asText("");
         boolean isGateway =
-                asked.path("Options").path(ADDRESS_TYPE).asText("").endsWith("network.gateway");
-        InetAddress address = wished.isEmpty() ? allocated(id) : claimed(id, wished, isGateway);
-        ObjectNode answer = object().put("Error", "");
-        answer.put("Address", new Cidr(address, id.subnet().prefixLength()).toString());
-        return answer.putNull("Data");
+                request.path("Options").path(ADDRESS_TYPE).asText("").endsWith("network.gateway");
+        Cidr address = wanted.isEmpty() ? allocate(id) : address(id, wanted);
+        // The subnet's own address is the placeholder for a network without a gateway.
+        if (!wanted.isEmpty() && !address.equals(id.subnet())) {
+            address.objection()
+                    .ifPresent(reason -> {
+                        throw new PluginException(reason);
+                    });
+            if (isGateway || isAuxiliary(id.subnet())) {
+                exclude(address);
+            } else {
+                claim(address);
+            }
+        }
+        return object().put("Error", "").put("Address", address.toString()).putNull("Data");
     }
 
-    private InetAddress allocated(PoolId id) {
+    private Cidr allocate(PoolId id) {
         Cidr all = pool.range().orElseThrow();
         if (!id.range().isWithin(all)) {
             throw new PluginException(
-                    "addresses of "
-                            + id.range()
-                            + " are not handed out: take a subnet of "
-                            + all
-                            + ", or give each container its --ip");
+                    "%s is outside --ipalloc-range: use a subnet of %s, or give each container --ip"
+                            .formatted(id.range(), all));
         }
-        String nobody = AddressPool.DOCKER + UUID.randomUUID();
-        Cidr address = pool.allocate(nobody, Optional.of(id.range()));
-        pool.handOver(nobody, ident(address.addressText()), address);
-        return address.address();
+        String temporary = AddressPool.DOCKER + UUID.randomUUID();
+        requests.add(temporary);
+        Cidr address = pool.allocate(temporary, Optional.of(id.range()));
+        requests.add(ident(address));
+        pool.handOver(temporary, ident(address), address);
+        requests.remove(temporary);
+        return new Cidr(address.address(), id.subnet().prefixLength());
     }
 
     /**
-     * The network's own address stands for a gateway that it has not; nobody is ever given it.
-     *
-     * @param isGateway Docker asks for the same again each time it starts
+     * An address that Docker could not release while weaved was down is still filed, and may be
+     * claimed again at once.
      */
-    private InetAddress claimed(PoolId id, String wished, boolean isGateway) {
-        InetAddress address;
+    private void claim(Cidr address) {
+        String ident = ident(address);
+        if (!pool.all(ident).isEmpty()
+                && (requests.contains(ident) || AddressesInUse.now().contains(address.address()))) {
+            throw new PluginException(
+                    address.addressText() + " is in use by another container of this host");
+        }
+        requests.add(ident);
+        pool.claim(ident, address);
+    }
+
+    /**
+     * Docker sends the same request for {@code --aux-address} and for {@code --ip}, but the former
+     * only between RequestPool and CreateNetwork. A container of another network with this subnet
+     * may start just then. {@link #checkEndpoint} catches that for our network driver; if another
+     * driver has such a network, the request counts as a container's.
+     */
+    private boolean isAuxiliary(Cidr subnet) {
+        return requests.contains(subnet.toString())
+                && networks.isPresent()
+                && !mayHaveNetwork(n -> !n.driver().equals(name) && n.subnets().contains(subnet));
+    }
+
+    /** Whether Docker lists such a network with this IPAM driver, or does not respond. */
+    private boolean mayHaveNetwork(Predicate<DockerNetwork> wanted) {
         try {
-            address = Cidr.literal(wished);
-        } catch (IllegalArgumentException malformed) {
-            throw new PluginException("invalid address: " + wished, malformed);
+            return networks.isPresent()
+                    && networks.get().list().stream()
+                            .anyMatch(wanted.and(network -> network.ipamDriver().equals(name)));
+        } catch (IOException _) {
+            return true;
         }
-        Cidr cidr = new Cidr(address, id.subnet().prefixLength());
-        String ident = ident(cidr.addressText());
-        if (address.equals(id.subnet().address())) {
-            return address;
-        }
-        cidr.objection()
-                .ifPresent(reason -> {
-                    throw new PluginException(reason);
-                });
-        if (!isGateway && !pool.all(ident).isEmpty() && isInUse(address)) {
-            throw new PluginException(wished + " is in use by another container of this host");
-        }
-        pool.claim(ident, cidr);
-        givenNanos.put(address, System.nanoTime());
-        return address;
+    }
+
+    private void exclude(Cidr address) {
+        requests.add(exclusion(address));
+        pool.claim(Claims.EXCLUDED, address);
+    }
+
+    private boolean isExcluded(InetAddress address) {
+        return pool.all(Claims.EXCLUDED).stream().map(Cidr::address).anyMatch(address::equals);
+    }
+
+    /** Called by the network driver when Docker has requested all addresses of a new network. */
+    void networkCreated(Cidr subnet) {
+        requests.remove(subnet.toString());
     }
 
     /**
-     * Whether somebody has an address, or is about to. If Docker could not give it back, because no
-     * daemon ran, it may be had again at once.
+     * Called by the network driver before it creates an interface with this address.
+     *
+     * @throws PluginException if a network reserves the address
      */
-    private boolean isInUse(InetAddress address) {
-        Long given = givenNanos.get(address);
-        return given != null && System.nanoTime() - given < SOON_ON_INTERFACE_NANOS
-                || AddressesInUse.now().contains(address);
+    void checkEndpoint(Cidr address) {
+        if (isExcluded(address.address())) {
+            throw new PluginException(
+                    address.addressText() + " is reserved by a Docker network: try again");
+        }
+        // If the previous daemon granted it, it is filed but does not count as in use.
+        pool.all(ident(address)).forEach(filed -> pool.adopt(ident(address), filed));
     }
 
-    private JsonNode releaseAddress(JsonNode asked) {
-        PoolId id = PoolId.parse(asked.path("PoolID").asText(""), defaultSubnet());
-        String address = asked.path("Address").asText("");
-        if (!address.equals(id.subnet().addressText())) {
-            List<Cidr> own = pool.all(ident(address));
-            if (own.isEmpty()) {
-                // In the words that Weave Net has for it.
-                throw new PluginException(
-                        "400 Bad Request: Delete: no addresses for " + address + "\n");
+    /**
+     * Excludes the reserved addresses of existing networks: the state may have been lost, or
+     * written by a version that filed them like a container's.
+     *
+     * @return the reason if one of them cannot be excluded
+     */
+    Optional<String> restoreExclusions(List<DockerNetwork> listed) {
+        Optional<String> refusal = Optional.empty();
+        for (DockerNetwork network : listed) {
+            try {
+                if (network.ipamDriver().equals(name)) {
+                    network.reserved().forEach(this::restoreExclusion);
+                }
+            } catch (AttachException refused) {
+                refusal = Optional.of("network " + network.name() + ": " + refused.getMessage());
             }
-            own.forEach(cidr -> {
-                pool.free(ident(address), cidr.address());
-                givenNanos.remove(cidr.address());
-            });
+        }
+        return refusal;
+    }
+
+    private void restoreExclusion(Cidr address) {
+        if (isExcluded(address.address())) {
+            return;
+        }
+        if (pool.all(ident(address)).isEmpty()
+                || AddressesInUse.now().contains(address.address())) {
+            pool.claim(Claims.EXCLUDED, address);
+        } else {
+            pool.handOver(ident(address), Claims.EXCLUDED, address);
+        }
+    }
+
+    private JsonNode releaseAddress(JsonNode request) {
+        PoolId id = PoolId.parse(request.path("PoolID").asText(""), defaultSubnet());
+        Cidr address = address(id, request.path("Address").asText(""));
+        if (!pool.all(ident(address)).isEmpty()) {
+            requests.remove(ident(address));
+            pool.free(ident(address), address.address());
+        } else if (isExcluded(address.address())) {
+            // Docker no longer lists the network that it is deleting.
+            Predicate<Cidr> isSame = other -> other.address().equals(address.address());
+            if (!mayHaveNetwork(network -> network.reserved().stream().anyMatch(isSame))) {
+                pool.free(Claims.EXCLUDED, address.address());
+            }
+        } else if (!address.equals(id.subnet())) {
+            // Weave Net's wording.
+            throw new PluginException(
+                    "400 Bad Request: Delete: no addresses for " + address.addressText() + "\n");
         }
         return object();
     }

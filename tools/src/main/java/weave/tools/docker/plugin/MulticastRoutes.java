@@ -9,30 +9,28 @@ import weave.tools.workload.ContainerInterface;
 import weave.tools.workload.ContainerRoute;
 
 /**
- * Which of a container's interfaces has its route for multicast: a second one would keep Docker
- * from starting the container. Any number of threads may ask.
+ * Tracks which of a container's interfaces has its multicast route, because Docker fails to start a
+ * container with two. Thread-safe.
  */
 final class MulticastRoutes {
     /** The endpoint, by the path of the container's network namespace. */
     private final Map<String, Endpoint> owners = new HashMap<>();
 
-    /** Whether an endpoint that joins gets it. */
+    /** Returns whether a joining endpoint gets the route. */
     synchronized boolean take(String sandbox, Endpoint endpoint) {
-        if (owners.containsKey(sandbox) || isThere(sandbox)) {
+        if (owners.containsKey(sandbox) || hasRoute(sandbox)) {
             return false;
         }
         owners.put(sandbox, endpoint);
         return true;
     }
 
-    synchronized void giveUp(Endpoint endpoint) {
+    synchronized void release(Endpoint endpoint) {
         owners.values().remove(endpoint);
     }
 
-    /**
-     * One may be there from before this daemon. Docker makes the namespace after the first join.
-     */
-    private static boolean isThere(String sandbox) {
+    /** An earlier daemon may have added it. The namespace exists only after the first join. */
+    private static boolean hasRoute(String sandbox) {
         if (sandbox.isEmpty()) {
             return false;
         }

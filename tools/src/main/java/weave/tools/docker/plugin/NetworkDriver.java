@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -13,21 +14,22 @@ import weave.kernel.link.VethEnd;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.workload.Cable;
+import weave.tools.workload.EndpointListener;
 import weave.tools.workload.HostEnds;
 import weave.tools.workload.Identity;
+import weave.tools.workload.WorkloadRegistry;
 
 /**
- * Makes the interfaces of Docker's containers. All networks lead to the one switch: what keeps them
- * apart are their subnets.
+ * Docker's network driver. All networks share one bridge, and only their subnets separate them.
  *
  * <pre>
- *   CreateEndpoint   a cable: its one end becomes a port of the switch, the other waits on the host
- *   Join             Docker fetches that end into the container, and gives it its address
- *   DeleteEndpoint   the port goes, and the cable with it
+ *   CreateEndpoint   creates a veth pair; one end becomes a port of the bridge
+ *   Join             Docker moves the other end into the container and configures its address
+ *   DeleteEndpoint   deletes the pair
  * </pre>
  */
-public final class NetworkDriver {
-    /** What our own addresses are known by. */
+final class NetworkDriver {
+    /** The address space of our IPAM driver. */
     static final String ADDRESS_SPACE = "weavelocal";
 
     private static final Logger LOG = System.getLogger("weaved.plugin");
@@ -39,37 +41,43 @@ public final class NetworkDriver {
     /** A route that needs no next hop. */
     private static final int CONNECTED = 1;
 
-    /** By what the MACs of the two ends differ. */
+    /** The bit in which the MACs of the two ends differ. */
     private static final long OTHER_END = 1L << 42;
 
-    private final Scope scope;
     private final HostEnds host;
     private final int mtu;
     private final NetworkOptions options;
-    private final Optional<Newcomers> newcomers;
-    private final Settling settling;
+    private final Optional<IpamDriver> ipam;
+    private final RecentRequests requests;
+    private final WorkloadRegistry registry;
+    private final EndpointListener listener;
+    private final AddressAnnouncer announcer;
     private final MulticastRoutes multicast = new MulticastRoutes();
 
     /**
      * @param mtu of the interfaces, in bytes
      * @param options of the networks
-     * @param newcomers is told who joins and who leaves; empty without Docker's API
+     * @param ipam empty if this host allocates no addresses for Docker
      */
-    public NetworkDriver(
-            Scope scope,
+    NetworkDriver(
             HostEnds host,
             int mtu,
             NetworkOptions options,
-            Optional<Newcomers> newcomers) {
-        this.scope = scope;
+            Optional<IpamDriver> ipam,
+            RecentRequests requests,
+            WorkloadRegistry registry,
+            EndpointListener listener) {
         this.host = host;
         this.mtu = mtu;
         this.options = options;
-        this.newcomers = newcomers;
-        this.settling = new Settling(host);
+        this.ipam = ipam;
+        this.requests = requests;
+        this.registry = registry;
+        this.listener = listener;
+        this.announcer = new AddressAnnouncer(host);
     }
 
-    Map<String, UnaryOperator<JsonNode>> calls() {
+    Map<String, UnaryOperator<JsonNode>> calls(Scope scope) {
         return Map.ofEntries(
                 call(
                         "GetCapabilities",
@@ -79,16 +87,16 @@ public final class NetworkDriver {
                                         .put("ConnectivityScope", "")),
                 call(
                         "AllocateNetwork",
-                        asked -> object().put("Err", "").set("Options", asked.path("Options"))),
+                        request -> object().put("Err", "").set("Options", request.path("Options"))),
                 call("FreeNetwork", _ -> JsonNodeFactory.instance.nullNode()),
-                call("CreateNetwork", this::createNetwork),
+                call("CreateNetwork", request -> createNetwork(scope, request)),
                 call("DeleteNetwork", this::deleteNetwork),
                 call("CreateEndpoint", this::createEndpoint),
                 call("EndpointOperInfo", _ -> object().put("Err", "").set("Value", object())),
-                call("Join", this::join),
+                call("Join", request -> join(scope, request)),
                 call("Leave", _ -> object()),
                 call("DeleteEndpoint", this::deleteEndpoint),
-                // The mesh finds its peers by itself; dockerd complains if nobody listens.
+                // The mesh finds its peers by itself; dockerd logs an error without these.
                 call("DiscoverNew", _ -> object()),
                 call("DiscoverDelete", _ -> object()));
     }
@@ -102,40 +110,45 @@ public final class NetworkDriver {
         return JsonNodeFactory.instance.objectNode();
     }
 
-    private JsonNode createNetwork(JsonNode asked) {
-        String network = asked.path(NETWORK).asText("");
-        options.learn(network, asked.path("Options").path("com.docker.network.generic"));
-        for (JsonNode ipv4 : asked.path("IPv4Data")) {
+    private JsonNode createNetwork(Scope scope, JsonNode request) {
+        String network = request.path(NETWORK).asText("");
+        for (JsonNode ipv4 : request.path("IPv4Data")) {
+            DockerNetwork.ipv4(ipv4.path("Pool").asText())
+                    .ifPresent(subnet -> ipam.ifPresent(driver -> driver.networkCreated(subnet)));
             if (scope == Scope.LOCAL
                     && !ipv4.path("AddressSpace").asText("").equals(ADDRESS_SPACE)) {
                 LOG.log(
                         Level.WARNING,
-                        "network {0}: its addresses are Docker''s, which gives the same on every"
-                                + " host: --ipam-driver=weavemesh hands out others",
+                        "network {0} uses Docker''s IPAM, which allocates the same addresses on"
+                                + " every host: create it with --ipam-driver=weavemesh",
                         Identity.shown(network));
             }
         }
+        options.add(network, request.path("Options"));
         return object();
     }
 
-    private JsonNode deleteNetwork(JsonNode asked) {
-        options.forget(asked.path(NETWORK).asText(""));
+    private JsonNode deleteNetwork(JsonNode request) {
+        options.remove(request.path(NETWORK).asText(""));
         return object();
     }
 
-    private JsonNode createEndpoint(JsonNode asked) {
-        JsonNode wished = asked.path("Interface");
-        if (!wished.isObject()) {
+    private JsonNode createEndpoint(JsonNode request) {
+        JsonNode wanted = request.path("Interface");
+        if (!wanted.isObject()) {
             throw new PluginException(
                     "Not supported: creating an interface from within CreateEndpoint");
         }
-        Endpoint endpoint = endpoint(asked);
-        String mac = wished.path(MAC).asText("");
-        VethEnd member = new VethEnd(endpoint.member());
+        Endpoint endpoint = endpoint(request);
+        DockerNetwork.ipv4(wanted.path("Address").asText())
+                .ifPresent(address -> ipam.ifPresent(driver -> driver.checkEndpoint(address)));
+        String mac = wanted.path(MAC).asText("");
+        VethEnd member = new VethEnd(endpoint.containerEnd());
         if (!mac.isEmpty()) {
             member = member.withMac(parsedMac(mac));
         }
         VethEnd port = new VethEnd(endpoint.port()).withMac(member.mac() ^ OTHER_END);
+        requests.add(endpoint.port());
         try {
             host.plugIn(new Cable(port, member, mtu, true));
         } catch (LinuxException refused) {
@@ -143,20 +156,20 @@ public final class NetworkDriver {
                     "could not create veth pair "
                             + endpoint.port()
                             + "-"
-                            + endpoint.member()
+                            + endpoint.containerEnd()
                             + ": "
                             + (refused.errno() == Errno.EEXIST
                                     ? "file exists"
                                     : refused.getMessage()),
                     refused);
         }
-        ObjectNode answer = object().put("Err", "");
-        // Docker refuses to be told what it has said itself.
-        answer.putObject("Interface")
+        ObjectNode response = object().put("Err", "");
+        // Docker rejects a response that repeats a value of its request.
+        response.putObject("Interface")
                 .put("Address", "")
                 .put("AddressIPv6", "")
                 .put(MAC, mac.isEmpty() ? PeerName.format(member.mac()) : "");
-        return answer;
+        return response;
     }
 
     private static long parsedMac(String text) {
@@ -167,38 +180,46 @@ public final class NetworkDriver {
         }
     }
 
-    private JsonNode join(JsonNode asked) {
-        Endpoint endpoint = endpoint(asked);
-        String sandbox = asked.path("SandboxKey").asText("");
-        newcomers.ifPresent(all -> all.joined(endpoint));
-        settling.begin(endpoint, sandbox);
-        ObjectNode answer = object().put("Err", "");
-        answer.putObject("InterfaceName")
-                .put("SrcName", endpoint.member())
+    private JsonNode join(Scope scope, JsonNode request) {
+        Endpoint endpoint = endpoint(request);
+        String sandbox = request.path("SandboxKey").asText("");
+        if (scope == Scope.LOCAL && !sandbox.isEmpty()) {
+            listener.joining(
+                    endpoint.id(), Path.of(sandbox), options.isInternal(endpoint.network()));
+        }
+        announcer.announceWhenConfigured(endpoint, sandbox);
+        ObjectNode response = object().put("Err", "");
+        response.putObject("InterfaceName")
+                .put("SrcName", endpoint.containerEnd())
                 .put("DstName", "")
                 .put("DstPrefix", "ethwe");
-        answer.put("Gateway", "").put("GatewayIPv6", "");
+        response.put("Gateway", "").put("GatewayIPv6", "");
         if (options.hasMulticast(endpoint.network()) && multicast.take(sandbox, endpoint)) {
-            answer.putArray("StaticRoutes")
+            response.putArray("StaticRoutes")
                     .addObject()
                     .put("Destination", MULTICAST)
                     .put("RouteType", CONNECTED)
                     .put("NextHop", "");
         } else {
-            answer.putNull("StaticRoutes");
+            response.putNull("StaticRoutes");
         }
-        return answer.put("DisableGatewayService", false);
+        return response.put("DisableGatewayService", false);
     }
 
-    private JsonNode deleteEndpoint(JsonNode asked) {
-        Endpoint endpoint = endpoint(asked);
-        newcomers.ifPresent(all -> all.left(endpoint));
-        multicast.giveUp(endpoint);
+    private JsonNode deleteEndpoint(JsonNode request) {
+        Endpoint endpoint = endpoint(request);
+        listener.deleted(endpoint.id());
+        multicast.release(endpoint);
+        int port = endpoint.portIndex();
         host.unplug(endpoint.port());
+        requests.remove(endpoint.port());
+        if (port != 0) {
+            registry.portRemoved(port);
+        }
         return object();
     }
 
-    private static Endpoint endpoint(JsonNode asked) {
-        return Endpoint.of(asked.path(NETWORK).asText(""), asked.path(ENDPOINT).asText(""));
+    private static Endpoint endpoint(JsonNode request) {
+        return Endpoint.of(request.path(NETWORK).asText(""), request.path(ENDPOINT).asText(""));
     }
 }

@@ -11,18 +11,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
 import weave.gossip.store.StateStore;
 
-/**
- * What users have chosen for networks. Docker tells it once, when a network is made; so it is kept
- * in the state.
- */
-public final class NetworkOptions {
-    private static final Logger LOG = System.getLogger("weaved.plugin");
-    private static final String MULTICAST = "works.weave.multicast";
+/** The options of Docker's networks. Docker sends them only once, so they are saved. */
+final class NetworkOptions {
+    static final String MULTICAST = "works.weave.multicast";
 
-    /** One line a network, {@code <id> true} or {@code <id> false}. */
+    private static final Logger LOG = System.getLogger("weaved.plugin");
+
+    /**
+     * Lines of {@code <id> true} or {@code <id> false} for multicast, and of {@code <id> internal
+     * true}, which older versions skip.
+     */
     private static final String KEY = "docker-networks";
 
     private static final Set<String> TRUE = Set.of("", "1", "t", "true");
@@ -31,56 +32,68 @@ public final class NetworkOptions {
     private final StateStore store;
     private final Optional<Boolean> multicastOfAll;
 
-    /** Whether containers of a network send multicast to the switch, by its id. */
+    /** Whether a network's containers get a multicast route, by its id. */
     private final Map<String, Boolean> multicast = new TreeMap<>();
 
+    private final Set<String> internal = new TreeSet<>();
+
     /**
-     * @param multicastOfAll what counts for all networks, whatever each says; a swarm has one
-     *     choice
+     * @param multicastOfAll overrides the option of every network; a swarm has a single setting
      */
-    public NetworkOptions(StateStore store, Optional<Boolean> multicastOfAll) {
+    NetworkOptions(StateStore store, Optional<Boolean> multicastOfAll) {
         this.store = store;
         this.multicastOfAll = multicastOfAll;
-        store.get(KEY)
-                .ifPresent(lines ->
-                        new String(lines, StandardCharsets.UTF_8)
-                                .lines()
-                                .map(line -> line.split(" "))
-                                .filter(parts -> parts.length == 2)
-                                .forEach(
-                                        parts -> multicast.put(parts[0], parts[1].equals("true"))));
+        String saved = new String(store.get(KEY).orElse(new byte[0]), StandardCharsets.UTF_8);
+        for (String[] fields : saved.lines().map(line -> line.split(" ")).toList()) {
+            if (fields.length == 2) {
+                multicast.put(fields[0], fields[1].equals("true"));
+            } else if (fields.length == 3 && fields[1].equals("internal")) {
+                internal.add(fields[0]);
+            }
+        }
     }
 
     /**
-     * A network is made.
+     * Saves the options of a new network.
      *
-     * @param given by its user; others than ours mean nothing
-     * @throws PluginException if one of ours has no value that it can have
+     * @param options as in Docker's CreateNetwork request
+     * @throws PluginException if one of ours has an invalid value
      */
-    synchronized void learn(String network, JsonNode given) {
+    synchronized void add(String network, JsonNode options) {
+        JsonNode given = options.path("com.docker.network.generic");
         List<String> unknown =
                 given.properties().stream()
                         .map(Map.Entry::getKey)
                         .filter(name -> !name.equals(MULTICAST))
                         .toList();
         if (!unknown.isEmpty()) {
-            LOG.log(Level.WARNING, "no effect: network options {0}", String.join(", ", unknown));
+            LOG.log(Level.WARNING, "ignoring the network options {0}", String.join(", ", unknown));
         }
-        JsonNode wished = given.path(MULTICAST);
-        if (!wished.isMissingNode()) {
-            String value = wished.asText().toLowerCase(Locale.ROOT);
+        JsonNode wanted = given.path(MULTICAST);
+        if (!wanted.isMissingNode()) {
+            String value = wanted.asText().toLowerCase(Locale.ROOT);
             if (!TRUE.contains(value) && !FALSE.contains(value)) {
                 throw new PluginException(
-                        "unrecognized value \"" + wished.asText() + "\" for option " + MULTICAST);
+                        "unrecognized value \"" + wanted.asText() + "\" for option " + MULTICAST);
             }
             multicast.put(network, TRUE.contains(value));
-            write();
+            save();
+        }
+        if (options.path("com.docker.network.internal").asBoolean()) {
+            markInternal(network);
         }
     }
 
-    synchronized void forget(String network) {
-        if (multicast.remove(network) != null) {
-            write();
+    synchronized void markInternal(String network) {
+        if (internal.add(network)) {
+            save();
+        }
+    }
+
+    synchronized void remove(String network) {
+        boolean wasInternal = internal.remove(network);
+        if (multicast.remove(network) != null || wasInternal) {
+            save();
         }
     }
 
@@ -88,15 +101,19 @@ public final class NetworkOptions {
         return multicastOfAll.orElseGet(() -> multicast.getOrDefault(network, false));
     }
 
-    private void write() {
-        String lines =
-                multicast.entrySet().stream()
-                        .map(one -> one.getKey() + " " + one.getValue() + "\n")
-                        .collect(Collectors.joining());
+    /** Whether a network was created with {@code --internal}. */
+    synchronized boolean isInternal(String network) {
+        return internal.contains(network);
+    }
+
+    private void save() {
+        StringBuilder lines = new StringBuilder();
+        multicast.forEach((network, isOn) -> lines.append(network + " " + isOn + "\n"));
+        internal.forEach(network -> lines.append(network + " internal true\n"));
         try {
-            store.put(KEY, lines.getBytes(StandardCharsets.UTF_8));
+            store.put(KEY, lines.toString().getBytes(StandardCharsets.UTF_8));
         } catch (IOException refused) {
-            LOG.log(Level.WARNING, "options of networks are not kept: " + refused.getMessage());
+            LOG.log(Level.WARNING, "cannot save the network options: " + refused.getMessage());
         }
     }
 }

@@ -5,16 +5,16 @@ import java.util.Optional;
 import weave.tools.daemon.config.Arguments;
 import weave.tools.support.http.HttpAddress;
 
-/** What each of the flags about networks of Docker accepts. */
+/** Validates the flags of the Docker plugin. */
 final class PluginArguments {
-    private static final String MESH_SOCKET_DEFAULT = "/run/docker/plugins/weavemesh.sock";
+    static final String MESH_SOCKET_DEFAULT = "/run/docker/plugins/weavemesh.sock";
     private static final String SOCKET_DEFAULT = "/run/docker/plugins/weave.sock";
 
     private PluginArguments() {}
 
     /**
-     * @return empty if Docker has no driver of ours
-     * @throws weave.tools.daemon.config.UsageException if a flag is wrong
+     * @return empty if the plugin is disabled
+     * @throws weave.tools.daemon.config.UsageException if a flag is invalid
      */
     static Optional<PluginSettings> plugin(PluginOptions options) {
         if (!options.isOn && !options.isManaged) {
@@ -28,7 +28,7 @@ final class PluginArguments {
                         options.hasMulticast));
     }
 
-    /** One that is given and empty is switched off, as Weave Net has it. */
+    /** An empty value disables the socket, as in Weave Net. */
     private static Optional<Path> socket(String flag, String given, String byDefault) {
         String path = given == null ? byDefault : given;
         if (path.isBlank()) {
@@ -40,7 +40,7 @@ final class PluginArguments {
                     return Optional.of(file);
                 }
             } catch (IllegalArgumentException _) {
-                // Refused like one that is no path.
+                // Refused like any other invalid path.
             }
         }
         throw Arguments.wrong(flag, given, "the absolute path of a socket");

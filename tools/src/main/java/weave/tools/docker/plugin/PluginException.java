@@ -1,6 +1,6 @@
 package weave.tools.docker.plugin;
 
-/** Docker asked for what cannot be done; it shows the message, a line, to whoever it works for. */
+/** A refused driver request. Docker shows the one-line message to its client. */
 final class PluginException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -6,7 +6,7 @@ import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
 
-/** The flags about networks of Docker, as they were given. */
+/** The flags of the Docker plugin, before validation. */
 public final class PluginOptions implements FlagGroup<Optional<PluginSettings>> {
     @Option(
             names = "--plugin",

@@ -7,10 +7,10 @@ import weave.tools.daemon.report.FindingLines;
 import weave.tools.daemon.report.ReportSection;
 
 /**
- * Docker's networks.
+ * The Docker plugin's section of the report.
  *
- * @param driverName of networks that a swarm makes; empty if there is no such driver
- * @param meshDriverName of those that each host makes for itself; empty if there is no such driver
+ * @param driverName the driver for a swarm's networks; empty if disabled
+ * @param meshDriverName the driver for networks that each host creates; empty if disabled
  */
 @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
 public record PluginReport(Config config, String driverName, String meshDriverName)
@@ -29,7 +29,7 @@ public record PluginReport(Config config, String driverName, String meshDriverNa
         return "\n        Service: plugin (legacy)\n     DriverName: " + name + "\n";
     }
 
-    /** How it was started. */
+    /** The plugin's flags. */
     @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
     public record Config(
             String socket,

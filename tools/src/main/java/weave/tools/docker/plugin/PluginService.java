@@ -8,72 +8,88 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
 import weave.kernel.link.Links;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.report.Report;
-import weave.tools.docker.DockerClient;
+import weave.tools.docker.DockerMonitor;
 import weave.tools.host.HostException;
 import weave.tools.host.LocalSwitch;
 import weave.tools.support.http.HttpServer;
 import weave.tools.workload.AddressPool;
-import weave.tools.workload.ContainerListener;
+import weave.tools.workload.EndpointListener;
 import weave.tools.workload.HostEnds;
-import weave.tools.workload.NameRegistry;
+import weave.tools.workload.WorkloadRegistry;
 
 /**
- * Docker's networks. Docker waits for its drivers when it starts, and this daemon needs nothing of
- * Docker's to start: so it goes first.
+ * Serves Docker's network and IPAM drivers. A starting dockerd calls them before it serves its API,
+ * so this service must start without that API.
  */
 public final class PluginService implements Service {
     private static final Logger LOG = System.getLogger("weaved.plugin");
-    private static final Duration BETWEEN_TRIES = Duration.ofSeconds(2);
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(5);
 
-    private final LocalSwitch target;
-    private final String dockerBridge;
-    private final StateStore store;
-    private final NettyControlLoop loop;
     private final PluginSettings settings;
+    private final String dockerBridge;
+    private final NettyControlLoop loop;
+    private final Optional<DockerMonitor> monitor;
     private final AddressPool pool;
-    private final HostEnds host;
-    private final Optional<Newcomers> newcomers;
-    private final Optional<DockerNetworks> networks;
-    private final Upkeep upkeep;
+    private final Optional<IpamDriver> ipam;
+    private final NetworkDriver driver;
+    private final Optional<PluginReconciler> reconciler;
     private final List<HttpServer> servers = new ArrayList<>();
-    private final Thread making = Thread.ofVirtual().name("weaved-network").unstarted(this::make);
-    private final CountDownLatch firstAttempt = new CountDownLatch(1);
-    private volatile String trouble;
 
     /**
-     * @param client empty if {@code --docker-api} is off
-     * @param domain the DNS domain of containers
+     * @param monitor empty if {@code --docker-api} is off
      */
     public PluginService(
             PluginSettings settings,
             LocalSwitch target,
             String dockerBridge,
-            String domain,
             StateStore store,
             NettyControlLoop loop,
-            Optional<DockerClient> client,
+            Optional<DockerMonitor> monitor,
             AddressPool pool,
-            NameRegistry names,
-            ContainerListener listener) {
+            WorkloadRegistry registry,
+            EndpointListener listener) {
         this.settings = settings;
-        this.target = target;
         this.dockerBridge = dockerBridge;
-        this.store = store;
         this.loop = loop;
+        this.monitor = monitor;
         this.pool = pool;
-        this.host = new HostEnds(target.bridge(), target.ports());
-        this.newcomers = client.map(docker -> new Newcomers(docker, pool, names, domain, listener));
-        this.networks = client.map(DockerNetworks::new);
-        this.upkeep = new Upkeep(host, pool, networks);
+        HostEnds host = new HostEnds(target.bridge(), target.ports());
+        RecentRequests requests = new RecentRequests(System::nanoTime);
+        NetworkOptions options =
+                new NetworkOptions(
+                        store,
+                        Optional.of(settings.hasMulticast()).filter(_ -> settings.isManaged()));
+        Optional<DockerNetworks> networks = monitor.map(one -> new DockerNetworks(one.client()));
+        // Without a range of its own, the host leaves addresses to Docker.
+        this.ipam =
+                settings.meshSocket()
+                        .filter(_ -> pool.range().isPresent())
+                        .map(PluginSettings::driver)
+                        .map(name -> new IpamDriver(name, pool, networks, requests));
+        this.driver =
+                new NetworkDriver(host, target.mtu(), options, ipam, requests, registry, listener);
+        this.reconciler =
+                monitor.map(one ->
+                        new PluginReconciler(
+                                one.client(),
+                                pool,
+                                options,
+                                new StaleResources(networks.orElseThrow(), pool, host, requests),
+                                meshDriver()));
+    }
+
+    private Optional<PluginReconciler.MeshDriver> meshDriver() {
+        return settings.meshSocket()
+                .filter(_ -> !settings.isManaged())
+                .map(path ->
+                        new PluginReconciler.MeshDriver(
+                                PluginSettings.driver(path), ipam, DiscoveryFile.of(path)));
     }
 
     @Override
@@ -88,19 +104,24 @@ public final class PluginService implements Service {
 
     @Override
     public void begin() {
-        Optional<Boolean> multicast =
-                settings.isManaged() ? Optional.of(settings.hasMulticast()) : Optional.empty();
-        NetworkOptions options = new NetworkOptions(store, multicast);
         if (servers.isEmpty()) {
-            settings.meshSocket()
-                    .ifPresent(path -> listen(path, Scope.LOCAL, options, addresses()));
-            settings.socket().ifPresent(path -> listen(path, Scope.GLOBAL, options, null));
+            settings.meshSocket().ifPresent(path -> listen(path, Scope.LOCAL, ipam));
+            settings.socket().ifPresent(path -> listen(path, Scope.GLOBAL, Optional.empty()));
         }
-        newcomers.ifPresent(all -> all.begin(target.bridge()));
-        upkeep.begin();
-        if (driver().isPresent() && subnet().isPresent()) {
-            making.start();
+        reconciler.ifPresent(one -> {
+            one.start();
+            monitor.orElseThrow().subscribe(one);
+        });
+    }
+
+    private void listen(Path path, Scope scope, Optional<IpamDriver> addresses) {
+        try {
+            servers.add(
+                    DriverSocket.listen(loop.eventLoop(), path, driver.calls(scope), addresses));
+        } catch (IOException refused) {
+            throw new HostException("--plugin: " + refused.getMessage(), refused);
         }
+        LOG.log(Level.INFO, "Docker plugin listening on " + path);
     }
 
     /**
@@ -110,42 +131,16 @@ public final class PluginService implements Service {
      */
     @Override
     public void awaitReady() {
-        if (networks.isEmpty() || !making.isAlive() || !Links.isThere(dockerBridge)) {
-            return;
-        }
         try {
-            if (!firstAttempt.await(READY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (reconciler.isPresent()
+                    && !settings.isManaged()
+                    && Links.isThere(dockerBridge)
+                    && !reconciler.get().awaitFirstAttempt(READY_TIMEOUT)) {
                 LOG.log(Level.INFO, "Docker has not created the network yet; continuing");
             }
-        } catch (InterruptedException end) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    private void listen(Path path, Scope scope, NetworkOptions options, IpamDriver addresses) {
-        NetworkDriver driver = new NetworkDriver(scope, host, target.mtu(), options, newcomers);
-        try {
-            servers.add(DriverSocket.listen(loop.eventLoop(), path, driver, addresses));
-        } catch (IOException refused) {
-            throw new HostException("--plugin: " + refused.getMessage(), refused);
-        }
-        LOG.log(Level.INFO, "Docker is served at " + path);
-    }
-
-    private Optional<Cidr> subnet() {
-        return pool.defaultSubnet();
-    }
-
-    /** Without a pool of its own, the host leaves addresses to Docker. */
-    private IpamDriver addresses() {
-        return pool.range().isPresent() ? new IpamDriver(pool) : null;
-    }
-
-    /** The driver whose networks each host makes; a swarm makes its own. */
-    private Optional<String> driver() {
-        return settings.isManaged()
-                ? Optional.empty()
-                : settings.meshSocket().map(PluginSettings::driver);
     }
 
     @Override
@@ -158,61 +153,34 @@ public final class PluginService implements Service {
                                 !settings.isManaged(),
                                 settings.isManaged(),
                                 settings.hasMulticast(),
-                                subnet().map(Cidr::toString).orElse("")),
+                                pool.defaultSubnet().map(Cidr::toString).orElse("")),
                         settings.socket().map(PluginSettings::driver).orElse(""),
                         settings.meshSocket().map(PluginSettings::driver).orElse("")));
     }
 
-    /** Makes the network of every host, as soon as there is a Docker to ask. */
-    private void make() {
-        try {
-            while (networks.isPresent() && !isMade(networks.get())) {
-                Thread.sleep(BETWEEN_TRIES);
-            }
-        } catch (InterruptedException end) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private boolean isMade(DockerNetworks docker) {
-        try {
-            Optional<String> obstacle = docker.make(driver().orElseThrow(), subnet().orElseThrow());
-            firstAttempt.countDown();
-            obstacle.ifPresent(what -> LOG.log(Level.WARNING, what));
-            trouble = obstacle.orElse(null);
-            newcomers.orElseThrow().forgetEnded();
-            docker.startGivenUp(driver().orElseThrow());
-            return true;
-        } catch (IOException notYet) {
-            firstAttempt.countDown();
-            LOG.log(Level.DEBUG, "no network of Docker yet: {0}", notYet.getMessage());
-            return false;
-        }
-    }
-
-    /** Docker would wait for its driver at the next start. */
+    /** A network without its driver would only cause errors in Docker. */
     @Override
     public void retire() {
         try {
-            if (networks.isPresent() && driver().isPresent()) {
-                networks.get().removeIfUnused(driver().get());
+            if (reconciler.isPresent()) {
+                reconciler.get().retire();
             }
         } catch (IOException refused) {
-            LOG.log(Level.DEBUG, "the network of Docker stays: {0}", refused.getMessage());
+            LOG.log(Level.DEBUG, "cannot remove the network weave: {0}", refused.getMessage());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 
     @Override
     public Optional<String> trouble() {
-        return Optional.ofNullable(trouble);
+        return reconciler.flatMap(PluginReconciler::trouble);
     }
 
-    /** Leaves the containers as they are. */
+    /** Leaves the containers attached. */
     @Override
     public void close() {
-        making.interrupt();
-        newcomers.ifPresent(Newcomers::close);
-        upkeep.close();
+        reconciler.ifPresent(PluginReconciler::close);
         servers.forEach(HttpServer::close);
     }
 }

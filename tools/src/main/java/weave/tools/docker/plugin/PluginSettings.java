@@ -7,12 +7,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How Docker is served as a network driver.
+ * The settings of the Docker plugin.
  *
- * @param meshSocket of the driver whose networks each host makes for itself; empty without it
- * @param socket of the driver whose networks a swarm makes; empty without it
- * @param isManaged whether Docker has started the daemon, as a plugin of a swarm
- * @param hasMulticast whether containers of a swarm send multicast to the switch
+ * @param meshSocket of the driver for networks that each host creates; empty if disabled
+ * @param socket of the driver for a swarm's networks; empty if disabled
+ * @param isManaged whether Docker runs the daemon as a managed plugin
+ * @param hasMulticast whether a swarm's containers get a multicast route
  */
 public record PluginSettings(
         Optional<Path> meshSocket, Optional<Path> socket, boolean isManaged, boolean hasMulticast) {
@@ -24,7 +24,7 @@ public record PluginSettings(
                 .collect(Collectors.toSet());
     }
 
-    /** What Docker calls the driver at a socket: as the file, without its ending. */
+    /** Docker's name for the driver at a socket: the file name without its extension. */
     public static String driver(Path socket) {
         return socket.getFileName().toString().replaceFirst("\\.sock$", "");
     }

@@ -5,11 +5,11 @@ import java.util.regex.Pattern;
 import weave.gossip.ipam.Cidr;
 
 /**
- * A pool of addresses as Docker keeps it, in Weave Net's words: {@code
- * weave-10.32.0.0/12-10.32.5.0/24}. Nothing else of it has to be remembered.
+ * The id that Docker stores for an address pool, in Weave Net's format: {@code
+ * weave-10.32.0.0/12-10.32.5.0/24}. It contains all that the driver needs to know.
  *
  * @param subnet of the network
- * @param range within it, of which addresses are handed out
+ * @param range the part of the subnet to allocate from
  */
 record PoolId(Cidr subnet, Cidr range) {
     private static final Pattern TEXT = Pattern.compile("weave-([^-]+)-([^-]+)");
@@ -18,7 +18,7 @@ record PoolId(Cidr subnet, Cidr range) {
     private static final String OLD = "weavepool";
 
     /**
-     * @throws PluginException if it is none of ours
+     * @throws PluginException if the text is not one of our ids
      */
     static PoolId parse(String text, Cidr defaultSubnet) {
         if (text.equals(OLD)) {

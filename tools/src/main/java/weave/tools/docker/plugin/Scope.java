@@ -2,12 +2,12 @@ package weave.tools.docker.plugin;
 
 import java.util.Locale;
 
-/** Who makes the networks of a driver. */
-public enum Scope {
-    /** Each host for itself. */
+/** Where a driver's networks are created. */
+enum Scope {
+    /** On each host separately. */
     LOCAL,
 
-    /** The managers of a swarm, for all of its hosts. */
+    /** On a swarm's managers, for all of its nodes. */
     GLOBAL;
 
     String text() {

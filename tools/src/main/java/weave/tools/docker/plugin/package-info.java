@@ -1,6 +1,6 @@
 /**
- * COLD. Networks of Docker: a driver for networks and one for their addresses, asked by dockerd at
- * unix sockets. {@link weave.tools.plugin.DriverSocket} has the protocol; what Docker does not tell
- * by it, such as whose interface it is, {@link weave.tools.plugin.Newcomers} finds out later.
+ * COLD. The network and IPAM drivers that dockerd calls over unix sockets. {@link
+ * weave.tools.docker.plugin.PluginReconciler} repairs what a missed call leaves behind. The drivers
+ * keep no list of containers: the workload registry derives it from Docker's own records.
  */
 package weave.tools.docker.plugin;

@@ -8,18 +8,18 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import weave.tools.docker.DockerClient;
 import weave.tools.support.http.HttpAddress;
 
-/**
- * A server in Docker's place, whose containers have ended in ways that a real one takes long for.
- */
-class DockerNetworksTest {
+/** A fake Docker API with containers whose starts have failed for different reasons. */
+class StoppedContainersTest {
     private static final String AWAY =
             "legacy plugin: dial unix /run/docker/plugins/weavemesh.sock: connection refused";
 
@@ -28,7 +28,9 @@ class DockerNetworksTest {
                     "a", container("always", AWAY),
                     "b", container("no", AWAY),
                     "c", container("always", ""),
-                    "d", container("unless-stopped", AWAY));
+                    "d", container("unless-stopped", AWAY),
+                    "e", container("on-failure", AWAY),
+                    "f", container("always", "no such mount"));
 
     private final List<String> changes = new ArrayList<>();
     private HttpServer docker;
@@ -62,7 +64,10 @@ class DockerNetworksTest {
 
     private static String answer(String path) {
         if (path.equals("/containers/json")) {
-            return "[{\"Id\": \"a\"}, {\"Id\": \"b\"}, {\"Id\": \"c\"}, {\"Id\": \"d\"}]";
+            return CONTAINERS.keySet().stream()
+                    .sorted(Comparator.reverseOrder())
+                    .map(id -> "{\"Id\": \"" + id + "\"}")
+                    .collect(Collectors.joining(",", "[", "]"));
         }
         return path.endsWith("/json") ? CONTAINERS.get(path.split("/")[2]) : "{}";
     }
@@ -73,9 +78,11 @@ class DockerNetworksTest {
     }
 
     @Test
-    void shouldStartThoseThatDockerHasGivenUpWithoutItsDriver() throws IOException {
-        new DockerNetworks(new DockerClient(new HttpAddress.Tcp(docker.getAddress())))
-                .startGivenUp("weavemesh");
-        assertEquals(List.of("/containers/a/start", "/containers/d/start"), changes);
+    void shouldStartRestartableContainersWhenTheyFailedWithoutTheDriver() throws IOException {
+        DockerClient client = new DockerClient(new HttpAddress.Tcp(docker.getAddress()));
+        new StoppedContainers(client, "weavemesh").restart();
+        assertEquals(
+                List.of("/containers/a/start", "/containers/d/start", "/containers/e/start"),
+                changes);
     }
 }

@@ -1,0 +1,203 @@
+package weave.tools.docker.plugin;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import weave.gossip.ipam.Cidr;
+import weave.linux.LinuxException;
+import weave.tools.docker.DockerClient;
+import weave.tools.workload.AddressPool;
+import weave.tools.workload.AttachException;
+import weave.tools.workload.ContainerRuntime;
+
+/**
+ * Brings Docker and the drivers back in step whenever the registry has compared itself with Docker:
+ * creates the {@code weave} network, releases stale resources and repairs stopped containers. It
+ * has a thread of its own, because starting containers takes long.
+ */
+final class PluginReconciler implements ContainerRuntime.Listener, AutoCloseable {
+    private static final Logger LOG = System.getLogger("weaved.plugin");
+    private static final Duration RETRY = Duration.ofSeconds(5);
+
+    private final DockerNetworks networks;
+    private final AddressPool pool;
+    private final NetworkOptions options;
+    private final StaleResources stale;
+    private final Optional<MeshDriver> mesh;
+    private final Optional<StoppedContainers> stopped;
+    private final Thread thread =
+            Thread.ofVirtual().name("weaved-plugin-reconciler").unstarted(this::run);
+    private final Semaphore wakeUps = new Semaphore(0);
+    private final AtomicBoolean isRestartDue = new AtomicBoolean();
+    private final CountDownLatch firstAttempt = new CountDownLatch(1);
+
+    /** The id of the network that stopped containers are known to refer to. */
+    private String reconnectedTo = "";
+
+    private volatile Optional<String> trouble = Optional.empty();
+
+    /**
+     * The driver whose networks each host creates for itself.
+     *
+     * @param ipam empty if this host allocates no addresses; it then has no default network
+     */
+    record MeshDriver(String name, Optional<IpamDriver> ipam, Optional<DiscoveryFile> file) {}
+
+    /**
+     * @param mesh empty in a swarm, which creates networks and restarts containers itself
+     */
+    PluginReconciler(
+            DockerClient docker,
+            AddressPool pool,
+            NetworkOptions options,
+            StaleResources stale,
+            Optional<MeshDriver> mesh) {
+        this.networks = new DockerNetworks(docker);
+        this.pool = pool;
+        this.options = options;
+        this.stale = stale;
+        this.mesh = mesh;
+        this.stopped = mesh.map(driver -> new StoppedContainers(docker, driver.name()));
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    @Override
+    public void reconciled(boolean isFull) {
+        isRestartDue.compareAndSet(false, isFull);
+        wakeUps.release();
+    }
+
+    @Override
+    public void networksChanged() {
+        wakeUps.release();
+    }
+
+    /** Waits until the default network exists or has been refused; false after the timeout. */
+    boolean awaitFirstAttempt(Duration timeout) throws InterruptedException {
+        return firstAttempt.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Why the default network or a network's reserved address is unavailable. */
+    Optional<String> trouble() {
+        return trouble;
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                if (reconcileOrLog()) {
+                    wakeUps.acquire();
+                } else if (!wakeUps.tryAcquire(RETRY.toNanos(), TimeUnit.NANOSECONDS)) {
+                    continue;
+                }
+                wakeUps.drainPermits();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns false if it should be retried without waiting for an event. */
+    private boolean reconcileOrLog() {
+        try {
+            return reconcile();
+        } catch (IOException | AttachException | LinuxException refused) {
+            // The monitor's next comparison, or its reconnection, is the retry.
+            LOG.log(Level.DEBUG, "cannot reconcile with Docker: {0}", refused.getMessage());
+        } catch (RuntimeException bug) {
+            LOG.log(Level.ERROR, "reconciliation with Docker failed", bug);
+        } finally {
+            firstAttempt.countDown();
+        }
+        return true;
+    }
+
+    private boolean reconcile() throws IOException {
+        List<DockerNetwork> listed = networks.list();
+        listed.stream()
+                .filter(network -> network.isInternal() && isOfMeshDriver(network))
+                .forEach(network -> options.markInternal(network.id()));
+        Optional<String> problem = Optional.empty();
+        if (mesh.isPresent() && mesh.get().ipam().isPresent()) {
+            problem = ensureDefaultNetwork(listed, mesh.get());
+            firstAttempt.countDown();
+            Optional<String> refusal = mesh.get().ipam().get().restoreExclusions(listed);
+            problem = problem.or(() -> refusal);
+        }
+        if (!problem.equals(trouble)) {
+            problem.ifPresent(message -> LOG.log(Level.WARNING, message));
+            trouble = problem;
+        }
+        boolean isComplete = !stale.release();
+        if (stopped.isPresent() && isRestartDue.getAndSet(false)) {
+            boolean isIncomplete = true;
+            try {
+                isIncomplete = stopped.get().restart();
+            } finally {
+                isRestartDue.compareAndSet(false, isIncomplete);
+            }
+        }
+        return isComplete;
+    }
+
+    private boolean isOfMeshDriver(DockerNetwork network) {
+        return mesh.isPresent() && network.driver().equals(mesh.get().name());
+    }
+
+    /** Returns the reason if the network is unavailable. */
+    private Optional<String> ensureDefaultNetwork(List<DockerNetwork> listed, MeshDriver driver)
+            throws IOException {
+        Optional<DockerNetwork> present =
+                listed.stream().filter(n -> n.name().equals(DockerNetworks.DEFAULT)).findFirst();
+        if (present.isPresent() && !present.get().driver().equals(driver.name())) {
+            return Optional.of(
+                    "Docker's network weave has the driver %s, not %s: run docker network rm weave"
+                            .formatted(present.get().driver(), driver.name()));
+        }
+        Cidr subnet = pool.defaultSubnet().orElseThrow();
+        String id;
+        try {
+            id =
+                    present.isPresent()
+                            ? present.get().id()
+                            : networks.createDefault(driver.name(), subnet);
+        } catch (IOException refused) {
+            return Optional.of("cannot create the network weave: " + refused.getMessage());
+        }
+        if (!id.equals(reconnectedTo)) {
+            driver.file().ifPresent(DiscoveryFile::write);
+            stopped.orElseThrow().reconnect(id);
+            reconnectedTo = id;
+        }
+        return Optional.empty();
+    }
+
+    /** Stops reconciling, and removes the default network if it is unused. */
+    void retire() throws IOException, InterruptedException {
+        close();
+        if (mesh.isEmpty() || thread.isAlive() && !thread.join(RETRY)) {
+            return;
+        }
+        String name = mesh.get().name();
+        networks.removeDefaultIfUnused(name);
+        if (networks.list().stream()
+                .noneMatch(n -> n.driver().equals(name) || n.ipamDriver().equals(name))) {
+            mesh.get().file().ifPresent(DiscoveryFile::remove);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

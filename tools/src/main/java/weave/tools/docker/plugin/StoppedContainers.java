@@ -1,0 +1,157 @@
+package weave.tools.docker.plugin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import weave.tools.docker.DockerClient;
+
+/** Repairs stopped containers that Docker could not start without the driver or its network. */
+final class StoppedContainers {
+    private static final Logger LOG = System.getLogger("weaved.plugin");
+    private static final Set<String> RESTARTING = Set.of("always", "unless-stopped", "on-failure");
+
+    /** How the IPAM driver's refusal begins while allocation is on hold. */
+    private static final String NO_ADDRESS = "no address yet: weaved";
+
+    private final DockerClient docker;
+    private final DockerNetworks networks;
+    private final String driver;
+
+    StoppedContainers(DockerClient docker, String driver) {
+        this.docker = docker;
+        this.networks = new DockerNetworks(docker);
+        this.driver = driver;
+    }
+
+    /**
+     * Moves stopped containers to a re-created {@code weave} network. Docker prunes a network that
+     * has only stopped containers, and they keep its old id, with which they never start again.
+     *
+     * @throws IOException if Docker does not respond
+     */
+    void reconnect(String networkId) throws IOException {
+        for (JsonNode listed : networks.stoppedContainers()) {
+            String former = endpoint(listed).path("NetworkID").asText();
+            if (former.isEmpty() || former.equals(networkId)) {
+                continue;
+            }
+            // The list lacks the aliases.
+            Optional<JsonNode> container = docker.inspect(listed.path("Id").asText());
+            if (container.isPresent() && endpoint(container.get()) instanceof ObjectNode settings) {
+                ObjectNode request = JsonNodeFactory.instance.objectNode();
+                request.put("Container", listed.path("Id").asText());
+                settings.retain("IPAMConfig", "Aliases", "Links", "DriverOpts", "GwPriority");
+                request.set("EndpointConfig", settings.put("NetworkID", networkId));
+                post("/networks/" + networkId + "/connect", request, "reconnect", container.get());
+            }
+        }
+    }
+
+    private static JsonNode endpoint(JsonNode container) {
+        return container.path("NetworkSettings").path("Networks").path(DockerNetworks.DEFAULT);
+    }
+
+    /**
+     * Starts the containers with a restart policy whose last start failed for lack of the driver,
+     * and those that failed for lack of one of them. Docker does not retry a failed start.
+     *
+     * @return whether one of them still lacks an address, and should be retried
+     * @throws IOException if Docker does not respond
+     */
+    boolean restart() throws IOException {
+        List<String> causes = new ArrayList<>(List.of(driver, NO_ADDRESS));
+        causes.addAll(removeStaleEndpoints());
+        boolean isIncomplete = false;
+        for (JsonNode listed : networks.stoppedContainers()) {
+            String id = listed.path("Id").asText();
+            Optional<JsonNode> container = docker.inspect(id);
+            if (container.isEmpty() || !hasFailedFor(causes, container.get())) {
+                continue;
+            }
+            String refusal = post("/containers/" + id + "/start", null, "restart", container.get());
+            isIncomplete |= refusal.contains(NO_ADDRESS);
+            if (refusal.isEmpty()) {
+                // Docker's errors for --network=container:… and for --link.
+                causes.add(id);
+                causes.add("container: " + container.get().path("Name").asText() + " ");
+            }
+        }
+        return isIncomplete;
+    }
+
+    /**
+     * Removes the endpoints that Docker has kept because their containers ended before it had
+     * loaded the driver. They keep any container with the same name from starting.
+     *
+     * @return how Docker's errors for such starts begin
+     */
+    private List<String> removeStaleEndpoints() throws IOException {
+        List<String> errors = new ArrayList<>();
+        for (DockerNetwork network : networks.list()) {
+            if (network.driver().equals(driver)) {
+                for (String name : networks.endpointsWithoutContainer(network)) {
+                    removeStaleEndpoint(network, name);
+                    errors.add("endpoint with name " + name + " ");
+                }
+            }
+        }
+        return errors;
+    }
+
+    /**
+     * Docker removes an endpoint by name only if that name finds no container, so a stopped one is
+     * renamed for a moment. A container that is starting is running when Docker responds.
+     */
+    private void removeStaleEndpoint(DockerNetwork network, String name) throws IOException {
+        Optional<JsonNode> container = docker.inspect(name);
+        if (container.isPresent()
+                && (container.get().at("/State/Running").asBoolean()
+                        || !container.get().path("Name").asText().equals("/" + name))) {
+            return;
+        }
+        Optional<String> rename =
+                container.map(one -> "/containers/" + one.path("Id").asText() + "/rename?name=");
+        try {
+            if (rename.isPresent()) {
+                docker.ask("POST", rename.get() + name + ".weaved-repair", null);
+            }
+            try {
+                networks.removeEndpoint(network, name);
+                LOG.log(Level.INFO, "removed the stale endpoint {0} of {1}", name, network.name());
+            } finally {
+                if (rename.isPresent()) {
+                    docker.ask("POST", rename.get() + name, null);
+                }
+            }
+        } catch (IOException refused) {
+            LOG.log(Level.WARNING, "stale endpoint {0}: {1}", name, refused.getMessage());
+        }
+    }
+
+    private static boolean hasFailedFor(List<String> causes, JsonNode container) {
+        String policy = container.path("HostConfig").path("RestartPolicy").path("Name").asText();
+        String error = container.path("State").path("Error").asText();
+        return RESTARTING.contains(policy) && causes.stream().anyMatch(error::contains);
+    }
+
+    /** Returns Docker's refusal; empty on success. */
+    private String post(String path, JsonNode body, String action, JsonNode container) {
+        String name = container.path("Name").asText().replaceFirst("^/", "");
+        try {
+            docker.ask("POST", path, body);
+            LOG.log(Level.INFO, action + "ed the stopped container " + name);
+            return "";
+        } catch (IOException refused) {
+            String reason = String.valueOf(refused.getMessage());
+            LOG.log(Level.WARNING, "cannot " + action + " container " + name + ": " + reason);
+            return reason;
+        }
+    }
+}
