@@ -437,9 +437,9 @@ public final class Allocator {
         withSafeguards(Safeguards::firstRingReceived);
     }
 
-    /** Called when a range has been granted, before the recipient is sent the ring. */
-    void granted(PeerName recipient) {
-        withSafeguards(present -> present.granted(recipient));
+    /** Sends our usage record to a peer, ahead of a grant or a denial. */
+    void sendUsage(PeerName recipient) {
+        withSafeguards(present -> present.sendUsage(recipient));
     }
 
     /** Called when the owner of addresses does not give them away. */

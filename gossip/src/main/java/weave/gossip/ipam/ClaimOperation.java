@@ -26,6 +26,9 @@ final class ClaimOperation implements PendingOperation {
     /** Whether the claim was answered before it was granted, so that the address is in use. */
     private boolean isConfigured;
 
+    /** Whether this operation has filed an exclusion, which a denial undoes. */
+    private boolean hasExcluded;
+
     /**
      * @param isDead whether an ident is that of a container known to have ended
      * @param patient whether to tell success at once and go on trying if the owner is unknown or
@@ -93,12 +96,21 @@ final class ClaimOperation implements PendingOperation {
 
     @Override
     public boolean attempt() {
+        Optional<String> conflict = isConfigured ? Optional.empty() : exclusionConflict();
+        if (conflict.isPresent()) {
+            fail(conflict.get());
+            return true;
+        }
+        if (isExclusion() && !isFiled() && !hasExcluded) {
+            estate.own(ident, cidr, false);
+            hasExcluded = true;
+        }
         if (!estate.universe().contains(cidr.number())) {
             takeFromOutside();
             return true;
         }
         Optional<String> frozen = estate.gate().whyClosed();
-        if (frozen.isPresent() && !isHeldAlready()) {
+        if (frozen.isPresent() && (hasExcluded || !isHeldAlready())) {
             waitingFor = frozen.get();
             return false;
         }
@@ -138,9 +150,32 @@ final class ClaimOperation implements PendingOperation {
 
     /** Gives up, because another peer says that it does not give the address away. */
     void denied(PeerName owner) {
+        if (isExclusion()
+                && estate.excluded().remote(cidr.number()).isPresent()
+                && exclusionConflict().isEmpty()) {
+            succeed();
+            return;
+        }
         String nickname = estate.nicknames().get(owner);
         String name = nickname == null ? owner.toString() : owner + " (" + nickname + ")";
         fail("address " + cidr + " is owned by other peer " + name);
+    }
+
+    private boolean isExclusion() {
+        return ident.equals(Claims.EXCLUDED);
+    }
+
+    /** No container may get an excluded address, and no container's address may be excluded. */
+    private Optional<String> exclusionConflict() {
+        if (isExclusion()) {
+            return estate.excluded().objection(cidr);
+        }
+        if (ident.equals(HostInventory.HOST) || isHeldAlready()) {
+            return Optional.empty();
+        }
+        return estate.excluded()
+                .excluder(cidr.number())
+                .map(peer -> "address " + cidr + " is reserved by a Docker network on " + peer);
     }
 
     /**
@@ -150,7 +185,7 @@ final class ClaimOperation implements PendingOperation {
     private void takeFromOutside() {
         Optional<String> holder = estate.claims().ownerOf(cidr.number());
         String under = Claims.fileUnder(ident, cidr);
-        if (holder.isPresent() && !holder.get().equals(under)) {
+        if (holder.isPresent() && !holder.get().equals(under) && !isExclusion()) {
             if (!isDead.test(holder.get())) {
                 fail("address " + cidr + " already in use by " + holder.get());
                 return;
@@ -246,6 +281,9 @@ final class ClaimOperation implements PendingOperation {
     }
 
     private void fail(String reason) {
+        if (hasExcluded && !isConfigured) {
+            estate.release(ident, cidr.number());
+        }
         estate.journal().thenAnyway(() -> answer.completeExceptionally(new IpamException(reason)));
     }
 }

@@ -15,6 +15,12 @@ public final class Claims {
     /** The ident of whoever is no container. */
     public static final String NO_CONTAINER = "_";
 
+    /**
+     * The ident of addresses that no container may get. Unlike any other claim, several peers may
+     * have this one for the same address.
+     */
+    public static final String EXCLUDED = "weave:excluded";
+
     private final Map<String, Holding> holdings = new LinkedHashMap<>();
     private long version;
 
@@ -46,7 +52,8 @@ public final class Claims {
         List<Cidr> cidrs = new ArrayList<>(of(under));
         cidrs.add(cidr);
         boolean wasContainer = holdings.containsKey(under) && holdings.get(under).isContainer();
-        holdings.put(under, new Holding(isContainer || wasContainer, cidrs));
+        boolean mayEnd = (isContainer || wasContainer) && !under.equals(EXCLUDED);
+        holdings.put(under, new Holding(mayEnd, cidrs));
     }
 
     /** Takes one address away; empty if the ident does not have it. */
@@ -92,9 +99,10 @@ public final class Claims {
         return of(ident).stream().filter(cidr -> range.contains(cidr.number())).toList();
     }
 
-    /** The ident that has an address. */
+    /** The ident that has an address; {@link #EXCLUDED} does not count. */
     Optional<String> ownerOf(long address) {
         return holdings.entrySet().stream()
+                .filter(e -> !e.getKey().equals(EXCLUDED))
                 .filter(e -> e.getValue().cidrs().stream().anyMatch(c -> c.number() == address))
                 .map(Map.Entry::getKey)
                 .findFirst();

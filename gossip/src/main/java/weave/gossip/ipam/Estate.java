@@ -25,6 +25,7 @@ final class Estate {
     private final Claims claims = new Claims();
     private final LocalUses uses = new LocalUses(claims);
     private final UsageTable others = new UsageTable();
+    private final ExcludedAddresses excluded = new ExcludedAddresses(this);
     private final Conflicts conflicts = new Conflicts();
     private final LostReservations lostReservations = new LostReservations();
     private final Map<PeerName, String> nicknames = new LinkedHashMap<>();
@@ -113,6 +114,10 @@ final class Estate {
 
     UsageTable others() {
         return others;
+    }
+
+    ExcludedAddresses excluded() {
+        return excluded;
     }
 
     LostReservations lostReservations() {
@@ -240,6 +245,10 @@ final class Estate {
     List<AddressRange> addressesInUse() {
         AddressSet used = new AddressSet();
         taken().filter(universe()::contains).forEach(address -> used.add(AddressRange.of(address)));
+        excluded.local().stream()
+                .filter(address -> !ring.owner(address).equals(self()))
+                .filter(address -> !uses.active().containsKey(address))
+                .forEach(address -> used.remove(AddressRange.of(address)));
         return used.ranges();
     }
 
@@ -335,9 +344,12 @@ final class Estate {
     /** Gives a block from a range to another peer; empty if there is none to give. */
     AddressRange donate(AddressRange from, PeerName to) {
         space.withhold(restrictions().withheldFrom(to));
+        if (gate.isClosed() || journal.trouble().isPresent()) {
+            return new AddressRange(0, 0);
+        }
         AddressRange given =
-                gate.isClosed() || journal.trouble().isPresent()
-                        ? new AddressRange(0, 0)
+                from.size() == 1 && excluded.mayGrant(from.start(), to)
+                        ? from
                         : space.donate(from.intersection(universe()));
         if (!given.isEmpty()) {
             ring(ring.grant(given, to));

@@ -63,6 +63,17 @@ final class ExcludedAddresses {
     }
 
     /**
+     * Whether a peer's request for an address that it excludes has crossed our grant of that
+     * address. A denial would fail its claim; the ring that we send shows it the new owner.
+     */
+    boolean hasMoved(AddressRange wanted, PeerName asker) {
+        long address = wanted.start();
+        return wanted.size() == 1
+                && estate.others().of(asker).filter(other -> other.excludes(address)).isPresent()
+                && !estate.restrictions().owns(address);
+    }
+
+    /**
      * Grants the addresses of our ranges that only other peers exclude to one of them, reachable or
      * not.
      *

@@ -187,9 +187,13 @@ final class IpamChannel implements GossipChannel {
         }
         Ring before = estate.ring();
         if (!estate.donate(wanted, asker).isEmpty()) {
-            allocator.granted(asker);
+            allocator.sendUsage(asker);
             messenger.broadcastChanges(before);
-        } else if (!estate.gate().isClosed()) {
+        } else if (!estate.gate().isClosed() && !estate.excluded().hasMoved(wanted, asker)) {
+            if (wanted.size() == 1 && estate.excluded().excluder(wanted.start()).isPresent()) {
+                // Our current record shows whether the denial is because of a container.
+                allocator.sendUsage(asker);
+            }
             messenger.denySpace(asker, wanted);
         }
         messenger.sendRing(asker);

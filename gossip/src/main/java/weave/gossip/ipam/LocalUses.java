@@ -155,7 +155,7 @@ final class LocalUses {
         claims.all()
                 .forEach((ident, holding) -> {
                     for (Cidr cidr : holding.cidrs()) {
-                        if (!isDormant(ident, cidr.number())) {
+                        if (!isDormant(ident, cidr.number()) && !ident.equals(Claims.EXCLUDED)) {
                             add(new Use(ident, cidr, isReservation(ident, holding)), active);
                         }
                     }

@@ -64,6 +64,7 @@ final class OwnUsage {
                 flags(),
                 allocates ? now.usable().ranges() : List.of(),
                 estate.gate().hasLeft() ? List.of() : estate.uses().addresses(),
+                estate.gate().hasLeft() ? List.of() : estate.excluded().local(),
                 holdersOfDuplicates(now));
     }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 
 /** Derives the {@link IpamProblem}s from the allocator's state. */
@@ -78,6 +79,7 @@ final class ProblemFinder {
         Restrictions now = estate.restrictions();
         Map<Long, List<String>> found = new TreeMap<>();
         AddressRange universe = estate.universe();
+        Map<Long, List<LocalUses.Use>> active = estate.uses().active();
         estate.uses()
                 .active()
                 .subMap(universe.start(), universe.end())
@@ -97,6 +99,16 @@ final class ProblemFinder {
                                         .add(remoteHolder(other, address)));
             }
         }
+        Stream.concat(
+                        estate.excluded().local().stream(),
+                        now.overlapping().stream().flatMap(other -> other.excluded().stream()))
+                .distinct()
+                .filter(address -> estate.uses().workloadIn(AddressRange.of(address)).isPresent())
+                .forEach(address -> {
+                    String excluder = estate.excluded().excluder(address).orElseThrow();
+                    found.computeIfAbsent(address, _ -> localHolders(active.get(address)))
+                            .add("a Docker network on " + excluder);
+                });
         return found;
     }
 

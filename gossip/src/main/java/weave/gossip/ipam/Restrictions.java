@@ -80,6 +80,7 @@ final class Restrictions {
     boolean mayWake(Cidr cidr) {
         return (owns(cidr.number()) || !estate.universe().contains(cidr.number()))
                 && !estate.uses().active().containsKey(cidr.number())
+                && estate.excluded().excluder(cidr.number()).isEmpty()
                 && objection(cidr).isEmpty();
     }
 
@@ -92,6 +93,7 @@ final class Restrictions {
         AddressSet withheld = AddressSet.of(owned.ranges());
         withheld.removeAll(usable);
         for (UsageRecord other : overlapping) {
+            other.excluded().forEach(address -> withheld.add(AddressRange.of(address)));
             if (!other.origin().equals(recipient)) {
                 other.addresses().forEach(withheld::add);
             }

@@ -15,6 +15,7 @@ import weave.gossip.mesh.ControlLoop;
 final class Safeguards {
     private final Allocator allocator;
     private final Estate estate;
+    private final IpamMessenger messenger;
     private final UsageChannel channel;
     private final RangeChange rangeChange;
     private final PeerCheck check;
@@ -36,6 +37,7 @@ final class Safeguards {
             long runId) {
         this.allocator = allocator;
         this.estate = estate;
+        this.messenger = messenger;
         OwnUsage own = new OwnUsage(estate, firstVersion, loop::nanoTime);
         channel = new UsageChannel(allocator, estate, messenger, own, loop);
         rangeChange = new RangeChange(estate, configured);
@@ -58,6 +60,10 @@ final class Safeguards {
 
     /** Called after every event. */
     void publish() {
+        Ring before = estate.ring();
+        if (estate.excluded().grantToExcluders()) {
+            messenger.broadcastChanges(before);
+        }
         channel.publish();
     }
 
@@ -84,7 +90,7 @@ final class Safeguards {
         check.restart();
     }
 
-    void granted(PeerName recipient) {
+    void sendUsage(PeerName recipient) {
         channel.sendOwn(recipient);
     }
 

@@ -78,7 +78,11 @@ final class UsageChannel implements GossipChannel {
     void publish() {
         own.update();
         UsageRecord record = estate.published();
-        if (record.equals(broadcast) || isPausing && record.ranges().equals(broadcast.ranges())) {
+        boolean mayWait =
+                isPausing
+                        && record.ranges().equals(broadcast.ranges())
+                        && record.excluded().equals(broadcast.excluded());
+        if (record.equals(broadcast) || mayWait) {
             return;
         }
         broadcast = record;

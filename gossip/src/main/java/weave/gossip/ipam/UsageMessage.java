@@ -46,6 +46,8 @@ record UsageMessage(
     private static final GobField<List<AddressRange>> RANGES = new GobField<>("Ranges", RANGE_LIST);
     private static final GobField<List<AddressRange>> ADDRESSES =
             new GobField<>("Addresses", RANGE_LIST);
+    private static final GobField<List<Long>> EXCLUDED =
+            new GobField<>("Excluded", GobType.list(GobType.uint(Integer.SIZE)));
     private static final GobField<Map<Long, String>> HOLDERS =
             new GobField<>("Holders", GobType.map(GobType.uint(Integer.SIZE), GobType.STRING));
     private static final GobType<UsageRecord> RECORD =
@@ -53,7 +55,7 @@ record UsageMessage(
                     "usage",
                     List.of(
                             ORIGIN, VERSION, NICKNAME, UNIVERSE, RANK, FLAGS, RANGES, ADDRESSES,
-                            HOLDERS),
+                            HOLDERS, EXCLUDED),
                     row ->
                             new UsageRecord(
                                     new PeerName(row.get(ORIGIN)),
@@ -64,6 +66,7 @@ record UsageMessage(
                                     row.get(FLAGS).intValue(),
                                     row.get(RANGES),
                                     row.get(ADDRESSES),
+                                    row.get(EXCLUDED),
                                     printable(row.get(HOLDERS))),
                     (row, record) ->
                             row.set(ORIGIN, record.origin().value())
@@ -74,6 +77,7 @@ record UsageMessage(
                                     .set(FLAGS, (long) record.flags())
                                     .set(RANGES, record.ranges())
                                     .set(ADDRESSES, record.addresses())
+                                    .set(EXCLUDED, record.excluded())
                                     .set(HOLDERS, record.holders()));
 
     private static final GobField<Long> KIND = new GobField<>("Kind", BYTE);

@@ -13,6 +13,7 @@ import weave.core.peer.PeerName;
  * @param flags {@link #HAS_WORKLOADS}, {@link #MISSES_PEERS} and {@link #IS_OBSERVER}
  * @param ranges the ranges that it allocates from
  * @param addresses the addresses in use on its host
+ * @param excluded the addresses that no container of any host may get
  * @param holders for addresses that another peer uses too, their holder on this host
  */
 record UsageRecord(
@@ -24,6 +25,7 @@ record UsageRecord(
         int flags,
         List<AddressRange> ranges,
         List<AddressRange> addresses,
+        List<Long> excluded,
         Map<Long, String> holders) {
     /** Something other than the host itself has an address of the universe. */
     static final int HAS_WORKLOADS = 1;
@@ -37,6 +39,7 @@ record UsageRecord(
     UsageRecord {
         ranges = List.copyOf(ranges);
         addresses = List.copyOf(addresses);
+        excluded = List.copyOf(excluded);
         holders = Map.copyOf(holders);
     }
 
@@ -46,7 +49,8 @@ record UsageRecord(
 
     UsageRecord withVersion(long next) {
         return new UsageRecord(
-                origin, next, nickname, universe, rank, flags, ranges, addresses, holders);
+                origin, next, nickname, universe, rank, flags, ranges, addresses, excluded,
+                holders);
     }
 
     /** Whether this peer keeps a range that both allocate from: the larger network does. */
@@ -58,13 +62,17 @@ record UsageRecord(
         return addresses.stream().anyMatch(range -> range.contains(address));
     }
 
+    boolean excludes(long address) {
+        return excluded.contains(address);
+    }
+
     boolean allocatesIn(AddressRange wanted) {
         return ranges.stream().anyMatch(wanted::overlaps);
     }
 
     /** The number of ranges, as a measure of its size in memory. */
     int weight() {
-        return ranges.size() + addresses.size() + holders.size();
+        return ranges.size() + addresses.size() + excluded.size() + holders.size();
     }
 
     /** The peer as pages and logs show it. */

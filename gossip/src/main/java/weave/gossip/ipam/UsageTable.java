@@ -89,7 +89,8 @@ final class UsageTable {
 
     /**
      * Notes which peers are absent, and forgets those of them that own nothing. A peer of a
-     * conflicting ring is remembered longer: only its record protects its containers.
+     * conflicting ring is remembered longer: only its record protects its containers. So is one
+     * that excludes addresses.
      */
     void sweep(Predicate<PeerName> isReachable, Set<PeerName> owners) {
         for (PeerName peer : List.copyOf(records.keySet())) {
@@ -104,7 +105,8 @@ final class UsageTable {
             }
             int missed = missedSweeps.merge(peer, 1, Integer::sum);
             version += missed == SWEEPS_UNTIL_ABSENT ? 1 : 0;
-            int kept = rivals.contains(peer) ? SWEEPS_OF_RIVALS : SWEEPS_UNTIL_ABSENT;
+            boolean isNeeded = rivals.contains(peer) || !records.get(peer).excluded().isEmpty();
+            int kept = isNeeded ? SWEEPS_OF_RIVALS : SWEEPS_UNTIL_ABSENT;
             if (missed >= kept && !owners.contains(peer)) {
                 remove(peer);
             }
@@ -144,6 +146,7 @@ final class UsageTable {
 
     private boolean overlaps(UsageRecord record) {
         return record.ranges().stream().anyMatch(focus::overlaps)
-                || record.addresses().stream().anyMatch(focus::overlaps);
+                || record.addresses().stream().anyMatch(focus::overlaps)
+                || record.excluded().stream().anyMatch(focus::contains);
     }
 }

@@ -59,6 +59,7 @@ class UsageMessageTest {
                         UsageRecord.HAS_WORKLOADS,
                         List.of(RANGE),
                         List.of(AddressRange.of(RANGE.start())),
+                        List.of(RANGE.start() + 1),
                         Map.of(RANGE.start(), name));
         return new UsageMessage(UsageMessage.QUERY, PEER, -7, List.of(RANGE), List.of(record));
     }

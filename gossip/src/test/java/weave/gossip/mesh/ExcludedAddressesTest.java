@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import weave.gossip.ipam.Allocator;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.Claims;
 import weave.gossip.ipam.HostInventory;
@@ -27,6 +29,7 @@ class ExcludedAddressesTest {
     private static final Cidr SUBNET = Cidr.parse("10.32.0.8/30");
 
     private static final Cidr GATEWAY = Cidr.parse("10.32.0.9/30");
+    private static final Cidr ELSEWHERE = Cidr.parse("10.32.0.128/25");
 
     private final Random random = new Random(Seed.next(ExcludedAddressesTest.class));
     private final VirtualLoop loop = new VirtualLoop();
@@ -59,6 +62,42 @@ class ExcludedAddressesTest {
             restart(hosts.get(random.nextInt(hosts.size())));
         }
         assertTrue(isAllocatedBy(hosts.getLast()));
+    }
+
+    @Test
+    void shouldSucceedWhenTheOwnersGrantCrossesTheRequest() {
+        for (int last = 16; last < 64; last++) {
+            Cidr address = Cidr.parse("10.32.0." + last + "/24");
+            Allocator asker = hosts.get(1 + last % 2).allocator();
+            assertEquals("", refusal(asker.claim(Claims.EXCLUDED, address, false, true)));
+        }
+    }
+
+    @Test
+    void shouldNeverGoToAContainerAndANetworkWhenHostsRaceForIt() {
+        for (int round = Seed.rounds(300); round > 0; round--) {
+            List<SimulatedHost> order = new ArrayList<>(hosts);
+            Collections.shuffle(order, random);
+            // Each host then delays the next broadcast of its addresses.
+            order.forEach(host -> host.allocator().allocate("other", ELSEWHERE, true));
+            loop.runSeconds(0.05);
+            boolean hasRival = random.nextBoolean();
+            List<CompletableFuture<Void>> answers = new ArrayList<>();
+            int rival = hasRival ? random.nextInt(order.size()) : -1;
+            for (int i = 0; i < order.size(); i++) {
+                SimulatedHost host = order.get(i);
+                answers.add(i == rival ? host.attach("web", GATEWAY) : exclude(host));
+                loop.runSeconds(random.nextDouble() * random.nextDouble() / 20);
+            }
+            List<String> refusals = answers.stream().map(this::refusal).toList();
+            boolean isAttached = hasRival && refusals.get(rival).isEmpty();
+            long granted = refusals.stream().filter(String::isEmpty).count();
+            assertTrue(isAttached ? granted == 1 : hasRival || granted == 3, refusals::toString);
+            for (SimulatedHost host : order) {
+                List.of("web", "other").forEach(host::detach);
+                refusal(host.allocator().release(Claims.EXCLUDED, GATEWAY.number()));
+            }
+        }
     }
 
     @Test

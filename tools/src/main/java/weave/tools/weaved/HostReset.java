@@ -17,6 +17,7 @@ import weave.tools.datapath.ConfinementService;
 import weave.tools.datapath.NodeBridge;
 import weave.tools.datapath.NodeDatapath;
 import weave.tools.datapath.NodeEncryption;
+import weave.tools.docker.plugin.DiscoveryFile;
 import weave.tools.host.FallbackFile;
 import weave.tools.host.FileTrouble;
 import weave.tools.host.HostException;
@@ -101,6 +102,7 @@ public final class HostReset {
         left.addAll(removeRules(config.node()));
         left.addAll(ConfinementService.remove(config.node().bridge()));
         left.addAll(removeFiles(config.node().databasePrefix()));
+        DiscoveryFile.removeDefault();
         if (left.isEmpty()) {
             LOG.log(
                     Level.INFO,

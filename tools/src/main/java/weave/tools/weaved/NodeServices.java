@@ -60,6 +60,7 @@ import weave.tools.workload.BridgeInventory;
 import weave.tools.workload.ContainerListener;
 import weave.tools.workload.DirectoryService;
 import weave.tools.workload.Liveness;
+import weave.tools.workload.EndpointListener;
 import weave.tools.workload.NameRegistry;
 import weave.tools.workload.WorkloadRegistry;
 
@@ -142,7 +143,7 @@ final class NodeServices {
         Optional<LocalSwitch> target = localSwitch(policy);
         var attach = services.require("containers", () -> attach(target, pool, names));
         services.add("cni", () -> attach.map(here -> cni(target.orElseThrow(), here, pool, dns)));
-        services.add("plugin", () -> target.flatMap(local -> plugin(local, pool, names)));
+        services.add("plugin", () -> target.flatMap(local -> plugin(local, pool, dns)));
         var autoAttach = services.add("docker", () -> attach.flatMap(to -> autoAttach(to, dns)));
         services.add("proxy", () -> autoAttach.flatMap(this::proxy));
         services.add("docker events", () -> monitor);
@@ -264,20 +265,19 @@ final class NodeServices {
     }
 
     private Optional<PluginService> plugin(
-            LocalSwitch target, AddressPool pool, NameRegistry names) {
+            LocalSwitch target, AddressPool pool, Optional<DnsService> dns) {
         return config.of(PluginOptions.class)
                 .map(settings ->
                         new PluginService(
                                 settings,
                                 target,
                                 node.dockerBridge(),
-                                config.of(DnsOptions.class).domain(),
                                 store,
                                 loop,
-                                docker,
+                                monitor,
                                 pool,
-                                names,
-                                new ContainerListener() {}));
+                                workloads,
+                                dns.map(DnsService::endpoints).orElse(EndpointListener.NONE)));
     }
 
     private Optional<AutoAttachService> autoAttach(AttachService attach, Optional<DnsService> dns) {
