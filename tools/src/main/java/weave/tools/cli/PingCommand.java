@@ -61,7 +61,7 @@ final class PingCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "<peer>",
-            description = "Peer name, nickname, or the address of a connection to the peer.")
+            description = "A peer, or a container on it, given as for weave trace.")
     private String peer;
 
     @Override

@@ -15,13 +15,14 @@ import picocli.CommandLine.Spec;
         description = "Shows the overlay route between two endpoints, hop by hop.",
         footer = {
             "",
-            "An endpoint is a peer (name, nickname or address), a container (name, IP address or"
-                    + " MAC address), or an IP address that this host has communicated with.",
+            "An endpoint is a peer (name, nickname or address), or a container on any host (name,"
+                    + " ID, DNS name, IP or MAC address; namespace/name for a pod).",
             "The route is computed from the mesh topology; no packets are sent.",
             "Exits with 1 if there is no route, and lists the missing connections.",
             "",
             "Examples:",
             "  weave trace host1 host3",
+            "  weave trace web shop/db-0",
             "  weave trace host1 0a:58:0a:20:00:05",
             "  weave trace host1 10.32.0.5"
         })
