@@ -6,7 +6,6 @@ import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
-import weave.tools.workload.ContainerListener;
 
 /**
  * A part of the daemon that serves somebody: addresses, names, containers, and whatever comes to
@@ -71,13 +70,6 @@ public interface Service extends AutoCloseable {
     /** Whether the daemon may report ready. Called on the control loop. */
     default boolean isReady() {
         return true;
-    }
-
-    /**
-     * What hears of containers, before whoever attaches them is answered; empty if nothing does.
-     */
-    default Optional<ContainerListener> containers() {
-        return Optional.empty();
     }
 
     /** An operator has stopped the daemon, for longer than an upgrade takes. It may wait. */

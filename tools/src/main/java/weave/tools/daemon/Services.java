@@ -16,7 +16,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import weave.gossip.ipam.Cidr;
 import weave.linux.LinuxException;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.FindingReport;
@@ -26,7 +25,6 @@ import weave.tools.daemon.report.ServiceReport;
 import weave.tools.host.HostException;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
-import weave.tools.workload.ContainerListener;
 
 /**
  * The services of a node, in the order in which they were added; they are closed in the opposite
@@ -277,39 +275,6 @@ public final class Services implements AutoCloseable {
         return troubles.entrySet().stream()
                 .map(one -> new ServiceReport(one.getKey(), one.getValue()))
                 .toList();
-    }
-
-    /** Tells every service of containers; what one throws keeps nothing from the others. */
-    public ContainerListener containers() {
-        return new ContainerListener() {
-            @Override
-            public void attached(Arrival arrival) {
-                tell(listener -> listener.attached(arrival));
-            }
-
-            @Override
-            public void detached(String ident, List<Cidr> addresses) {
-                tell(listener -> listener.detached(ident, addresses));
-            }
-
-            @Override
-            public void ended(String ident) {
-                tell(listener -> listener.ended(ident));
-            }
-        };
-    }
-
-    private void tell(Consumer<ContainerListener> news) {
-        for (Service service : running) {
-            try {
-                service.containers().ifPresent(news);
-            } catch (RuntimeException failure) {
-                LOG.log(
-                        Level.ERROR,
-                        service.name() + " failed to handle a container event",
-                        failure);
-            }
-        }
     }
 
     private static Report told(Service service, Report soFar, Map<String, String> troubles) {

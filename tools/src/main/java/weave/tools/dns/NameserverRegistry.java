@@ -45,11 +45,6 @@ final class NameserverRegistry implements NameRegistry {
         names.delete(Optional.empty(), Optional.of(ident), Optional.of(data));
     }
 
-    @Override
-    public void removeAll(String ident) {
-        loop.execute(() -> names.containerDied(ident));
-    }
-
     private static Optional<RecordData> data(InetAddress address) {
         return RecordData.address(address.getHostAddress());
     }

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -142,18 +141,6 @@ public final class DockerClient {
     }
 
     /**
-     * All containers that Docker has, by their ids, and whether they run or Docker would have them
-     * run.
-     *
-     * @throws IOException if Docker does not answer; the message is one line
-     */
-    public Map<String, Boolean> running() throws IOException {
-        Map<String, Boolean> running = new HashMap<>();
-        list().forEach(one -> running.put(one.id, one.isRunning));
-        return running;
-    }
-
-    /**
      * A container in Docker's list.
      *
      * @param names its own, and those by which it is linked, each with a leading slash
@@ -168,6 +155,7 @@ public final class DockerClient {
         }
     }
 
+    /** All containers; one that Docker is restarting counts as running. */
     List<Summary> list() throws IOException {
         List<Summary> all = new ArrayList<>();
         JsonNode listed = ask("GET", "/containers/json?all=true", null);
@@ -290,15 +278,6 @@ public final class DockerClient {
         } catch (JsonProcessingException e) {
             return body.replaceAll("\\s+", " ");
         }
-    }
-
-    /**
-     * Reads what Docker tells of a container.
-     *
-     * @throws IOException if that is none; the message is one line
-     */
-    public static RuntimeContainer container(JsonNode tree) throws IOException {
-        return ContainerParser.parse(tree, Set.of());
     }
 
     @Override

@@ -57,10 +57,9 @@ import weave.tools.support.http.HttpAddress;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.AttachService;
 import weave.tools.workload.BridgeInventory;
-import weave.tools.workload.ContainerListener;
 import weave.tools.workload.DirectoryService;
-import weave.tools.workload.Liveness;
 import weave.tools.workload.EndpointListener;
+import weave.tools.workload.Liveness;
 import weave.tools.workload.NameRegistry;
 import weave.tools.workload.WorkloadRegistry;
 
@@ -85,7 +84,6 @@ final class NodeServices {
     private final Optional<DockerClient> docker;
     private final Optional<DockerMonitor> monitor;
     private final WorkloadRegistry workloads;
-    private final ContainerListener legacyListener;
     private final Liveness liveness;
 
     /**
@@ -118,7 +116,6 @@ final class NodeServices {
                         .map(_ -> new DockerClient(node.docker()));
         monitor = docker.map(DockerMonitor::new);
         workloads = new WorkloadRegistry(mesh.name(), node.bridge(), monitor);
-        legacyListener = ContainerListener.adapt(workloads, services.containers());
         liveness =
                 docker.<Liveness>map(client -> new DockerLiveness(client, loop))
                         .orElse(Liveness.unknown());

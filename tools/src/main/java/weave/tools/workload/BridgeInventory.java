@@ -27,8 +27,13 @@ public record BridgeInventory(Map<String, List<Cidr>> addresses, Map<String, Int
         Map<String, List<Cidr>> addresses = new LinkedHashMap<>();
         Map<String, Integer> ports = new HashMap<>();
         addresses.put(AddressPool.EXPOSE, ipv4(new BridgeAddresses(bridge).list()));
-        for (PluggedIn one : PluggedIn.all(bridge)) {
-            String name = one.who().isEmpty() ? Identity.shown(one.ident()) : one.who();
+        Map<Integer, String> aliases = new HashMap<>();
+        try (Links links = new Links()) {
+            links.all().forEach(link -> aliases.put(link.index(), link.alias()));
+        }
+        for (AttachedContainers.Attached one : new AttachedContainers(bridge).list()) {
+            String alias = aliases.getOrDefault(one.port(), "");
+            String name = alias.isEmpty() ? Identity.shown(one.ident()) : alias;
             String holder = name + " at port " + one.port();
             addresses.put(holder, ipv4(one.addresses()));
             ports.put(holder, one.port());

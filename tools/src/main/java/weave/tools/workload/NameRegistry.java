@@ -31,9 +31,6 @@ public interface NameRegistry {
     /** Takes the names of addresses back that one has. */
     void remove(String ident, Collection<InetAddress> addresses);
 
-    /** Takes all names back that one has. */
-    void removeAll(String ident);
-
     /** Nobody keeps names. */
     static NameRegistry none() {
         return new NameRegistry() {
@@ -47,9 +44,6 @@ public interface NameRegistry {
 
             @Override
             public void remove(String ident, Collection<InetAddress> addresses) {}
-
-            @Override
-            public void removeAll(String ident) {}
         };
     }
 }

@@ -24,7 +24,6 @@ import weave.tools.host.HostException;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
-import weave.tools.workload.ContainerListener;
 
 class ServicesTest {
     private final Services services = new Services();
@@ -76,17 +75,6 @@ class ServicesTest {
         public List<Finding> findings() {
             hear("findings");
             return List.of(Finding.fail("Some", "thing", "is broken", ""));
-        }
-
-        @Override
-        public Optional<ContainerListener> containers() {
-            return Optional.of(
-                    new ContainerListener() {
-                        @Override
-                        public void ended(String ident) {
-                            hear("ended");
-                        }
-                    });
         }
 
         @Override
@@ -166,14 +154,6 @@ class ServicesTest {
                 services.findings().stream()
                         .map(one -> one.area() + " " + one.reason() + " " + one.severity())
                         .toList());
-    }
-
-    @Test
-    void shouldTellTheOthersOfAContainerWhenOneServiceFails() {
-        add("broken", "ended");
-        add("one", "");
-        services.containers().ended("box");
-        assertEquals(List.of("broken ended", "one ended"), heard);
     }
 
     /** Its begin fails until it is repaired. */

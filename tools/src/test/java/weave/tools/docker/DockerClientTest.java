@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import weave.gossip.ipam.Cidr;
+import weave.tools.docker.DockerClient.Summary;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.workload.RuntimeContainer;
 import weave.tools.workload.RuntimeContainer.Endpoint;
@@ -142,11 +144,11 @@ class DockerClientTest {
         assertEquals("GET /v1.52/containers/web/json", asked);
         DockerClient client = client();
         body = "[]";
-        client.running();
+        client.list();
         assertEquals("GET /v1.52/containers/json?all=true", asked);
         // It was replaced.
         version = "1.44";
-        client.running();
+        client.list();
         assertEquals("GET /v1.44/containers/json?all=true", asked);
     }
 
@@ -157,7 +159,10 @@ class DockerClientTest {
                 [{"Id":"a","State":"running"},{"Id":"b","State":"exited"},
                  {"Id":"c","State":"paused"},{"Id":"d","State":"created"}]
                 """;
-        assertEquals(Map.of("a", true, "b", false, "c", true, "d", false), client().running());
+        assertEquals(
+                Map.of("a", true, "b", false, "c", true, "d", false),
+                client().list().stream()
+                        .collect(Collectors.toMap(Summary::id, Summary::isRunning)));
     }
 
     @Test

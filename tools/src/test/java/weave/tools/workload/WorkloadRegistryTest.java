@@ -20,6 +20,7 @@ import weave.core.policy.AddressPrefix;
 import weave.gossip.ipam.Cidr;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.tools.support.log.CapturedLog;
 import weave.tools.workload.Workload.Interface;
 import weave.tools.workload.Workload.Source;
 
@@ -167,6 +168,26 @@ class WorkloadRegistryTest {
         List<AddressPrefix> addresses =
                 List.of(AddressPrefix.parse("10.32.0." + host).orElseThrow());
         return new weave.core.policy.Workload("shop", name, LABELS, addresses, List.of());
+    }
+
+    @Test
+    void shouldNotifyTheOtherListenersWhenOneFails() {
+        List<String> ended = new CopyOnWriteArrayList<>();
+        WorkloadListener failing =
+                new WorkloadListener() {
+                    @Override
+                    public void containerEnded(String id) {
+                        ended.add(id);
+                        throw new IllegalStateException("broken");
+                    }
+                };
+        registry.addListener(failing);
+        registry.addListener(failing);
+        try (CapturedLog log = new CapturedLog()) {
+            registry.ended("box");
+            assertTrue(log.text().contains("broken"), log.text());
+        }
+        assertEquals(List.of("box", "box"), ended);
     }
 
     @Test
