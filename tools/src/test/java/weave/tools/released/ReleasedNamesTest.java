@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies.UpperCamelCaseStrategy;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +26,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import weave.bench.WeaveBench;
 import weave.tools.cli.WeaveCommand;
 import weave.tools.daemon.report.Report;
+import weave.tools.daemon.report.ReportSection;
 import weave.tools.support.metrics.AllMetrics;
 import weave.tools.support.metrics.Series;
 import weave.tools.weaved.Flags;
@@ -78,10 +82,30 @@ class ReleasedNamesTest {
     }
 
     @Test
-    void shouldKeepReportKeysWhenCodeChanges() throws IOException {
+    void shouldKeepReportKeysWhenCodeChanges() throws Exception {
         List<String> keys = new ArrayList<>();
-        addKeys("", JSON.constructType(Report.class), keys);
+        for (RecordComponent field : Report.class.getRecordComponents()) {
+            if (!field.getName().equals("sections")) {
+                addKey(UpperCamelCaseStrategy.INSTANCE.translate(field.getName()), field.getGenericType(), keys);
+            }
+        }
+        ModuleClasses tools = ModuleClasses.of("tools");
+        for (Path file : tools.files()) {
+            Class<?> type = Class.forName(tools.className(file), false, getClass().getClassLoader());
+            if (type.isRecord() && ReportSection.class.isAssignableFrom(type)) {
+                addKey(emptySection(type).key(), type, keys);
+            }
+        }
         ReleasedNames.of("report").assertSameAs(keys);
+    }
+
+    private static void addKey(String key, Type type, List<String> keys) {
+        keys.add("." + key);
+        addKeys("." + key, JSON.constructType(type), keys);
+    }
+
+    private static ReportSection emptySection(Class<?> type) throws IOException {
+        return (ReportSection) JSON.readValue("{}", type);
     }
 
     private static void addKeys(String path, JavaType type, List<String> keys) {
