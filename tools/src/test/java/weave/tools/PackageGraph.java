@@ -43,6 +43,10 @@ final class PackageGraph {
         return uses.keySet();
     }
 
+    Set<String> usedBy(String user) {
+        return uses.get(user);
+    }
+
     /** One ring of packages, the first of them again at its end; empty if there is none. */
     List<String> cycle() {
         Set<String> done = new HashSet<>();
