@@ -286,7 +286,7 @@ final class LaunchCommand implements Callable<Integer> {
     private boolean isDockerThere() {
         try {
             HttpAddress docker =
-                    DockerClient.parse(given("--docker-api").orElse(NodeConfig.DOCKER_DEFAULT));
+                    HttpAddress.parseEndpoint(given("--docker-api").orElse(NodeConfig.DOCKER_DEFAULT));
             return docker instanceof HttpAddress.Unix(Path path) && Files.exists(path);
         } catch (IllegalArgumentException malformed) {
             // The daemon says so.

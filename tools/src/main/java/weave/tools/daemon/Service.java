@@ -8,22 +8,22 @@ import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
 
 /**
- * A part of the daemon that serves somebody: addresses, names, containers, and whatever comes to
- * live on the switch. {@link Services} decides what follows when one fails.
+ * A feature of the running daemon, such as IPAM or DNS. It receives its dependencies as constructor
+ * arguments. {@link Services} decides what follows when one fails.
  *
  * <pre>
- *   made ── the mesh listens ── begin ── routes, metrics ── … addTo, trouble … ── close
+ *   created ── the mesh listens ── begin ── routes, metrics ── … addTo, findings … ── close
  * </pre>
  */
 public interface Service extends AutoCloseable {
-    /** What the log and status call it. */
+    /** Its name in the log and in status. */
     String name();
 
     /**
-     * Begins to serve. Not on the control loop: it may wait.
+     * Starts serving. May block; not called on the control loop.
      *
-     * @throws weave.tools.host.HostException if the operator has asked for what this host cannot
-     *     do; the daemon then does not start
+     * @throws weave.tools.host.HostException if this host cannot do what the operator has
+     *     configured; the daemon then does not start
      */
     default void begin() {}
 
@@ -35,26 +35,26 @@ public interface Service extends AutoCloseable {
     /** Waits, for seconds at most, for work that should be done before the daemon reports ready. */
     default void awaitReady() {}
 
-    /** Adds what it answers to those who may change things on this host. */
+    /** Adds its routes of the control API. */
     default void addRoutes(Routes routes) {}
 
-    /** Adds what people may look at with a browser on this host. */
+    /** Adds its routes for browsers, served wherever {@code --page} allows. */
     default void addPages(Routes routes) {}
 
-    /** Adds what monitoring systems may know, too, on pages of its own. */
+    /** Adds its own scrape routes, served beside {@code /metrics}. */
     default void addNumbers(Routes routes) {}
 
-    /** What monitoring systems may know of it. */
+    /** Its series in {@code /metrics}. */
     default List<MetricGroup> metrics() {
         return List.of();
     }
 
-    /** Adds what it tells of itself. On the control loop: it does not wait. */
+    /** Adds its section to the report. Called on the control loop; must not block. */
     default Report addTo(Report report) {
         return report;
     }
 
-    /** Why it does not serve at present, in one line; empty if it does. On the control loop. */
+    /** Why it is not serving, in one line; empty if it is. Called on the control loop. */
     default Optional<String> trouble() {
         return Optional.empty();
     }
@@ -72,7 +72,7 @@ public interface Service extends AutoCloseable {
         return true;
     }
 
-    /** An operator has stopped the daemon, for longer than an upgrade takes. It may wait. */
+    /** Called on {@code weave stop} or {@code reset}, but not for a restart. May block. */
     default void retire() {}
 
     @Override

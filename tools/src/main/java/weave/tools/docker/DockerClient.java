@@ -31,8 +31,6 @@ public final class DockerClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int NOT_FOUND = 404;
     private static final String JSON = "application/json";
-    private static final String UNIX = "unix://";
-    private static final String TCP = "tcp://";
 
     /** What Docker and Podman call a container that does not run. */
     private static final Set<String> STOPPED =
@@ -54,20 +52,6 @@ public final class DockerClient {
     public DockerClient(HttpAddress address) {
         this.address = address;
         this.http = new BareHttp(address, TIMEOUT);
-    }
-
-    /**
-     * Reads an endpoint as Docker writes it: {@code unix:///var/run/docker.sock}, {@code
-     * tcp://127.0.0.1:2375}, or what follows these. Blank means no Docker.
-     *
-     * @throws IllegalArgumentException if it is anything else
-     */
-    public static HttpAddress parse(String endpoint) {
-        if (endpoint.startsWith(UNIX)) {
-            return HttpAddress.parse(endpoint.substring(UNIX.length()));
-        }
-        return HttpAddress.parse(
-                endpoint.startsWith(TCP) ? endpoint.substring(TCP.length()) : endpoint);
     }
 
     /**

@@ -212,12 +212,12 @@ class DockerClientTest {
         assertEquals("/var/run/docker.sock", text("unix:///var/run/docker.sock"));
         assertEquals("/var/run/docker.sock", text("/var/run/docker.sock"));
         assertEquals("127.0.0.1:2375", text("tcp://127.0.0.1:2375"));
-        assertTrue(DockerClient.parse("") instanceof HttpAddress.Off);
-        assertThrows(IllegalArgumentException.class, () -> DockerClient.parse("npipe://x"));
+        assertTrue(HttpAddress.parseEndpoint("") instanceof HttpAddress.Off);
+        assertThrows(IllegalArgumentException.class, () -> HttpAddress.parseEndpoint("npipe://x"));
     }
 
     private static String text(String endpoint) {
-        return DockerClient.parse(endpoint).toString();
+        return HttpAddress.parseEndpoint(endpoint).toString();
     }
 
     private DockerClient client() {

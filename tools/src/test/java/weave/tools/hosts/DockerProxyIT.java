@@ -339,7 +339,7 @@ class DockerProxyIT {
     private static DockerProxy proxy(Docker docker, Path socket) throws IOException {
         return DockerProxy.listen(
                 List.of(new HttpAddress.Unix(socket)),
-                DockerClient.parse(docker.endpoint()),
+                HttpAddress.parseEndpoint(docker.endpoint()),
                 Optional.empty(),
                 new Nothing());
     }

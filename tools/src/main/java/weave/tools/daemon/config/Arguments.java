@@ -17,7 +17,6 @@ import weave.core.peer.PeerName;
 import weave.gossip.mesh.MeshConfig;
 import weave.gossip.mesh.TrustedSubnets;
 import weave.gossip.text.PlainText;
-import weave.tools.docker.DockerClient;
 import weave.tools.support.http.HttpAddress;
 
 /**
@@ -209,7 +208,7 @@ public final class Arguments {
     /** Here, too: no Docker is asked. */
     public HttpAddress docker(String given) {
         try {
-            return DockerClient.parse(given == null ? NodeConfig.DOCKER_DEFAULT : given);
+            return HttpAddress.parseEndpoint(given == null ? NodeConfig.DOCKER_DEFAULT : given);
         } catch (IllegalArgumentException e) {
             throw wrong("--docker-api", given, "unix:///path/to/socket or tcp://host:port");
         }

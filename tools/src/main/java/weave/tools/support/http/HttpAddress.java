@@ -38,6 +38,16 @@ public sealed interface HttpAddress {
     }
 
     /**
+     * Reads an endpoint as Docker writes it: {@code unix:///var/run/docker.sock}, {@code
+     * tcp://127.0.0.1:2375}, or either without its scheme. Blank means off.
+     *
+     * @throws IllegalArgumentException if it is anything else
+     */
+    static HttpAddress parseEndpoint(String endpoint) {
+        return parse(endpoint.replaceFirst("^(unix|tcp)://", ""));
+    }
+
+    /**
      * Reads {@code host:port}, {@code :port} (every address of the host), {@code [v6]:port}, or an
      * absolute path. Blank means off.
      *

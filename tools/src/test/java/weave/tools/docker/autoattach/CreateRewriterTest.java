@@ -297,7 +297,7 @@ class CreateRewriterTest {
     private CreateRewriter creation(ProxySettings settings) throws IOException {
         Path program = Files.writeString(folder.resolve("program"), "x");
         HttpAddress address =
-                DockerClient.parse("tcp://127.0.0.1:" + server.getAddress().getPort());
+                HttpAddress.parseEndpoint("tcp://127.0.0.1:" + server.getAddress().getPort());
         DockerClient docker = new DockerClient(address);
         return new CreateRewriter(
                 settings,
