@@ -21,8 +21,8 @@ import weave.bench.lab.BenchException;
         name = "chart",
         sortOptions = false,
         description =
-                "Draws the ratios in a result of weave-bench goals as an SVG image: each median"
-                        + " with its interval, its target and its aim.",
+                "Draw the ratios from a weave-bench goals result as an SVG chart: each median with"
+                        + " its confidence interval, target and aim.",
         parameterListHeading = "%n",
         optionListHeading = "%n",
         footer = {
@@ -40,7 +40,7 @@ final class ChartCommand implements Runnable {
     @Option(
             names = "--output",
             paramLabel = "<file>",
-            description = "Where to write the image. [stdout]")
+            description = "Output file for the chart. [stdout]")
     private Path output;
 
     @Override

@@ -14,7 +14,7 @@ import weave.bench.scenario.Plan;
 @Command(
         name = "ciphers",
         sortOptions = false,
-        description = "Times AEGIS-128L against AES-256-GCM, alternating in one process.",
+        description = "Benchmark AEGIS-128L against AES-256-GCM, alternating in one process.",
         optionListHeading = "%n",
         footer = {
             "",

@@ -17,8 +17,8 @@ import weave.bench.report.Table;
         name = "cni",
         sortOptions = false,
         description =
-                "Adds containers to the network as runtimes do, by weaved and, where they are"
-                        + " installed, by the standard plugins bridge and host-local. Needs root.",
+                "Measure container network set-up time with weaved's CNI plugin and, if installed,"
+                        + " the standard bridge and host-local plugins. Requires root.",
         optionListHeading = "%n",
         footer = {
             "",
@@ -48,7 +48,7 @@ final class CniCommand implements Runnable {
             names = "--pods",
             paramLabel = "<n>",
             defaultValue = "50",
-            description = "How many containers. [${DEFAULT-VALUE}]")
+            description = "Number of containers. [${DEFAULT-VALUE}]")
     private int pods;
 
     @Option(
@@ -56,7 +56,8 @@ final class CniCommand implements Runnable {
             paramLabel = "<n>",
             defaultValue = "9",
             description =
-                    "How often, after 3 that do not count; the median does. [${DEFAULT-VALUE}]")
+                    "Measured rounds, after 3 warm-up rounds; the median is reported."
+                            + " [${DEFAULT-VALUE}]")
     private int rounds;
 
     @Mixin private OutputOptions output;
@@ -88,9 +89,9 @@ final class CniCommand implements Runnable {
         }
         text.println();
         text.println(
-                "plugin: a call that asks it alone; one: a container; all: "
+                "plugin: a VERSION call (process start-up); one: adding one container; all: adding "
                         + outcome.pods()
-                        + " at once");
+                        + " concurrently");
         text.flush();
     }
 

@@ -20,15 +20,15 @@ import weave.bench.carrier.References;
         name = "compare",
         sortOptions = false,
         description =
-                "Measures weaved beside every reference that is installed, in interleaved rounds,"
-                        + " and prints the ratios. Needs root.",
+                "Benchmark weaved against every installed reference overlay in interleaved rounds,"
+                        + " and print the ratios. Requires root.",
         optionListHeading = "%n",
         footer = {
             "",
-            "References: weave-bench list. A command of --reference finds the namespaces of",
-            "two hosts and two containers in WEAVE_BENCH_HOST1, _HOST2, _BOX1 and _BOX2, the",
-            "hosts' addresses in WEAVE_BENCH_HOST1_IP and _HOST2_IP, the containers' in",
-            "WEAVE_BENCH_BOX1_CIDR and _BOX2_CIDR, a folder in WEAVE_BENCH_FOLDER.",
+            "weave-bench list shows the references. A --reference command gets the host and",
+            "container namespaces in WEAVE_BENCH_HOST1, _HOST2, _BOX1 and _BOX2, the host",
+            "addresses in WEAVE_BENCH_HOST1_IP and _HOST2_IP, the container addresses in",
+            "WEAVE_BENCH_BOX1_CIDR and _BOX2_CIDR, a directory in WEAVE_BENCH_FOLDER.",
             "",
             "Examples:",
             "  weave-bench compare --json compare.json",
@@ -45,20 +45,20 @@ final class CompareCommand implements Runnable {
     @Option(
             names = "--pairs",
             paramLabel = "<n>",
-            description = "Interleaved rounds; each gives one value to every ratio. [9]")
+            description = "Number of interleaved rounds; each yields one sample per ratio. [9]")
     private Integer pairs;
 
     @Option(
             names = "--only",
             split = ",",
             paramLabel = "<name>",
-            description = "The references to compare with. [all that are installed]")
+            description = "References to compare against. [all installed]")
     private List<String> only;
 
     @Option(
             names = "--reference",
             paramLabel = "<name>=<command>",
-            description = "A further one, set up by a command; may be given several times.")
+            description = "Add a custom reference that the command sets up. Repeatable.")
     private List<String> further = List.of();
 
     @Mixin private TrafficOptions traffic;
@@ -98,7 +98,9 @@ final class CompareCommand implements Runnable {
                             .filter(carrier -> carrier.name().equals(name))
                             .findFirst()
                             .orElseThrow(() ->
-                                    refusal("--only: no reference " + name + ": want " + names())));
+                                    refusal(
+                                            "--only: unknown reference"
+                                                    + " " + name + ": want " + names())));
         }
         return wanted;
     }
@@ -113,7 +115,7 @@ final class CompareCommand implements Runnable {
         all.addAll(references);
         for (Carrier carrier : all) {
             if (!names.add(carrier.name())) {
-                throw refusal("two are called " + carrier.name());
+                throw refusal("duplicate variant or reference name: " + carrier.name());
             }
         }
     }

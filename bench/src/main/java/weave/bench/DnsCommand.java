@@ -24,8 +24,8 @@ import weave.bench.report.Table;
         name = "dns",
         sortOptions = false,
         description =
-                "Looks names up at weaved's DNS server and, where it is installed, at dnsmasq with"
-                        + " the same names, in interleaved rounds. Needs root.",
+                "Benchmark weaved's DNS server and, if installed, dnsmasq with the same names, in"
+                        + " interleaved rounds. Requires root.",
         optionListHeading = "%n")
 final class DnsCommand implements Runnable {
     private static final int NAMES_MAX = 1_000_000;
@@ -55,36 +55,38 @@ final class DnsCommand implements Runnable {
 
     @Mixin private WeavedProgram weaved;
 
-    @Option(names = "--names", paramLabel = "<n>", description = "How many there are. [10000]")
+    @Option(names = "--names", paramLabel = "<n>", description =
+            "Number of DNS names to register. [10000]")
     private Integer names;
 
     @Option(
             names = "--window",
             paramLabel = "<n>",
-            description = "Queries under way at a time. [64]")
+            description = "Number of queries in flight. [64]")
     private int window = 64;
 
     @Option(
             names = "--warmup",
             paramLabel = "<seconds>",
-            description = "Asked of each server before anything counts. [5]")
+            description = "Warm-up time per server. [5]")
     private Double warmup;
 
     @Option(
             names = "--pairs",
             paramLabel = "<n>",
-            description = "Interleaved rounds; each gives one value to every ratio. [9]")
+            description = "Number of interleaved rounds; each yields one sample per ratio. [9]")
     private Integer pairs;
 
     @Option(
             names = "--seconds",
             paramLabel = "<seconds>",
-            description = "How long each server is asked in a round. [2]")
+            description = "Query time per server and round. [2]")
     private Double seconds;
 
     @Option(
             names = "--small",
-            description = "Few names and short rounds, to see that it runs: figures mean nothing.")
+            description =
+                    "Smoke test with few names and short rounds; the figures are meaningless.")
     private boolean small;
 
     @Mixin private OutputOptions output;
@@ -96,7 +98,7 @@ final class DnsCommand implements Runnable {
         output.check();
         Environment environment = Environment.current();
         if (environment.isBusy()) {
-            output.progress("the machine is busy with other work: trust no figure");
+            output.progress("the machine is busy with other work: the figures are unreliable");
         }
         List<Server> servers = new ArrayList<>();
         List<String> notes = new ArrayList<>();
@@ -165,7 +167,7 @@ final class DnsCommand implements Runnable {
                             figure.lost()));
         }
         out.println();
-        out.println(outcome.names() + " names, " + outcome.window() + " queries under way, UDP");
+        out.println(outcome.names() + " names, " + outcome.window() + " queries in flight, UDP");
         outcome.versions().forEach((server, version) -> out.println(server + ": " + version));
         outcome.notes().forEach(note -> out.println("note: " + note));
     }

@@ -10,8 +10,8 @@ import picocli.CommandLine.Option;
         name = "e2e",
         sortOptions = false,
         description =
-                "Measures weaved from container to container: two hosts and two containers as"
-                        + " network namespaces, removed afterwards. Needs root.",
+                "Benchmark weaved from container to container, with two hosts and two containers as"
+                        + " temporary network namespaces. Requires root.",
         optionListHeading = "%n",
         footer = {
             "",
@@ -31,7 +31,7 @@ final class EndToEndCommand implements Runnable {
     @Option(
             names = "--rounds",
             paramLabel = "<n>",
-            description = "How often each figure is taken; the median counts. [3]")
+            description = "Number of rounds; the median is reported. [3]")
     private Integer rounds;
 
     @Override

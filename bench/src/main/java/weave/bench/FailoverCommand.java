@@ -19,14 +19,14 @@ import weave.bench.report.Table;
         name = "failover",
         sortOptions = false,
         description =
-                "Breaks the kernel's path between two hosts while datagrams go to and fro every"
-                        + " millisecond, and mends it: how long there is no answer. Needs root.",
+                "Measure the outage when the kernel datapath between two hosts fails and when it is"
+                        + " restored, with one UDP echo per millisecond. Requires root.",
         optionListHeading = "%n",
         footer = {
             "",
-            "A round drops VXLAN at one of the hosts by iptables, and then sets its device down."
-                    + " After each, sleeve carries, until the path is mended and the kernel"
-                    + " carries again.",
+            "Each round injects two faults on one host: an iptables rule that drops VXLAN, then the"
+                    + " VXLAN device set down. After each, traffic fails over to sleeve until the"
+                    + " path is restored and the kernel datapath resumes.",
             "",
             "Examples:",
             "  weave-bench failover",
@@ -51,17 +51,17 @@ final class FailoverCommand implements Runnable {
     @Option(
             names = "--flags",
             paramLabel = "<flags>",
-            description = "Further flags of weaved, separated by blanks.",
+            description = "Additional weaved flags, separated by spaces.",
             defaultValue = "")
     private String flags;
 
     @Option(
             names = "--rounds",
             paramLabel = "<n>",
-            description = "How often it is broken in each way. [20]")
+            description = "Number of rounds; each injects both faults. [20]")
     private Integer rounds;
 
-    @Option(names = "--small", description = "Once, to see that it runs.")
+    @Option(names = "--small", description = "Smoke test with one round.")
     private boolean small;
 
     @Mixin private OutputOptions output;
@@ -102,8 +102,8 @@ final class FailoverCommand implements Runnable {
                             figure.spread().count()));
         }
         text.println();
-        text.println("without an answer: when broken, and, -return, when mended");
-        text.println("-back: from mending until the kernel carries again");
+        text.println("longest gap between responses: at the fault, and (-return) at restoration");
+        text.println("-back: from restoration until the kernel datapath resumes");
         text.println(outcome.version());
         text.flush();
     }

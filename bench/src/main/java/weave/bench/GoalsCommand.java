@@ -18,19 +18,20 @@ import weave.bench.report.Environment;
         name = "goals",
         sortOptions = false,
         description =
-                "Measures weaved against its targets, beside the references that they name, and"
-                    + " prints a table in Markdown. Needs root; all goals take about half an hour.",
+                "Measure weaved against its performance targets and their references, and print a"
+                        + " Markdown table. Requires root; all goals take about half an hour.",
         optionListHeading = "%n",
         footer = {
             "",
-            "A ratio is the median of shuffled rounds between set-ups that all stay up, given with"
-                    + " its 95 %% interval. The median decides.",
+            "All set-ups stay up and are measured in shuffled rounds. Each ratio is the median of"
+                    + " the rounds, with its 95 %% confidence interval. The median decides whether"
+                    + " a target is met.",
             "",
             "Examples:",
             "  weave-bench goals --json goals.json",
             "  weave-bench goals --only speed                   about 5 minutes",
             "  weave-bench goals --only sleeve-c --rounds 15",
-            "  weave-bench goals --small                        does it all run?",
+            "  weave-bench goals --small                        smoke test",
             "  weave-bench goals --weaved /path/to/bin/weaved   another build",
         })
 final class GoalsCommand implements Runnable {
@@ -54,7 +55,7 @@ final class GoalsCommand implements Runnable {
     @Option(
             names = "--flags",
             paramLabel = "<flags>",
-            description = "Further flags of weaved, separated by blanks.",
+            description = "Additional weaved flags, separated by spaces.",
             defaultValue = "")
     private String flags;
 
@@ -91,7 +92,7 @@ final class GoalsCommand implements Runnable {
         output.check();
         Environment environment = Environment.current();
         if (environment.isBusy()) {
-            output.progress("the machine is busy with other work: trust no figure");
+            output.progress("the machine is busy with other work: the figures are unreliable");
         }
         Goals.Report report = goals.run(output::progress);
         print(environment, goals.plan(), report);

@@ -11,7 +11,7 @@ import weave.bench.report.Table;
 import weave.bench.scenario.Scenario;
 
 /** The command {@code weave-bench list}. */
-@Command(name = "list", description = "Shows what can be measured.")
+@Command(name = "list", description = "List the in-memory scenarios and the reference overlays.")
 final class ListCommand implements Runnable {
     @Spec private CommandSpec spec;
 

@@ -17,12 +17,12 @@ import weave.bench.report.Table;
         name = "macs",
         sortOptions = false,
         description =
-                "Tells the kernel where many MAC addresses live, by the VXLAN datapath and by"
-                        + " bridge -batch, in namespaces of their own. Needs root.",
+                "Measure how fast the VXLAN datapath and bridge -batch program remote MAC addresses"
+                        + " into the kernel, in separate network namespaces. Requires root.",
         optionListHeading = "%n",
         footer = {
             "",
-            "Of bridge the time includes its start, a few milliseconds.",
+            "The time for bridge includes its start-up, a few milliseconds.",
             "",
             "Examples:",
             "  weave-bench macs",
@@ -49,7 +49,7 @@ final class MacsCommand implements Runnable {
             names = "--addresses",
             paramLabel = "<n>",
             defaultValue = "10000",
-            description = "How many at once. [${DEFAULT-VALUE}]")
+            description = "Number of MAC addresses per round. [${DEFAULT-VALUE}]")
     private int addresses;
 
     @Option(
@@ -57,7 +57,8 @@ final class MacsCommand implements Runnable {
             paramLabel = "<n>",
             defaultValue = "9",
             description =
-                    "How often, after 5 that do not count; the median does. [${DEFAULT-VALUE}]")
+                    "Measured rounds, after 5 warm-up rounds; the median is reported."
+                            + " [${DEFAULT-VALUE}]")
     private int rounds;
 
     @Mixin private OutputOptions output;
@@ -85,7 +86,7 @@ final class MacsCommand implements Runnable {
         text.println(row("times faster", outcome.times(), "x"));
         text.println();
         text.printf(
-                "%d addresses; ours for the first time, not yet compiled: %.2f ms%n",
+                "%d addresses; weaved's first round, before JIT compilation: %.2f ms%n",
                 outcome.addresses(), outcome.firstMillis());
         text.println(outcome.version());
         text.flush();

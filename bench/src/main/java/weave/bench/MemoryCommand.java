@@ -11,8 +11,8 @@ import weave.bench.scenario.Scenario;
         name = "memory",
         sortOptions = false,
         description =
-                "Times every scenario in memory, one after the other in one process; a verb of its"
-                        + " own, in a fresh process, is what to compare.",
+                "Run all in-memory scenarios sequentially in one process. To compare builds, run a"
+                        + " single scenario's command instead, which gets a fresh JVM.",
         optionListHeading = "%n",
         footer = {
             "",

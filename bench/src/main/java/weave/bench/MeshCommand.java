@@ -23,8 +23,8 @@ import weave.bench.report.Table;
         name = "mesh",
         sortOptions = false,
         description =
-                "Lets whole meshes live in this process, over wires in memory and in virtual time,"
-                        + " and counts what they say and compute.",
+                "Simulate meshes in one process, with in-memory transport and virtual time, and"
+                        + " measure their gossip traffic and CPU time.",
         optionListHeading = "%n",
         footer = {
             "",
@@ -65,22 +65,25 @@ final class MeshCommand implements Runnable {
             paramLabel = "<n>",
             split = ",",
             defaultValue = "75,150,300",
-            description = "Sizes of the meshes (${DEFAULT-VALUE}).")
+            description = "Mesh sizes, in peers. [${DEFAULT-VALUE}]")
     private List<Integer> peers;
 
     @Option(
             names = "--degree",
             paramLabel = "<n>",
             defaultValue = "16",
-            description = "Connections of a peer, on average; even (${DEFAULT-VALUE}).")
+            description =
+                    "Average number of connections per peer; must be even. [${DEFAULT-VALUE}]")
     private int degree;
 
     @Option(
             names = "--whole",
-            description = "Also with whole records, as original peers tell each other.")
+            description =
+                    "Repeat the run with full records instead of deltas, as Weave Net peers send"
+                            + " them.")
     private boolean whole;
 
-    @Option(names = "--small", description = "Only to see that it works: 24 peers.")
+    @Option(names = "--small", description = "Smoke test with 24 peers.")
     private boolean small;
 
     @Mixin private OutputOptions output;
@@ -110,13 +113,14 @@ final class MeshCommand implements Runnable {
     private void check() {
         if (degree < 2 || degree % 2 != 0) {
             throw new ParameterException(
-                    spec.commandLine(), "--degree: want an even number from 2 on, not " + degree);
+                    spec.commandLine(),
+                            "--degree: want an even number of at least 2, got " + degree);
         }
         for (int count : peers) {
             if (count < PEERS_MIN || count > PEERS_MAX) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        "--peers: want " + PEERS_MIN + " to " + PEERS_MAX + ", not " + count);
+                        "--peers: want " + PEERS_MIN + " to " + PEERS_MAX + ", got " + count);
             }
         }
     }

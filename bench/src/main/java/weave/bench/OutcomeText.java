@@ -45,8 +45,8 @@ final class OutcomeText {
         outcome.figures().forEach(figure -> out.println(row(figure)));
         out.println();
         out.printf(
-                "low and high: the median lies between them with 95 %%, from 6 rounds on;"
-                        + " fewer give lowest and highest%n");
+                "low and high: 95 %% confidence interval of the median; with fewer than 6 rounds,"
+                        + " minimum and maximum%n");
         outcome.versions().forEach((carrier, version) -> out.println(carrier + ": " + version));
         out.println("TCP by " + outcome.tcpTool() + "; UDP lengths are payloads in bytes");
         outcome.notes().forEach(note -> out.println("note: " + note));

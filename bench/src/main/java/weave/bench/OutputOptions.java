@@ -28,7 +28,9 @@ final class OutputOptions {
     @Option(
             names = "--json",
             paramLabel = "<file>",
-            description = "Also write the results as JSON; - for stdout, then text goes to stderr.")
+            description =
+                    "Also write the results as JSON. With -, JSON goes to stdout and text to"
+                            + " stderr.")
     private String json;
 
     /**
@@ -42,10 +44,10 @@ final class OutputOptions {
         }
         Path file = Path.of(json).toAbsolutePath();
         if (Files.isDirectory(file)) {
-            throw new BenchException("--json: cannot write " + json + ": it is a folder");
+            throw new BenchException("--json: cannot write " + json + ": is a directory");
         }
         if (!Files.exists(file) && !Files.isDirectory(file.getParent())) {
-            throw new BenchException("--json: cannot write " + json + ": no such folder");
+            throw new BenchException("--json: cannot write " + json + ": no such directory");
         }
         if (!Files.isWritable(Files.exists(file) ? file : file.getParent())) {
             throw new BenchException("--json: cannot write " + json + ": permission denied");

@@ -18,9 +18,9 @@ import weave.bench.report.Table;
         name = "page",
         sortOptions = false,
         description =
-                "Measures what a daemon's live page costs in a large mesh: one real weaved, the"
-                        + " other hosts acted over TCP, with nobody at the page and with somebody."
-                        + " Needs root.",
+                "Measure the cost of a daemon's live page in a large mesh, with and without a"
+                        + " viewer: one real weaved, and simulated hosts connected over TCP."
+                        + " Requires root.",
         optionListHeading = "%n",
         footer = {
             "",
@@ -47,16 +47,18 @@ final class PageCommand implements Runnable {
 
     @Mixin private WeavedProgram weaved;
 
-    @Option(names = "--hosts", paramLabel = "<n>", description = "Beside the daemon's own. [299]")
+    @Option(names = "--hosts", paramLabel = "<n>", description =
+            "Number of simulated hosts, in addition to the daemon's. [299]")
     private int hosts = 299;
 
-    @Option(names = "--containers", paramLabel = "<n>", description = "On each of them. [10]")
+    @Option(names = "--containers", paramLabel = "<n>", description =
+            "Containers per simulated host. [10]")
     private int containers = 10;
 
-    @Option(names = "--seconds", paramLabel = "<s>", description = "For each row. [60]")
+    @Option(names = "--seconds", paramLabel = "<s>", description = "Measurement time per row. [60]")
     private double seconds = 60;
 
-    @Option(names = "--small", description = "Only to see that it works: 5 hosts, 1 s.")
+    @Option(names = "--small", description = "Smoke test with 5 hosts and 1 s per row.")
     private boolean small;
 
     @Mixin private OutputOptions output;

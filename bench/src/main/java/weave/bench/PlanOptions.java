@@ -19,30 +19,30 @@ final class PlanOptions {
             names = "--sizes",
             split = ",",
             paramLabel = "<bytes>",
-            description = "Frame lengths, 64 to 65000. [64,256,1400,9000,65000]")
+            description = "Frame lengths in bytes, 64 to 65000. [64,256,1400,9000,65000]")
     private List<Integer> sizes;
 
     @Option(
             names = "--warmup",
             paramLabel = "<seconds>",
-            description = "Worked before anything counts, for each size. [2]")
+            description = "Warm-up time per frame length. [2]")
     private Double warmup;
 
     @Option(
             names = "--iterations",
             paramLabel = "<n>",
-            description = "Figures taken for each size; the median counts. [5]")
+            description = "Iterations per frame length; the median is reported. [5]")
     private Integer iterations;
 
     @Option(
             names = "--seconds",
             paramLabel = "<seconds>",
-            description = "How long each iteration lasts. [0.5]")
+            description = "Duration of each iteration. [0.5]")
     private Double seconds;
 
     @Option(
             names = "--small",
-            description = "A fraction of a second, to see that it runs: the figures mean nothing.")
+            description = "Smoke test of under a second; the figures are meaningless.")
     private boolean small;
 
     Plan plan() {

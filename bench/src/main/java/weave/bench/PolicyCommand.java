@@ -21,9 +21,9 @@ import weave.bench.policy.ProgramTimes;
         name = "policy",
         sortOptions = false,
         description =
-                "Measures weaved with many network policies that select both containers, beside"
-                        + " weaved without any and beside the same policies as rules of iptables,"
-                        + " in interleaved rounds. Needs root.",
+                "Benchmark weaved with many network policies that select both containers, against"
+                        + " weaved without policies and against equivalent iptables rules, in"
+                        + " interleaved rounds. Requires root.",
         optionListHeading = "%n",
         footer = {
             "",
@@ -50,14 +50,14 @@ final class PolicyCommand implements Runnable {
             names = "--policies",
             paramLabel = "<n>",
             defaultValue = "" + POLICIES,
-            description = "How many policies. [${DEFAULT-VALUE}]")
+            description = "Number of network policies. [${DEFAULT-VALUE}]")
     private int policies;
 
     @Option(
             names = "--measure",
             split = ",",
             paramLabel = "<what>",
-            description = "Of tcp, udp, latency, connections, idle. [all]")
+            description = "Measurements to run: tcp, udp, latency, connections, idle. [all]")
     private List<String> measures = MEASURES;
 
     @Mixin private RoundOptions rounds = new RoundOptions(/* rounds= */ 9, /* seconds= */ 2);

@@ -16,18 +16,21 @@ final class RoundOptions {
             names = "--rounds",
             paramLabel = "<n>",
             description =
-                    "Shuffled rounds; each gives one value to every ratio. [${DEFAULT-VALUE}]")
+                    "Number of shuffled rounds; each yields one sample per ratio."
+                            + " [${DEFAULT-VALUE}]")
     private int rounds;
 
     @Option(
             names = "--seconds",
             paramLabel = "<n>",
-            description = "How long one measurement of traffic takes. [${DEFAULT-VALUE}]")
+            description = "Duration of each traffic measurement. [${DEFAULT-VALUE}]")
     private int seconds;
 
     @Option(
             names = "--small",
-            description = "A second each, once, to see that it runs: the figures mean nothing.")
+            description =
+                    "Smoke test with one round of one second per measurement; the figures are"
+                            + " meaningless.")
     private boolean small;
 
     /** Takes the command's defaults. */

@@ -18,8 +18,8 @@ import weave.bench.report.Table;
         name = "start",
         sortOptions = false,
         description =
-                "Measures what weaved carries in the first second after its start beside what it"
-                        + " carries once it is warm: a new daemon each time. Needs root.",
+                "Compare weaved's throughput in the first second after start-up with its steady"
+                        + " state, with new daemons in each round. Requires root.",
         optionListHeading = "%n",
         footer = {
             "",
@@ -52,14 +52,14 @@ final class StartCommand implements Runnable {
     @Option(
             names = "--rounds",
             paramLabel = "<n>",
-            description = "How many starts; the median counts. [${DEFAULT-VALUE}]",
+            description = "Number of daemon starts; the median is reported. [${DEFAULT-VALUE}]",
             defaultValue = "5")
     private int rounds;
 
     @Option(
             names = "--seconds",
             paramLabel = "<n>",
-            description = "Of traffic after each, 4 or more. [${DEFAULT-VALUE}]",
+            description = "Duration of traffic after each start, at least 4. [${DEFAULT-VALUE}]",
             defaultValue = "8")
     private int seconds;
 
@@ -67,8 +67,8 @@ final class StartCommand implements Runnable {
             names = "--rest",
             paramLabel = "<n>",
             description =
-                    "Seconds without traffic after that, before memory is looked at; an idle daemon"
-                            + " has given back what it can after 130. [${DEFAULT-VALUE}]",
+                    "Idle seconds between the traffic and the memory measurement; an idle daemon"
+                            + " has released all it can after 130. [${DEFAULT-VALUE}]",
             defaultValue = "0")
     private int rest;
 

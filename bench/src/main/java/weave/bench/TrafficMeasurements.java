@@ -59,7 +59,7 @@ final class TrafficMeasurements {
 
     static void requireRoot() {
         if (!System.getProperty("user.name").equals(ROOT)) {
-            throw new BenchException("must be root: it makes network namespaces");
+            throw new BenchException("must be root to create network namespaces");
         }
     }
 }

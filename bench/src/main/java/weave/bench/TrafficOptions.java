@@ -26,40 +26,41 @@ final class TrafficOptions {
             split = ",",
             paramLabel = "<what>",
             description =
-                    "Of tcp, tcp-8, udp, latency, loaded, connections, idle."
+                    "Measurements to run: tcp, tcp-8, udp, latency, loaded, connections, idle."
                             + " [tcp,tcp-8,udp,latency,idle]")
     private List<String> measures;
 
     @Option(
             names = "--seconds",
             paramLabel = "<n>",
-            description = "How long one measurement takes. [3]")
+            description = "Duration of each measurement. [3]")
     private Integer seconds;
 
     @Option(
             names = "--udp-sizes",
             split = ",",
             paramLabel = "<bytes>",
-            description = "UDP payloads, 16 to 65507. [64,1400,9000,65000]")
+            description = "UDP payload sizes in bytes, 16 to 65507. [64,1400,9000,65000]")
     private List<Integer> udpLengths;
 
     @Option(
             names = "--underlay-mtu",
             paramLabel = "<bytes>",
-            description = "MTU of the cable between the hosts. [1500]")
+            description = "MTU of the veth pair between the hosts. [1500]")
     private int underlayMtu = ETHERNET_MTU;
 
     @Option(
             names = "--load-gbits",
             paramLabel = "<n>",
             description =
-                    "What the TCP stream beside the loaded latency carries. [half of what the"
-                            + " slowest variant carries in the first round]")
+                    "Rate in Gbit/s of the background TCP stream for loaded latency. [half the"
+                            + " slowest variant's throughput in the first round]")
     private double loadGigabits;
 
     @Option(
             names = "--small",
-            description = "A second each, to see that it runs: the figures mean nothing.")
+            description =
+                    "Smoke test with one second per measurement; the figures are meaningless.")
     private boolean small;
 
     /**
@@ -89,7 +90,7 @@ final class TrafficOptions {
         Options.check(
                 command,
                 !what.contains("loaded") || what.contains("tcp") || loadGigabits > 0,
-                "--measure: loaded wants tcp too, or --load-gbits");
+                "--measure: loaded also requires tcp or --load-gbits");
         lengths.forEach(this::checkLength);
         return new Plan(
                 count,

@@ -19,7 +19,7 @@ import weave.linux.bpf.VerifierException;
         sortOptions = false,
         customSynopsis = "weave-bench <command> [<option>...]",
         descriptionHeading = "%n",
-        description = "Measures weaved's dataplane.",
+        description = "Benchmark weaved.",
         optionListHeading = "%n",
         commandListHeading = "%nCommands:%n",
         footer = {
@@ -65,7 +65,7 @@ public final class WeaveBench implements Runnable {
             names = {"--help", "-h"},
             usageHelp = true,
             scope = CommandLine.ScopeType.INHERIT,
-            description = "Print this and exit.")
+            description = "Print this help and exit.")
     boolean help;
 
     WeaveBench() {}
@@ -99,7 +99,7 @@ public final class WeaveBench implements Runnable {
     /** Runs when no command was given. */
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "want a command");
+        throw new ParameterException(spec.commandLine(), "missing command");
     }
 
     private static int refuse(ParameterException e) {

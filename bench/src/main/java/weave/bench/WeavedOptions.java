@@ -33,9 +33,9 @@ final class WeavedOptions {
             names = "--variant",
             paramLabel = "<name>=<flags>",
             description =
-                    "A way to start it, with flags of weaved that blanks separate; may be given"
-                            + " several times. [weaved=--datapath=sleeve, and for compare"
-                            + " vxlan=--datapath=vxlan --mtu=1450]")
+                    "A named weaved configuration, with its flags separated by spaces. Repeatable."
+                            + " [weaved=--datapath=sleeve, and for compare vxlan=--datapath=vxlan"
+                            + " --mtu=1450]")
     private List<String> variants = List.of();
 
     /**
@@ -65,8 +65,8 @@ final class WeavedOptions {
             throw new ParameterException(
                     command.commandLine(),
                     option
-                            + ": want <name>=..., the name of letters, digits, dots and dashes, got"
-                            + " "
+                            + ": want <name>=..., with a name of letters, digits, dots and dashes,"
+                            + " got "
                             + assignment);
         }
         return assignment.substring(0, end);

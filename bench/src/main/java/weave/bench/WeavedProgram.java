@@ -18,14 +18,17 @@ final class WeavedProgram {
     @Option(
             names = "--weaved",
             paramLabel = "<path>",
-            description = "The daemon to measure. [the one beside this program]")
+            description =
+                    "Path of the weaved executable to measure. [the one installed with"
+                            + " weave-bench]")
     private String weaved;
 
     /** Returns the path of weaved. */
     String path() {
         String path = weaved != null ? weaved : beside();
         if (!Commands.exists(path)) {
-            throw new ParameterException(command.commandLine(), "--weaved: no program " + path);
+            throw new ParameterException(command.commandLine(),
+                    "--weaved: not an executable: " + path);
         }
         return path.contains("/") ? Path.of(path).toAbsolutePath().toString() : path;
     }

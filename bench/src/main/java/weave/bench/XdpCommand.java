@@ -31,15 +31,16 @@ import weave.xdp.socket.CopyMode;
         name = "xdp",
         sortOptions = false,
         description =
-                "Moves frames by AF_XDP sockets, a queue and a processor each, and beside it does"
-                        + " the same by a loop in C, in interleaved rounds. Needs root.",
+                "Benchmark AF_XDP sockets, with one CPU per queue, against an equivalent C loop in"
+                        + " interleaved rounds. Requires root.",
         parameterListHeading = "%n",
         optionListHeading = "%n",
         footer = {
             "",
-            "By itself it makes a veth pair in namespaces of its own, and a source of frames at"
-                    + " the other end. An interface of --device gives all that arrives on its"
-                    + " queues to the sockets meanwhile: not the one by which you are logged in.",
+            "By default this creates a veth pair in temporary namespaces, with a traffic generator"
+                    + " at the other end. With --device, the sockets take all traffic on the"
+                    + " selected queues during the run: do not use the interface that you are"
+                    + " logged in through.",
             "",
             "Examples:",
             "  weave-bench xdp",
@@ -92,15 +93,15 @@ final class XdpCommand implements Runnable {
             arity = "0..*",
             paramLabel = "<task>",
             description =
-                    "rxdrop: take what arrives; txonly: send; l2fwd: send back what arrives;"
-                            + " overlay: put frames of a TAP into sleeve's datagrams, by AF_XDP and"
-                            + " by sockets, not with --device. [all]")
+                    "rxdrop: receive and discard; txonly: transmit; l2fwd: receive and send back;"
+                            + " overlay: encapsulate TAP frames in sleeve datagrams, over AF_XDP"
+                            + " and over UDP sockets (not with --device). [all]")
     private List<String> tasks = List.of();
 
     @Option(
             names = "--device",
             paramLabel = "<name>",
-            description = "An interface that is there. [a veth pair of its own]")
+            description = "Existing network interface to use. [a temporary veth pair]")
     private String device;
 
     @Option(
@@ -108,8 +109,9 @@ final class XdpCommand implements Runnable {
             paramLabel = "<mode>",
             defaultValue = "any",
             description =
-                    "zero-copy, copy (in the driver), generic (in the kernel's own code, and"
-                            + " copied), or any: the first of them that works. [${DEFAULT-VALUE}]")
+                    "XDP mode: zero-copy, copy (native XDP in the driver), generic (generic XDP,"
+                            + " with copying), or any (the first of these that works)."
+                            + " [${DEFAULT-VALUE}]")
     private String mode;
 
     @Option(
@@ -117,48 +119,49 @@ final class XdpCommand implements Runnable {
             paramLabel = "<program>",
             defaultValue = "all",
             description =
-                    "What of that which arrives the sockets get: all, or overlay, what is for UDP"
-                            + " ports 6783 and 6784 of an address of the interface, as with an"
-                            + " uplink of weaved. [${DEFAULT-VALUE}]")
+                    "Traffic to redirect to the sockets: all, or overlay (UDP to ports 6783 and"
+                            + " 6784 at the interface's addresses, as on a weaved uplink)."
+                            + " [${DEFAULT-VALUE}]")
     private String program;
 
     @Option(
             names = "--queues",
             paramLabel = "<n>",
             defaultValue = "1",
-            description = "Queues of the interface, from the first on. [${DEFAULT-VALUE}]")
+            description =
+                    "Number of interface queues to use, starting at the first. [${DEFAULT-VALUE}]")
     private int queues;
 
     @Option(
             names = "--huge-pages",
-            description = "Have memory in huge pages, as far as the kernel has them.")
+            description = "Allocate frame memory in huge pages, if available.")
     private boolean hugePages;
 
     @Option(
             names = "--busy-poll",
-            description = "Have the kernel work in system calls, not in interrupts.")
+            description = "Busy-poll: process packets in system calls instead of interrupts.")
     private boolean pollsBusily;
 
     @Option(
             names = "--length",
             paramLabel = "<bytes>",
             defaultValue = "64",
-            description = "Of the frames that are sent, 60 to 9014. [${DEFAULT-VALUE}]")
+            description = "Length in bytes of transmitted frames, 60 to 9014. [${DEFAULT-VALUE}]")
     private int length;
 
     @Option(
             names = "--seconds",
             paramLabel = "<seconds>",
-            description = "How long each measurement lasts. [1]")
+            description = "Duration of each measurement. [1]")
     private Double seconds;
 
     @Option(
             names = "--rounds",
             paramLabel = "<n>",
-            description = "How often; the median counts. 3 more come first. [9]")
+            description = "Measured rounds, after 3 warm-up rounds; the median is reported. [9]")
     private Integer rounds;
 
-    @Option(names = "--small", description = "Once and shortly, to see that it runs.")
+    @Option(names = "--small", description = "Smoke test with one short round.")
     private boolean small;
 
     @Mixin private OutputOptions output;
@@ -182,13 +185,14 @@ final class XdpCommand implements Runnable {
         check("--length", length, LENGTH_MAX >= length && length >= LENGTH_MIN, "60 to 9014");
         double time = seconds != null ? seconds : small ? SMALL_SECONDS : SECONDS;
         int count = rounds != null ? rounds : small ? 1 : ROUNDS;
-        check("--seconds", time, SECONDS_MAX >= time && time > 0, "more than 0, to 60");
+        check("--seconds", time, SECONDS_MAX >= time && time > 0, "more than 0, up to 60");
         check("--rounds", count, ROUNDS_MAX >= count && count >= 1, "1 to 1000");
         checkDevice();
         Way way = one(Way.values(), mode, "--mode");
         boolean isOverlayNamed = tasks.contains(OVERLAY);
         boolean canOverlay = device == null && length <= XdpRace.Plan.OVERLAY_LENGTH_MAX;
-        check(OVERLAY, "other", canOverlay || !isOverlayNamed, "no --device, --length to 3900");
+        check(OVERLAY, "other", canOverlay || !isOverlayNamed,
+                "no --device and a --length of at most 3900");
         List<XdpTask> wanted =
                 tasks.isEmpty()
                         ? List.of(XdpTask.values())
@@ -226,7 +230,9 @@ final class XdpCommand implements Runnable {
                 }
             }
             String wanted =
-                    names.isEmpty() ? "an interface; there is none" : String.join(" or ", names);
+                    names.isEmpty() ?
+                            "an interface, but this network namespace has"
+                                    + " none" : String.join(" or ", names);
             check("--device", device, names.contains(device), wanted);
         } catch (SocketException e) {
             throw new BenchException("--device: " + e.getMessage());

@@ -68,7 +68,7 @@ class WeaveBenchTest {
     void shouldRefuseAFileThatCannotBeWrittenBeforeItMeasures() {
         assertEquals(1, run("checksum", "--json", "/nonexistent/x"));
         assertEquals(
-                "weave-bench: --json: cannot write /nonexistent/x: no such folder\n",
+                "weave-bench: --json: cannot write /nonexistent/x: no such directory\n",
                 err.toString());
         assertEquals("", out.toString());
         assertEquals(1, run("checksum", "--json", "/tmp"));

@@ -51,7 +51,7 @@ public final class CPump implements Carrier {
         for (Side side : Side.values()) {
             Patience.until(
                     Patience.SOON,
-                    () -> name() + ": made no TAP: " + lab.lastLine(side, LOG),
+                    () -> name() + ": did not create its TAP device: " + lab.lastLine(side, LOG),
                     () -> lab.host(side).hasDevice(TAP));
             int mtu =
                     Math.min(

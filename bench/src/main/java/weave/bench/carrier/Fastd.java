@@ -67,7 +67,7 @@ public final class Fastd implements Carrier {
         for (Side side : Side.values()) {
             Patience.until(
                     Patience.SOON,
-                    () -> name + ": made no TAP: " + lab.lastLine(side, LOG),
+                    () -> name + ": did not create its TAP device: " + lab.lastLine(side, LOG),
                     () -> lab.host(side).hasDevice(TAP));
             String bridge = lab.bridge(side);
             lab.host(side).ip("link set " + TAP + " master " + bridge + " up");

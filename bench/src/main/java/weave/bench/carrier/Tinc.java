@@ -54,7 +54,7 @@ public final class Tinc implements Carrier {
         for (Side side : Side.values()) {
             Patience.until(
                     Patience.SOON,
-                    () -> "tinc: made no TAP: " + lab.lastLine(side, LOG),
+                    () -> "tinc: did not create its TAP device: " + lab.lastLine(side, LOG),
                     () -> lab.host(side).hasDevice(TAP));
             String bridge = lab.bridge(side);
             lab.host(side).ip("link set " + TAP + " master " + bridge + " up");

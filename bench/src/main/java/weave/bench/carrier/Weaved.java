@@ -109,7 +109,7 @@ public final class Weaved implements Carrier {
         Namespace host = lab.host(side);
         Patience.until(
                 Patience.SOON,
-                () -> name + ": made no bridge: " + lab.lastLine(side, LOG),
+                () -> name + ": did not create its bridge: " + lab.lastLine(side, LOG),
                 () -> {
                     if (!daemon.isAlive()) {
                         throw new BenchException(name + ": ended: " + lab.lastLine(side, LOG));

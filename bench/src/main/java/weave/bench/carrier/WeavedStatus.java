@@ -26,7 +26,7 @@ public final class WeavedStatus {
     static void awaitAnswer(Namespace host) {
         Patience.until(
                 Patience.SOON,
-                () -> "weaved does not answer on HTTP",
+                () -> "weaved does not respond to HTTP requests",
                 () -> !connections(host).isEmpty());
     }
 
@@ -36,7 +36,7 @@ public final class WeavedStatus {
             Namespace host = lab.host(side);
             Patience.until(
                     Patience.SOON,
-                    () -> "no way by " + overlay + ": " + connections(host).strip(),
+                    () -> "no connection over " + overlay + ": " + connections(host).strip(),
                     () -> isCarriedBy(overlay, connections(host)));
         }
     }

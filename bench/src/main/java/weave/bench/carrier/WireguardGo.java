@@ -64,7 +64,7 @@ public final class WireguardGo implements Carrier {
         for (Side side : Side.values()) {
             Patience.until(
                     Patience.SOON,
-                    () -> "wireguard-go: made no TUN: " + lab.lastLine(side, LOG),
+                    () -> "wireguard-go: did not create its TUN device: " + lab.lastLine(side, LOG),
                     () -> configured(lab, side));
             Namespace host = lab.host(side);
             host.ip("addr add " + Lab.containerCidr(side) + " dev " + device(side));

@@ -113,7 +113,7 @@ public final class CniRace {
                                 "--no-dns"));
         Patience.until(
                 Patience.SOON,
-                () -> "weaved does not answer on HTTP",
+                () -> "weaved does not respond to HTTP requests",
                 () -> daemon.isAlive() && Files.exists(folder.resolve("http")));
         return daemon;
     }
@@ -152,7 +152,7 @@ public final class CniRace {
         }
         Patience.until(
                 Patience.SOON,
-                () -> "the containers do not start",
+                () -> "the containers failed to start",
                 () -> pods.stream().allMatch(CniRace::isAsleep));
         return pods;
     }

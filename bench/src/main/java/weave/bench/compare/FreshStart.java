@@ -88,7 +88,7 @@ public final class FreshStart {
             List<Double> bySecond = new ArrayList<>(TcpProbe.bySecond(ends, seconds));
             if (bySecond.size() < SECONDS_MIN) {
                 throw new BenchException(
-                        carrier.name() + ": iperf3 did not tell the seconds apart");
+                        carrier.name() + ": iperf3 reported too few per-second intervals");
             }
             Patience.pause(Duration.ofSeconds(rest));
             return new Start(bySecond, cpu, daemons.residentMegabytes());

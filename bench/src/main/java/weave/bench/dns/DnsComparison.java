@@ -90,7 +90,7 @@ public final class DnsComparison {
                                     plan.window));
             Patience.until(
                     Patience.SOON,
-                    () -> server.name() + " does not answer",
+                    () -> server.name() + " does not respond",
                     () -> process.isAlive() && queries.run(PROBE_SECONDS).answered() > 0);
             contests.put(
                     server,
@@ -119,7 +119,7 @@ public final class DnsComparison {
         Queries.Count count = contest.queries.run(plan.roundSeconds);
         double cpu = contest.daemons.cpuSeconds() - before;
         if (count.answered() == 0 || cpu <= 0) {
-            throw new BenchException(server.name() + " answers no more");
+            throw new BenchException(server.name() + " stopped responding");
         }
         contest.perSecond.add(count.answered() / count.seconds());
         contest.perCpuSecond.add(count.answered() / cpu);

@@ -57,7 +57,7 @@ public final class WeavedServer implements Server {
                                 "--dns-listen-address=127.0.0.1:" + port));
         Patience.until(
                 Patience.SOON,
-                () -> "weaved does not answer on HTTP",
+                () -> "weaved does not respond to HTTP requests",
                 () -> host.call(() -> daemon.isAlive() && answers()));
         host.call(() -> {
             register(names);
@@ -123,7 +123,7 @@ public final class WeavedServer implements Server {
         void awaitDone() throws IOException {
             String status = in.readLine();
             if (status == null || !status.contains(" " + NO_CONTENT + " ")) {
-                throw new BenchException("weaved took no name: " + status);
+                throw new BenchException("weaved rejected a name registration: " + status);
             }
             String line = in.readLine();
             while (line != null && !line.isEmpty()) {

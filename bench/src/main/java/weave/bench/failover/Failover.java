@@ -112,7 +112,7 @@ public final class Failover {
             breakAndMend(breakage, lab.host(side), into);
             progress.accept(
                     String.format(
-                            "round %d of %d: %s: %.0f ms without an answer, %.0f when mended",
+                            "round %d of %d: %s: outage of %.0f ms, %.0f ms at restoration",
                             round + 1,
                             rounds,
                             breakage.text(),
@@ -142,7 +142,7 @@ public final class Failover {
     private void awaitAnswers() {
         long wanted = stream.sent() + ANSWERS;
         Patience.until(
-                Patience.SOON, () -> "no answers by sleeve", () -> stream.answered() >= wanted);
+                Patience.SOON, () -> "no responses over sleeve", () -> stream.answered() >= wanted);
     }
 
     private void awaitFast() {
@@ -152,7 +152,7 @@ public final class Failover {
             long wanted = framesCarried(host) + FRAMES;
             Patience.until(
                     Patience.SOON,
-                    () -> "frames do not go by the kernel",
+                    () -> "traffic does not use the kernel datapath",
                     () -> framesCarried(host) >= wanted);
         }
     }

@@ -83,7 +83,7 @@ public final class Commands {
             if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 end(process);
                 throw new BenchException(
-                        "did not end within "
+                        "did not exit within "
                                 + TIMEOUT.toSeconds()
                                 + " s: "
                                 + String.join(" ", command));

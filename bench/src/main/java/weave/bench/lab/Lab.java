@@ -155,9 +155,9 @@ public final class Lab implements AutoCloseable {
     public String lastLine(Side side, String name) {
         try {
             List<String> lines = Files.readAllLines(file(side, name));
-            return lines.isEmpty() ? "it said nothing" : lines.getLast();
+            return lines.isEmpty() ? "no output" : lines.getLast();
         } catch (IOException e) {
-            return "it said nothing";
+            return "no output";
         }
     }
 
@@ -243,7 +243,7 @@ public final class Lab implements AutoCloseable {
         try {
             return Files.createTempDirectory(Namespace.PREFIX);
         } catch (IOException e) {
-            throw new BenchException("no temporary folder: " + e.getMessage());
+            throw new BenchException("cannot create a temporary directory: " + e.getMessage());
         }
     }
 }

@@ -49,7 +49,7 @@ public final class MacRace {
     public static Outcome run(
             int addresses, int warmupRounds, int rounds, Consumer<String> progress) {
         if (!Commands.exists(BridgeBatch.PROGRAM)) {
-            throw new BenchException("macs: needs bridge, which iproute2 has");
+            throw new BenchException("macs: needs the bridge command from iproute2");
         }
         List<Double> ours = new ArrayList<>();
         List<Double> theirs = new ArrayList<>();

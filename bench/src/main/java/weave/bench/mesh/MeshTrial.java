@@ -153,7 +153,7 @@ public final class MeshTrial {
             pass(STEP_SECONDS);
             left -= STEP_SECONDS;
             if (left < 0) {
-                throw new BenchException("the mesh never settles");
+                throw new BenchException("the mesh did not converge");
             }
         }
     }

@@ -39,7 +39,8 @@ final class PageReader implements AutoCloseable {
             firstMillis = (System.nanoTime() - begin) / 1e6;
             reading = host.begin("reader", () -> count(in));
         } catch (IOException refused) {
-            throw new BenchException("the page's events cannot be read: " + refused.getMessage());
+            throw new BenchException(
+                    "cannot read the page's event stream: " + refused.getMessage());
         }
     }
 

@@ -56,7 +56,7 @@ public final class PageTrial {
                             "--db-prefix=" + lab.file(Side.LEFT, "state")));
             Patience.until(
                     Patience.SOON,
-                    () -> "weaved does not start: " + lab.lastLine(Side.LEFT, "weaved.log"),
+                    () -> "weaved failed to start: " + lab.lastLine(Side.LEFT, "weaved.log"),
                     () -> host.run("ss", "-Hltn", "sport = :6784").stdout().contains("6784"));
             Daemons daemon = new Daemons(lab.hostPids());
             try (ActedMesh mesh = new ActedMesh(host, DAEMON, hosts, containers)) {
@@ -72,19 +72,19 @@ public final class PageTrial {
     }
 
     private List<PageFigures> measure(Consumer<String> progress) {
-        progress.accept("letting the mesh come to rest");
+        progress.accept("waiting for the mesh to converge");
         try (PageReader _ = new PageReader(host, "")) {
             Patience.pause(time);
         }
         Patience.pause(time);
         List<PageFigures> figures = new ArrayList<>();
-        progress.accept("measuring with nobody at the page");
+        progress.accept("measuring without a viewer");
         figures.add(figures("nobody", null));
-        progress.accept("measuring with somebody at the page");
+        progress.accept("measuring with a viewer of the mesh");
         figures.add(measure("at the mesh", ""));
-        progress.accept("measuring with somebody at one host");
+        progress.accept("measuring with a viewer of one host");
         figures.add(measure("at one host", ActedMesh.name(1).toString()));
-        progress.accept("measuring with somebody at the figures of all hosts");
+        progress.accept("measuring with a viewer of all hosts' statistics");
         figures.add(measure("at all figures", "all"));
         String trouble = mesh.trouble();
         if (!trouble.isEmpty()) {

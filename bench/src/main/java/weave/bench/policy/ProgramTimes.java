@@ -143,7 +143,7 @@ public final class ProgramTimes implements AutoCloseable {
         MemorySegment.copy(frame(isLeaving, flags), 0, packet, JAVA_BYTE, 0, FRAME_LENGTH);
         var run = enforcer.program(isLeaving).testRun(packet, after, context, contextAfter, count);
         if (run.result() != PASSED) {
-            throw new BenchException("policy: the programs refuse what is allowed");
+            throw new BenchException("policy: the BPF programs dropped an allowed packet");
         }
         return run.durationNanos();
     }

@@ -7,99 +7,100 @@ import weave.gossip.crypto.AegisFrameCiphers;
 /** The scenarios that can be measured in memory. */
 public enum Scenario {
     ENCODE(
-            "frames packed into sleeve datagrams in clear, sharing them up to the path MTU",
+            "encoding frames into unencrypted sleeve datagrams, batched up to the path MTU",
             true,
             frameLength -> new EncodeWork(frameLength)),
     DECODE(
-            "frames unpacked from sleeve datagrams in clear",
+            "decoding frames from unencrypted sleeve datagrams",
             true,
             frameLength -> new DecodeWork(frameLength)),
     SEAL(
-            "one datagram a frame sealed in place with XSalsa20-Poly1305, by libsodium if it is"
-                    + " there",
+            "in-place XSalsa20-Poly1305 sealing, one frame per datagram (libsodium if available)",
             false,
             frameLength -> new SealWork(frameLength, Sealing.SECRET_BOX)),
     OPEN(
-            "the same opened in place, with the copy that brings the sealed bytes back",
+            "in-place XSalsa20-Poly1305 opening, including a copy that restores the ciphertext",
             false,
             frameLength -> new OpenWork(frameLength, Sealing.SECRET_BOX)),
     SEAL_JAVA(
-            "sealed with XSalsa20-Poly1305 in Java alone",
+            "XSalsa20-Poly1305 sealing in pure Java",
             false,
             frameLength -> new SealWork(frameLength, Sealing.SECRET_BOX_JAVA)),
     OPEN_JAVA(
-            "the same opened",
+            "XSalsa20-Poly1305 opening in pure Java",
             false,
             frameLength -> new OpenWork(frameLength, Sealing.SECRET_BOX_JAVA)),
     SEAL_AES(
-            "sealed with AES-256-GCM, by OpenSSL if it is there",
+            "AES-256-GCM sealing (OpenSSL if available)",
             false,
             frameLength -> new SealWork(frameLength, Sealing.AES_GCM)),
     SEAL_AES_SHARED(
-            "the same shared out between two threads, as with several queues",
+            "AES-256-GCM sealing split between two threads, as with multiple queues",
             false,
             frameLength -> new SharedSealWork(frameLength, Sealing.sharedSealer(2))),
     OPEN_AES(
-            "datagrams of one frame opened that were sealed so",
+            "AES-256-GCM opening, one frame per datagram",
             false,
             frameLength -> new OpenWork(frameLength, Sealing.AES_GCM)),
     SEAL_AES_JAVA(
-            "sealed with AES-256-GCM by the JDK",
+            "AES-256-GCM sealing with the JDK",
             false,
             frameLength -> new SealWork(frameLength, Sealing.AES_GCM_JAVA)),
     OPEN_AES_JAVA(
-            "the same opened",
+            "AES-256-GCM opening with the JDK",
             false,
             frameLength -> new OpenWork(frameLength, Sealing.AES_GCM_JAVA)),
     SEAL_AEGIS(
-            "sealed with AEGIS-128L by libsodium, the default between two weaved peers",
+            "AEGIS-128L sealing with libsodium, the default between two weaved peers",
             false,
             frameLength -> new SealWork(frameLength, Sealing.AEGIS)),
-    OPEN_AEGIS("the same opened", false, frameLength -> new OpenWork(frameLength, Sealing.AEGIS)),
+    OPEN_AEGIS(
+            "AEGIS-128L opening with"
+                    + " libsodium", false, frameLength -> new OpenWork(frameLength, Sealing.AEGIS)),
     FORWARD(
-            "MAC addresses of a captured frame learned and looked up, its way decided",
+            "MAC learning, lookup and the forwarding decision for a captured frame",
             true,
             frameLength -> new ForwardWork(frameLength)),
     CUT(
-            "a TCP super-frame cut into frames for an MTU of 1376, checksums included",
+            "segmenting a TCP GSO frame for an MTU of 1376, including checksums",
             true,
             frameLength -> new CutWork(Frames.tcpSuper(frameLength))),
     CUT_UDP(
-            "the same with a UDP super-frame",
+            "segmenting a UDP GSO frame for an MTU of 1376, including checksums",
             true,
             frameLength -> new CutWork(Frames.udpSuper(frameLength))),
     JOIN(
-            "the frames of a TCP super-frame verified and described as one again",
+            "verifying TCP segments and coalescing them into a GSO frame",
             true,
             frameLength -> new JoinWork(Frames.tcpSuper(frameLength))),
     JOIN_UDP(
-            "the same with those of a UDP super-frame",
+            "verifying UDP segments and coalescing them into a GSO frame",
             true,
             frameLength -> new JoinWork(Frames.udpSuper(frameLength))),
     CHECKSUM(
             "the Internet checksum of a frame", true, frameLength -> new ChecksumWork(frameLength)),
     COMPLETE(
-            "a partial UDP checksum completed in place",
+            "completing a partial UDP checksum in place",
             true,
             frameLength -> new CompleteWork(frameLength)),
     FRAGMENT(
-            "an IPv4 frame cut into fragments for an MTU of 1376",
+            "fragmenting an IPv4 frame for an MTU of 1376",
             true,
             frameLength -> new FragmentWork(frameLength)),
     ENGINE(
-            "all of a frame's way in memory: learn, decide, encode; decode, learn, decide",
+            "the full in-memory path: learn, forward, encode; decode, learn, forward",
             true,
             frameLength -> new EngineWork(frameLength, Sealing.CLEAR)),
     ENGINE_SEALED(
-            "the same with every datagram sealed and opened",
+            "the full in-memory path with XSalsa20-Poly1305",
             false,
             frameLength -> new EngineWork(frameLength, Sealing.SECRET_BOX)),
     ENGINE_AES(
-            "the same with AES-256-GCM",
+            "the full in-memory path with AES-256-GCM",
             false,
             frameLength -> new EngineWork(frameLength, Sealing.AES_GCM)),
     ENGINE_AEGIS(
-            "the same with AEGIS-128L",
+            "the full in-memory path with AEGIS-128L",
             false,
             frameLength -> new EngineWork(frameLength, Sealing.AEGIS));
 

@@ -51,7 +51,7 @@ public final class HeapProbe implements Probe {
     /** Returns how many bytes the dataplane's threads in all daemons have allocated. */
     private static long allocated(Daemons daemons) {
         if (!Commands.exists(JCMD.toString())) {
-            throw new BenchException("heap: needs " + JCMD + ", which a JDK has");
+            throw new BenchException("heap: needs " + JCMD + ", which is part of the JDK");
         }
         long bytes = 0;
         int threads = 0;
@@ -66,7 +66,7 @@ public final class HeapProbe implements Probe {
             }
         }
         if (threads == 0) {
-            throw new BenchException("heap: no thread of a dataplane in any daemon");
+            throw new BenchException("heap: no dataplane thread found in any daemon");
         }
         return bytes;
     }

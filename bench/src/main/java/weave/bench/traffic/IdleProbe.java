@@ -36,7 +36,7 @@ public final class IdleProbe implements Probe {
             return;
         }
         if (!daemons.areAlive()) {
-            throw new BenchException("idle: a daemon has ended");
+            throw new BenchException("idle: a daemon exited");
         }
         Patience.pause(LEAD);
         long begin = System.nanoTime();

@@ -106,7 +106,7 @@ final class Iperf implements TcpStream {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        throw new BenchException("iperf3 -s ended");
+        throw new BenchException("iperf3 -s exited");
     }
 
     private static void end(Process process) {

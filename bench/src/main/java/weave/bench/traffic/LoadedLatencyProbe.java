@@ -44,7 +44,7 @@ public final class LoadedLatencyProbe implements Probe {
     @Override
     public void measure(Ends ends, Daemons daemons, Figures into) {
         if (!Commands.exists(Iperf.PROGRAM)) {
-            throw new BenchException("loaded: needs iperf3 for the stream beside");
+            throw new BenchException("loaded: needs iperf3 for the background stream");
         }
         int streamSeconds = seconds + 2 * LEAD_SECONDS;
         try (Iperf.Background stream =

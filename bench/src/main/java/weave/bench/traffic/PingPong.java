@@ -42,7 +42,7 @@ final class PingPong {
         try {
             Histogram trips = ends.left().call(() -> play(ends));
             if (trips.getTotalCount() == 0) {
-                throw new BenchException("latency: no echo came");
+                throw new BenchException("latency: no echo reply received");
             }
             long due = trips.getValueAtPercentile(50);
             return new Trips(trips, trips.copyCorrectedForCoordinatedOmission(due));

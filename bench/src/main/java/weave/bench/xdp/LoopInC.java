@@ -23,7 +23,7 @@ final class LoopInC {
         try {
             folder = Files.createTempDirectory("weavebench-xdp");
         } catch (IOException e) {
-            throw new BenchException("no temporary folder: " + e.getMessage());
+            throw new BenchException("cannot create a temporary directory: " + e.getMessage());
         }
         // Deletes the folder also if the measurement is interrupted. Files are deleted in reverse
         // order, so the folder comes first here.

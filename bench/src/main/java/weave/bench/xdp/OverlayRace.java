@@ -63,7 +63,7 @@ final class OverlayRace implements AutoCloseable {
                 feeding.results();
             }
             if (isUplink && work.pastSockets() == 0) {
-                throw new BenchException("no datagram has left by AF_XDP");
+                throw new BenchException("no datagram was sent over AF_XDP");
             }
             keep(round, isUplink, result);
         }

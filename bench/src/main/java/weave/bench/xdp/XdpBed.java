@@ -146,7 +146,8 @@ final class XdpBed implements AutoCloseable {
         try {
             return NetworkInterface.getByName(device).inetAddresses().toList();
         } catch (SocketException e) {
-            throw new BenchException("no addresses of " + device + ": " + e.getMessage());
+            throw new BenchException(
+                    "cannot read the addresses of " + device + ": " + e.getMessage());
         }
     }
 
@@ -157,7 +158,7 @@ final class XdpBed implements AutoCloseable {
             return attached.isEmpty()
                     ? "an interface that " + device + " is a part of has an XDP program"
                     : attached.stream().map(AttachedXdp::toString).collect(joining(", "))
-                            + " is there already";
+                            + " is already attached";
         }
     }
 
