@@ -122,7 +122,7 @@ final class ConductedConnection implements Conducted, SleeveLinkActions {
      * Ends the connection before its last key is in use. The mesh makes a new one, with new keys.
      */
     void keysSpent() {
-        link.sendFailed("the encryption keys of this connection are used up");
+        link.sendFailed("the encryption keys of this connection are exhausted");
     }
 
     void longDatagramSent() {
@@ -165,7 +165,7 @@ final class ConductedConnection implements Conducted, SleeveLinkActions {
         if (pathMtu > 0) {
             link.pathMtu(pathMtu, nowNanos);
         } else {
-            LOG.log(Level.DEBUG, logName + "no path MTU to be had, errno " + -pathMtu);
+            LOG.log(Level.DEBUG, logName + "cannot read the path MTU, errno " + -pathMtu);
         }
     }
 

@@ -226,7 +226,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
 
     @Override
     public void recovered() {
-        LOG.log(Level.INFO, logName + "heartbeats get through again");
+        LOG.log(Level.INFO, logName + "heartbeats resumed");
         messenger.recovered();
     }
 

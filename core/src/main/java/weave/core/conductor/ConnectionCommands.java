@@ -55,7 +55,7 @@ final class ConnectionCommands {
 
     private void command(Runnable command) {
         if (!conductor.command(state, command)) {
-            throw new IllegalStateException("the conductor does not take commands any more");
+            throw new IllegalStateException("the conductor no longer accepts commands");
         }
     }
 }

@@ -156,7 +156,7 @@ final class EspTunnel {
         try {
             receiveAnew();
         } catch (EspException refused) {
-            warnOnce("the key stays: " + refused.getMessage());
+            warnOnce("key rotation failed, keeping the current key: " + refused.getMessage());
         }
     }
 
@@ -199,7 +199,7 @@ final class EspTunnel {
             if (outbound.isEmpty() || !renews) {
                 fail(e);
             } else {
-                warn("the former key stays in use: " + e.getMessage());
+                warn("cannot install the new key, keeping the previous one: " + e.getMessage());
             }
         }
     }
@@ -270,7 +270,7 @@ final class EspTunnel {
             if (!renews) {
                 throw gone;
             }
-            warn("keys are renewed: " + gone.getMessage());
+            warn("renewing keys: " + gone.getMessage());
             while (!inbound.isEmpty()) {
                 kernel.stopReceiving(path, inbound.removeFirst());
             }

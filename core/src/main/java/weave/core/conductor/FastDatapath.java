@@ -130,7 +130,7 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
             } catch (RejectedExecutionException e) {
                 // The datapath is being closed: what was to be done later will not be done.
             } catch (RuntimeException e) {
-                LOG.log(Level.ERROR, "the fast datapath: " + e, e);
+                LOG.log(Level.ERROR, "fast datapath task failed: " + e, e);
             }
         };
     }

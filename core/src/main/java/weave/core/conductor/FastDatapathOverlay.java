@@ -157,7 +157,7 @@ public final class FastDatapathOverlay implements Overlay {
     private void checkEncryption(OverlayRequest request) throws OverlayException {
         if (request.sessionKey() != null) {
             if (tunnels == null) {
-                throw new OverlayException("nothing is there to encrypt it");
+                throw new OverlayException("fastdp encryption is not available");
             }
             tunnels.check();
         }
@@ -165,11 +165,12 @@ public final class FastDatapathOverlay implements Overlay {
 
     private void checkUserSpace(OverlayRequest request) throws OverlayException {
         if (carrier.isUserSpace() && offers(request, IN_USER_SPACE)) {
-            throw new OverlayException("both ends are in user space, where sleeve is less work");
+            throw new OverlayException(
+                    "both peers forward in user space, where sleeve is more efficient");
         }
         int udpPort = UdpAddress.port(remoteAddress(request));
         if (!carrier.receivesAt(udpPort)) {
-            throw new OverlayException("the neighbour sends VXLAN to port " + udpPort);
+            throw new OverlayException("the peer sends VXLAN to port " + udpPort);
         }
     }
 

@@ -66,11 +66,11 @@ final class FastOverlayConnection implements OverlayConnection {
         int needed = FastMtu.underlay(mtu, conducted.tunnel() != null);
         return underlayMtu >= needed
                 ? ""
-                : "the path carries packets of "
+                : "the path MTU is "
                         + underlayMtu
-                        + " bytes, not of "
+                        + " bytes, below the required "
                         + needed
-                        + ": --mtu="
+                        + ": set --mtu="
                         + FastMtu.advised(underlayMtu)
                         + " on every host";
     }

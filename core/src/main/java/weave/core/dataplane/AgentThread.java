@@ -59,7 +59,7 @@ final class AgentThread implements AutoCloseable {
         if (result < 0) {
             LOG.log(
                     Level.WARNING,
-                    "{0} cannot be bound to processor {1}: {2}",
+                    "cannot pin {0} to CPU {1}: {2}",
                     duty.roleName(),
                     cpus,
                     Errno.describe(-result));
@@ -158,7 +158,7 @@ final class AgentThread implements AutoCloseable {
         public void onError(Throwable bug) {
             bugs++;
             if (Long.bitCount(bugs) == 1) {
-                LOG.log(Level.ERROR, "bug in the dataplane, number " + bugs, bug);
+                LOG.log(Level.ERROR, "internal dataplane error, occurrence " + bugs, bug);
             }
         }
     }

@@ -36,7 +36,7 @@ public final class CountersView implements AutoCloseable {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
             long length = file.size();
             if (length <= CountersFile.HEADER_LENGTH || length > Integer.MAX_VALUE) {
-                throw new IOException(path + " is no counters file");
+                throw new IOException(path + " is not a counters file");
             }
             mapped = file.map(FileChannel.MapMode.READ_ONLY, 0, length);
         }
@@ -47,7 +47,7 @@ public final class CountersView implements AutoCloseable {
                 || mapped.getInt(CountersFile.VERSION_OFFSET) != CountersFile.VERSION
                 || !isSplit(metadataLength, rest)) {
             BufferUtil.free(mapped);
-            throw new IOException(path + " is no counters file of this version");
+            throw new IOException(path + " is not a counters file of this version");
         }
         return new CountersView(
                 mapped,

@@ -162,11 +162,11 @@ public final class Dataplane implements AutoCloseable {
     private static void logNotCut(long destination, int errno) {
         LOG.log(
                 Level.WARNING,
-                "the kernel does not cut what is sent to "
+                "UDP segmentation offload failed for "
                         + UdpAddress.format(destination)
-                        + " (UDP_SEGMENT), datagrams go there one by one: "
+                        + " (UDP_SEGMENT), sending datagrams individually: "
                         + Errno.describe(errno)
-                        + "; tried again every minute");
+                        + "; retrying every minute");
     }
 
     private void startThreads() {
@@ -360,7 +360,8 @@ public final class Dataplane implements AutoCloseable {
         try {
             for (AgentThread thread : agentThreads) {
                 if (!thread.standStill(done).await(STILL_SECONDS_MAX, TimeUnit.SECONDS)) {
-                    throw new IllegalStateException("a thread of the dataplane does not stop");
+                    throw new IllegalStateException(
+                            "timed out waiting for a dataplane thread to pause");
                 }
             }
             change.run();
@@ -403,7 +404,7 @@ public final class Dataplane implements AutoCloseable {
             try {
                 toClose.pop().close();
             } catch (Exception e) {
-                LOG.log(Level.WARNING, "while closing the dataplane", e);
+                LOG.log(Level.WARNING, "error while closing the dataplane", e);
             }
         }
     }

@@ -127,11 +127,11 @@ final class TuningOutcome {
         if (!tuning.hugePages() || pages == PageKind.HUGE) {
             return;
         }
-        String reason = "--huge-pages: not enough pages of 2 MB are reserved (vm.nr_hugepages)";
+        String reason = "--huge-pages: not enough 2 MB huge pages are reserved (vm.nr_hugepages)";
         lines.add(
                 pages == PageKind.TRANSPARENT
-                        ? reason + "; transparent ones, as the kernel finds them"
-                        : reason + ", and " + TRANSPARENT + " says never: small pages");
+                        ? reason + "; using transparent huge pages where available"
+                        : reason + ", and " + TRANSPARENT + " is set to never: using normal pages");
     }
 
     private void addBusyPoll(List<String> lines) {
@@ -140,31 +140,35 @@ final class TuningOutcome {
         }
         if (socket.busyPollErrno() != 0) {
             lines.add(
-                    "--busy-poll: the kernel refuses it: "
+                    "--busy-poll: rejected by the kernel: "
                             + Errno.describe(socket.busyPollErrno()));
         } else if (tuning.idle() == IdleMode.BLOCK && read(POLL_BUSILY).strip().equals("0")) {
             lines.add(
-                    "--busy-poll: net.core.busy_poll is 0, so the kernel looks into the network"
-                            + " card when datagrams are fetched, not while the dataplane sleeps");
+                    "--busy-poll: net.core.busy_poll is 0, so the kernel polls the NIC only during"
+                            + " receive calls, not while the dataplane is blocked");
         }
     }
 
     private void addOffloads(List<String> lines) {
         if (!segmentsUdp) {
-            lines.add("the TAP takes no UDP super-frames: Linux 6.2 or later does");
+            lines.add(
+                    "the TAP device does not support UDP segmentation offload: requires Linux 6.2"
+                            + " or later");
         }
         if (socket.segmentErrno() != 0) {
             lines.add(cutsNothingLine(socket.segmentErrno()));
         }
         if (socket.joinErrno() != 0) {
             lines.add(
-                    "the kernel joins no datagrams (UDP_GRO): "
+                    "UDP receive offload (UDP_GRO) is unavailable: "
                             + Errno.describe(socket.joinErrno()));
         }
     }
 
     private static String cutsNothingLine(int errno) {
-        return "the kernel does not cut what is sent (UDP_SEGMENT), every datagram goes by itself: "
+        return
+                "UDP segmentation offload (UDP_SEGMENT) is unavailable, sending datagrams"
+                        + " individually: "
                 + Errno.describe(errno);
     }
 

@@ -72,7 +72,8 @@ final class AgentCrew implements Crew {
         Throwable found = bug;
         if (found != null) {
             bug = null;
-            throw new IllegalStateException("a piece of shared work has failed", found);
+            throw new IllegalStateException(
+                    "a task shared between dataplane threads failed", found);
         }
     }
 

@@ -349,7 +349,7 @@ public final class FastLink {
             return silence;
         }
         return fullMissed
-                ? "no heartbeat of " + fullLength + " bytes arrives"
-                : "the peer misses our heartbeats";
+                ? "no heartbeat of " + fullLength + " bytes received"
+                : "the peer is not receiving our heartbeats";
     }
 }

@@ -286,7 +286,7 @@ public final class OverlaySwitch {
 
     void send(SwitchedOverlay member, int tag, byte[] payload) {
         if (legacy) {
-            assert isLegacyControl(tag) : "no such legacy control message: " + tag;
+            assert isLegacyControl(tag) : "unknown legacy control message: " + tag;
             listener.sendProtocolMessage(tag, payload.clone());
             return;
         }
@@ -346,11 +346,12 @@ public final class OverlaySwitch {
     private static String blocked(PathFault fault) {
         return switch (fault.kind()) {
             case BLOCKED_OUTBOUND ->
-                    "no datagram from here arrives there: is inbound UDP blocked on that host?";
+                    "the peer receives no datagrams from this host: is inbound UDP blocked on that"
+                            + " host?";
             case BLOCKED_INBOUND ->
-                    "no datagram from there arrives here: is inbound UDP blocked on this host?";
+                    "no datagrams received from the peer: is inbound UDP blocked on this host?";
             case BLOCKED_BOTH_WAYS ->
-                    "no datagram arrives, here or there: is UDP blocked between the hosts?";
+                    "no datagrams received in either direction: is UDP blocked between the hosts?";
             case NONE, PREFERRED_OVERLAY_SILENT, MTU_TOO_SMALL -> "";
         };
     }

@@ -122,7 +122,7 @@ class KeyRenewalTest {
             queue.egress().doWork();
             conductor.doWork();
         }
-        assertEquals(List.of("the encryption keys of this connection are used up"), failures);
+        assertEquals(List.of("the encryption keys of this connection are exhausted"), failures);
         conductor.stop(connection);
         assertTrue(queue.specials().offerNewKey(connection.id()), "for one that is gone");
         queue.egress().doWork();

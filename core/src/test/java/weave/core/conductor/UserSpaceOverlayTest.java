@@ -107,7 +107,7 @@ class UserSpaceOverlayTest {
                 Map.of(FEATURE, "quick-heartbeats quiet-heartbeats user-space"),
                 overlay.features());
         assertDeclined(
-                "sleeve is less work",
+                "sleeve is more efficient",
                 true,
                 PORT,
                 null,
@@ -121,6 +121,6 @@ class UserSpaceOverlayTest {
 
     @Test
     void shouldDeclineWhatIsToBeEncrypted() {
-        assertDeclined("nothing is there to encrypt it", true, PORT, new byte[32], "");
+        assertDeclined("fastdp encryption is not available", true, PORT, new byte[32], "");
     }
 }

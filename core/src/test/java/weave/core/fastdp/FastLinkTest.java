@@ -354,7 +354,7 @@ class FastLinkTest {
             hear(link, SHORT);
         }
         done.removeIf(line -> line.startsWith("beat"));
-        assertEquals(List.of("control 2", "unhealthy: no heartbeat of 1390 bytes arrives"), done);
+        assertEquals(List.of("control 2", "unhealthy: no heartbeat of 1390 bytes received"), done);
         hear(link, FULL);
         assertEquals(List.of("control 0", "recovered"), actions.take());
     }
@@ -378,7 +378,8 @@ class FastLinkTest {
         hearingUntil(link, 300);
         link.control(FastControl.HEARTBEAT_MISSED, now);
         link.control(FastControl.HEARTBEAT_MISSED, now);
-        assertEquals(List.of("unhealthy: the peer misses our heartbeats"), actions.take());
+        assertEquals(
+                List.of("unhealthy: the peer is not receiving our heartbeats"), actions.take());
         hearingUntil(link, 3_000);
         assertFalse(link.isHealthy(), "its heartbeats arrive, ours do not");
         link.control(FastControl.HEARTBEAT_RECEIVED, now);

@@ -56,17 +56,18 @@ class OverlaySwitchTest {
         assertNull(blocked(fixture), "there was no time yet");
         fixture.nowNanos += 5_000_000_000L;
         assertEquals(
-                "no datagram arrives, here or there: is UDP blocked between the hosts?",
+                "no datagrams received in either direction: is UDP blocked between the hosts?",
                 blocked(fixture));
         fixture.overlays.getLast().hears = true;
         assertEquals(
-                "no datagram from here arrives there: is inbound UDP blocked on that host?",
+                "the peer receives no datagrams from this host: is inbound"
+                        + " UDP blocked on that host?",
                 blocked(fixture));
         fixture.overlay(1).established();
         assertNull(blocked(fixture));
         fixture.overlays.getLast().hears = false;
         assertEquals(
-                "no datagram from there arrives here: is inbound UDP blocked on this host?",
+                "no datagrams received from the peer: is inbound UDP blocked on this host?",
                 blocked(fixture));
     }
 

@@ -23,7 +23,7 @@ class CardsIT {
     private static final int UDP_ATTEMPTS = 100;
     // Of TCP alone more than so many frames leave each way.
     private static final int FRAMES_MIN = 100;
-    private static final String NO_ZERO_COPY = "the driver of uplink0 has no zero copy";
+    private static final String NO_ZERO_COPY = "the driver of uplink0 does not support zero copy";
 
     @RegisterExtension final Lab lab = new Lab();
 

@@ -30,8 +30,8 @@ class FastMtuIT {
         left.awaitReaches(right, Host.SOON);
         Traffic.tcpBothWays(left, right, TRANSFER_BYTES);
         String said =
-                "fastdp is not established yet, and the path carries packets of 1400 bytes, not of"
-                        + " 1426: --mtu=1316 on every host";
+                "fastdp is not established yet, and the path MTU is 1400 bytes, below the required"
+                        + " 1426: set --mtu=1316 on every host";
         for (Host host : java.util.List.of(one, two)) {
             Await.until(
                     () -> "the MTU that fits: " + host.get("/status/connections"),

@@ -91,7 +91,7 @@ class TuningIT {
             assertFalse(String.join("\n", one.log()).contains("--huge-pages: not enough"));
             return;
         }
-        one.awaitLog("--huge-pages: not enough pages of 2 MB are reserved", Host.SOON);
+        one.awaitLog("--huge-pages: not enough 2 MB huge pages are reserved", Host.SOON);
         one.awaitLogCount("--huge-pages: not enough", 1, Host.SOON);
         assertTrue(page.contains(transparent ? "Pages: transparent" : "Pages: small"), page);
         assertFalse(page.contains("huge"), page);

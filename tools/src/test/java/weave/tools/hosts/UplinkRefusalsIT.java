@@ -54,8 +54,8 @@ class UplinkRefusalsIT {
                         + " eth0",
                 "lo   | --xdp-mode=copy      | it is the loopback",
                 "tun0 | --xdp-mode=copy      | it is not an Ethernet interface",
-                "eth0 | --xdp-mode=zero-copy | the driver of eth0 has no zero copy; --datapath=xdp"
-                        + " --xdp-mode=copy does not need that support"
+                "eth0 | --xdp-mode=zero-copy | the driver of eth0 does not support zero copy;"
+                        + " --datapath=xdp --xdp-mode=copy does not need that support"
             })
     void shouldSayWhatIsMissing(String device, String mode, String reason) {
         assertRefused(reason, XDP, "--uplink=" + device, mode);

@@ -5,20 +5,21 @@ package weave.xdp.program;
  * packet unchanged.
  */
 public enum PacketOutcome {
-    REDIRECTED("given to the AF_XDP socket of their queue"),
-    WITHOUT_SOCKET("passed: for the overlay, but their queue has no AF_XDP socket"),
+    REDIRECTED("redirected to the AF_XDP socket of their queue"),
+    WITHOUT_SOCKET("passed: overlay traffic on a queue without an AF_XDP socket"),
     OF_OTHER_PROTOCOL("passed: neither IPv4 nor IPv6, or behind more than two VLAN tags"),
     TO_MANY("passed: to a multicast or broadcast MAC address"),
-    NOT_UDP("passed: not UDP, or behind an extension header of IPv6"),
+    NOT_UDP("passed: not UDP, or behind an IPv6 extension header"),
     FRAGMENT("passed: fragments"),
-    TO_OTHER_PORT("passed: to a port that is not the overlay's"),
-    TO_OTHER_ADDRESS("passed: to an address that is not ours in that VLAN"),
-    CUT_OFF("passed: shorter than their headers, or those are not in the first buffer"),
+    TO_OTHER_PORT("passed: to a non-overlay port"),
+    TO_OTHER_ADDRESS("passed: to an address that is not local in that VLAN"),
+    CUT_OFF("passed: headers truncated or not in the first buffer"),
     INCOMPLETE(
-            "passed: with a checksum yet to be computed, or too long for the link: several in one"),
-    MALFORMED("passed: of a version or with lengths that cannot be"),
+            "passed: checksum not yet computed, or aggregated beyond the link MTU"),
+    MALFORMED("passed: invalid IP version or length fields"),
     TRUNCATED(
-            "passed: for the overlay, but cut short at 1,024 bytes or more, as by a small buffer");
+            "passed: overlay traffic truncated at 1,024 bytes or more, for example by a small"
+                    + " buffer");
 
     private final String meaning;
 

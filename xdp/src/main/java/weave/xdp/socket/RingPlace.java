@@ -57,7 +57,7 @@ record RingPlace(String name, int option, long page, long base, MemorySegment of
     /** Has the kernel make the ring, and maps it. */
     RingMapping open(int fd, int size, int slotLength) {
         LinuxException.check(
-                "make the " + name + " ring of an AF_XDP socket, with " + size + " slots",
+                "create the " + name + " ring of an AF_XDP socket, with " + size + " slots",
                 Sockets.setsockoptInt(new CallState(), fd, SocketConstants.SOL_XDP, option, size));
         return RingMapping.map(name, fd, page, offsets, base, size, slotLength);
     }

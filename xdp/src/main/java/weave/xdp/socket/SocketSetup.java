@@ -59,7 +59,8 @@ final class SocketSetup {
      */
     MemorySegment offsets() {
         MemorySegment offsets = Arena.ofAuto().allocate(XdpMmapOffsets.LAYOUT);
-        option(state, file.number(), "ask for rings", XdpConstants.XDP_MMAP_OFFSETS, offsets);
+        option(state, file.number(),
+                "get the ring offsets", XdpConstants.XDP_MMAP_OFFSETS, offsets);
         return offsets;
     }
 
@@ -118,18 +119,20 @@ final class SocketSetup {
         String operation = "bind(AF_XDP " + queue + ")";
         String advice =
                 switch (errno) {
-                    case Errno.EBUSY -> "another socket has this queue";
+                    case Errno.EBUSY -> "another socket is bound to this queue";
                     case Errno.EOPNOTSUPP ->
                             config.copyMode() == CopyMode.ZERO_COPY
                                     ? "the driver of "
                                             + config.device()
-                                            + " has no zero copy"
+                                            + " does not support zero copy"
                                             + (config.multiBuffer()
                                                     ? " for multi-buffer packets"
                                                     : "")
-                                    : "the driver of " + config.device() + " cannot do it";
+                                    : "the driver of " + config.device() +
+                                            " does not support the requested mode";
                     case Errno.EINVAL ->
-                            "there is no such queue, or the kernel is too old for what is asked";
+                            "the queue does not exist, or the kernel is too old for the requested"
+                                    + " options";
                     case Errno.ENETDOWN -> "set the interface up first";
                     case Errno.ENODEV -> "there is no such interface in this network namespace";
                     default -> null;
@@ -142,7 +145,7 @@ final class SocketSetup {
     boolean isZeroCopy() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment options = arena.allocate(XdpOptions.LAYOUT);
-            option(state, file.number(), "ask for options", XdpConstants.XDP_OPTIONS, options);
+            option(state, file.number(), "get the options", XdpConstants.XDP_OPTIONS, options);
             return (XdpOptions.flags(options, 0) & XdpConstants.XDP_OPTIONS_ZEROCOPY) != 0;
         }
     }

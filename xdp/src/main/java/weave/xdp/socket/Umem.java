@@ -49,7 +49,8 @@ public final class Umem implements AutoCloseable {
      */
     public Umem(int frameCount, int frameSize, boolean hugePages, boolean metadata) {
         if (frameSize != ChunkSize.SMALL && frameSize != ChunkSize.LARGE) {
-            throw new IllegalArgumentException("a frame has 2048 or 4096 bytes: " + frameSize);
+            throw new IllegalArgumentException(
+                    "frame size must be 2048 or 4096 bytes: " + frameSize);
         }
         memory = new FrameMemory(frameCount, frameSize, hugePages);
         buffer = memory.buffer();
@@ -152,8 +153,8 @@ public final class Umem implements AutoCloseable {
                 throw new LinuxException(
                         operation,
                         Errno.ENOBUFS,
-                        "that exceeds the limit of locked memory; grant CAP_IPC_LOCK, or raise the"
-                                + " limit with ulimit -l or systemd's LimitMEMLOCK");
+                        "the locked memory limit is too low; grant CAP_IPC_LOCK, or raise the limit"
+                                + " with ulimit -l or systemd's LimitMEMLOCK");
             }
             LinuxException.check(operation, result);
         }

@@ -279,7 +279,7 @@ public final class XdpSocket implements AutoCloseable {
             SocketSetup.option(
                     new CallState(),
                     file.number(),
-                    "ask for counts",
+                    "get the statistics",
                     XdpConstants.XDP_STATISTICS,
                     counts);
             return new XdpCounts(

@@ -29,7 +29,7 @@ public record XdpSocketConfig(
 
     public XdpSocketConfig {
         if (Integer.bitCount(ringSize) != 1) {
-            throw new IllegalArgumentException("a ring has a power of two of slots: " + ringSize);
+            throw new IllegalArgumentException("ring size must be a power of two: " + ringSize);
         }
     }
 

@@ -216,17 +216,17 @@ class XdpSocketTest {
                     pair.left,
                     config,
                     "bind(AF_XDP eth0 queue 0): EBUSY (16) Device or resource busy: another"
-                            + " socket has this queue");
+                            + " socket is bound to this queue");
             assertRefused(
                     pair.right,
                     pair.right.config(0).withCopyMode(CopyMode.ZERO_COPY),
                     "bind(AF_XDP eth0 queue 0): EOPNOTSUPP (95) Operation not supported: the"
-                            + " driver of eth0 has no zero copy");
+                            + " driver of eth0 does not support zero copy");
             assertRefused(
                     pair.left,
                     config.withQueue(1),
-                    "bind(AF_XDP eth0 queue 1): EINVAL (22) Invalid argument: there is no such"
-                            + " queue, or the kernel is too old for what is asked");
+                    "bind(AF_XDP eth0 queue 1): EINVAL (22) Invalid argument: the queue does"
+                            + " not exist, or the kernel is too old for the requested options");
             assertRefused(
                     pair.left,
                     XdpSocketConfig.of("gone", 4711, 0),
@@ -283,7 +283,7 @@ class XdpSocketTest {
             assertFalse(features.has(XdpFeatures.Feature.ZERO_COPY));
             assertEquals(
                     "needs the driver: bind(AF_XDP eth0 queue 0): EOPNOTSUPP (95) Operation not"
-                            + " supported: the driver of eth0 has no zero copy",
+                            + " supported: the driver of eth0 does not support zero copy",
                     features.reason(XdpFeatures.Feature.ZERO_COPY));
         }
     }

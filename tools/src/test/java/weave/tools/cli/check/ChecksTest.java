@@ -187,9 +187,9 @@ class ChecksTest {
                                 sleeve("4a(host10)"),
                                 mtu(
                                         1338,
-                                        "fastdp is not established yet, and the path carries"
-                                                + " packets of 1400 bytes, not of 1426:"
-                                                + " --mtu=1316 on every host")),
+                                        "fastdp is not established yet, and the path MTU is"
+                                                + " 1400 bytes, below the required 1426:"
+                                                + " set --mtu=1316 on every host")),
                         from(
                                 "192.0.2.8:33866",
                                 "established",
