@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 import weave.tools.cli.bugreport.Bugreport;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 
 /** {@code weave bugreport}. */
 @Command(

@@ -29,7 +29,7 @@ import weave.tools.cli.capture.DaemonMacSource;
 import weave.tools.cli.capture.FrameFilter;
 import weave.tools.cli.capture.MacOwnerCache;
 import weave.tools.cli.client.ReportClient;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 import weave.tools.support.http.BareHttp;
 
 /** {@code weave capture}. */

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 import weave.tools.host.Distribution;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 import weave.tools.support.http.BareHttp;
 
 /** {@code weave setup-cni}. */

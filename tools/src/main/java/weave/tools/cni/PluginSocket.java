@@ -18,7 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import weave.kernel.link.Namespace;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 import weave.tools.support.http.Access;
 import weave.tools.support.http.SocketFile;
 

@@ -21,7 +21,7 @@ public final class NodeName {
     private NodeName() {}
 
     /**
-     * @throws weave.tools.host.HostException if the bridge's name is taken by something else
+     * @throws weave.tools.support.HostException if the bridge's name is taken by something else
      */
     public static PeerNames.Found find(NodeConfig config, StateStore store) {
         boolean isCopy = new StateOwner(store, ROOT).isAnother();

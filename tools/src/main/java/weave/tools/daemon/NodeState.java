@@ -14,8 +14,8 @@ import weave.core.peer.PeerName;
 import weave.gossip.store.StateStore;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.FallbackFile;
-import weave.tools.host.FileTrouble;
-import weave.tools.host.HostException;
+import weave.tools.support.FileTrouble;
+import weave.tools.support.HostException;
 
 /** The state's file, with refusals that say what was tried and which flag chooses the file. */
 public final class NodeState {

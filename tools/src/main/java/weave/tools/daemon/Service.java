@@ -22,7 +22,7 @@ public interface Service extends AutoCloseable {
     /**
      * Starts serving. May block; not called on the control loop.
      *
-     * @throws weave.tools.host.HostException if this host cannot do what the operator has
+     * @throws weave.tools.support.HostException if this host cannot do what the operator has
      *     configured; the daemon then does not start
      */
     default void begin() {}

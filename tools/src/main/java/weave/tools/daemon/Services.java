@@ -22,7 +22,7 @@ import weave.tools.daemon.findings.FindingReport;
 import weave.tools.daemon.findings.Reasons;
 import weave.tools.daemon.report.Report;
 import weave.tools.daemon.report.ServiceReport;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
 

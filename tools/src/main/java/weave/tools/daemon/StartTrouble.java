@@ -6,8 +6,8 @@ import java.nio.file.FileSystemException;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.daemon.config.NodeConfig;
-import weave.tools.host.FileTrouble;
-import weave.tools.host.HostException;
+import weave.tools.support.FileTrouble;
+import weave.tools.support.HostException;
 
 /** What keeps a node from starting, in one line: what was refused, and what to do about it. */
 public final class StartTrouble {

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import weave.tools.host.FallbackFile;
-import weave.tools.host.FileTrouble;
-import weave.tools.host.HostException;
+import weave.tools.support.FileTrouble;
+import weave.tools.support.HostException;
 
 /**
  * Keeps a second daemon from a state in use: a lock of the empty file {@code <prefix>state.lock},

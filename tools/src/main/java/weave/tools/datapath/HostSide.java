@@ -49,7 +49,7 @@ public record HostSide(
      *
      * @param closer is given all that has to be closed
      * @param onLost told, in a line, of what cannot be restored while the daemon runs
-     * @throws weave.tools.host.HostException if the host is not as needed
+     * @throws weave.tools.support.HostException if the host is not as needed
      */
     public static HostSide open(
             DatapathConfig config, PeerName self, Closer closer, Consumer<String> onLost) {

@@ -10,10 +10,10 @@ import weave.kernel.odp.OdpDatapath;
 import weave.linux.LinuxException;
 import weave.tools.host.BridgeType;
 import weave.tools.host.ContainerSwitch;
-import weave.tools.host.HostException;
 import weave.tools.host.OdpNames;
 import weave.tools.host.WeaveBridge;
 import weave.tools.host.WeaveDatapath;
+import weave.tools.support.HostException;
 
 /** What containers are plugged into: a bridge, or Open vSwitch's datapath in its place. */
 public final class NodeBridge {

@@ -19,12 +19,12 @@ import weave.kernel.vxlan.VxlanDatapath;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.host.BridgeType;
-import weave.tools.host.HostException;
 import weave.tools.host.InterfaceSettings;
 import weave.tools.host.OdpNames;
 import weave.tools.host.SwitchPorts;
 import weave.tools.host.WeaveBridge;
 import weave.tools.host.WeaveDatapath;
+import weave.tools.support.HostException;
 
 /**
  * What of the kernel carries frames, and what leads from the bridge to it.

@@ -17,7 +17,7 @@ import weave.tools.datapath.uplink.HostUplink;
 import weave.tools.datapath.uplink.UplinkDevice;
 import weave.tools.datapath.uplink.UplinkReport;
 import weave.tools.datapath.uplink.UplinkSettings;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 import weave.xdp.port.UplinkShare;
 
 /**

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.List;
 import weave.gossip.store.StateStore;
-import weave.tools.host.HostException;
 import weave.tools.host.WeaveBridge;
+import weave.tools.support.HostException;
 
 /**
  * Removes the last run's kernel datapath when {@code --trusted-subnets} has lost an entry, or

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
+import weave.tools.support.HostException;
 
 /**
  * Looks whether the bridge and the TAP on it are still there, and all links of the daemon switched

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
+import weave.tools.support.FileTrouble;
 
 /** Kernel settings below {@code /proc/sys}, which belong to the process's network namespace. */
 final class ProcSettings {

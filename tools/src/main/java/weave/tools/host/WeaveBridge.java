@@ -6,6 +6,7 @@ import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
+import weave.tools.support.HostException;
 
 /**
  * The bridge that containers are attached to, and the TAP that makes the daemon one of its ports.

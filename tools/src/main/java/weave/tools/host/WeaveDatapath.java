@@ -49,7 +49,7 @@ public final class WeaveDatapath implements ContainerSwitch {
      *
      * @param peer whose name becomes its MAC
      * @param mtu of its link, in bytes
-     * @throws HostException if the kernel refuses
+     * @throws weave.tools.support.HostException if the kernel refuses
      */
     public static WeaveDatapath claim(String name, PeerName peer, int mtu) {
         try (Links links = new Links();

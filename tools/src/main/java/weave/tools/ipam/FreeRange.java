@@ -4,8 +4,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 import weave.tools.daemon.config.NodeConfig;
-import weave.tools.host.HostException;
 import weave.tools.host.RangeCheck;
+import weave.tools.support.HostException;
 
 /** Whoever hands out addresses that others have cuts these off from the host. */
 public final class FreeRange {

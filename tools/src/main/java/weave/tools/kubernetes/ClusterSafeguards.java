@@ -63,7 +63,7 @@ public final class ClusterSafeguards {
 
     /**
      * @return empty without the flag
-     * @throws weave.tools.host.HostException if the API server's address is unknown
+     * @throws weave.tools.support.HostException if the API server's address is unknown
      */
     public static Optional<ClusterSafeguards> of(KubernetesSettings cluster, NodeConfig config) {
         return Optional.of(cluster)

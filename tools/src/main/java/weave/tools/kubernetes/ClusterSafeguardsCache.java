@@ -10,7 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import weave.tools.host.FallbackFile;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 
 /**
  * The node's copy of the installation record. It is a file of its own, because it is needed before

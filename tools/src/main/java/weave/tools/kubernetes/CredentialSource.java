@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 
 /** A certificate, key or token. It is read on every use, because its issuer may rotate it. */
 @FunctionalInterface

@@ -17,9 +17,9 @@ import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.FindingReport;
 import weave.tools.daemon.report.Report;
-import weave.tools.host.HostException;
 import weave.tools.ipam.AddressReclaim;
 import weave.tools.mesh.ClusterPeers;
+import weave.tools.support.HostException;
 import weave.tools.support.metrics.MetricGroup;
 
 /**

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.gossip.crypto.SessionListener;
-import weave.tools.host.FileTrouble;
-import weave.tools.host.HostException;
+import weave.tools.support.FileTrouble;
+import weave.tools.support.HostException;
 
 /**
  * Appends a line to a file for each key that a capture of this host's traffic needs:

@@ -21,7 +21,7 @@ public final class KeyLogService implements Service {
     }
 
     /**
-     * @throws weave.tools.host.HostException if the file cannot be written
+     * @throws weave.tools.support.HostException if the file cannot be written
      */
     public static Optional<KeyLogService> open(NodeConfig config) {
         if (config.keyLog().isEmpty()) {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import weave.gossip.crypto.Keyring;
 import weave.gossip.crypto.Password;
 import weave.gossip.text.PlainText;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 
 /**
  * The content of {@code --password-file}. A file is text with one password per line. A directory,

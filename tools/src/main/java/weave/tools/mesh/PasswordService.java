@@ -14,7 +14,7 @@ import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 

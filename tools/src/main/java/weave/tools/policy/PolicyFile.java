@@ -22,7 +22,7 @@ import java.util.Set;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import weave.core.policy.NamespacePolicy;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 
 /**
  * Reads a file of policies: YAML documents or JSON, each a NetworkPolicy or a List of them. Only

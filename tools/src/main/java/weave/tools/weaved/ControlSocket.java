@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.ServiceRecord;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 import weave.tools.support.http.Access;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.support.http.SocketFile;

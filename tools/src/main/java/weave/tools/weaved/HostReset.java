@@ -19,11 +19,11 @@ import weave.tools.datapath.NodeDatapath;
 import weave.tools.datapath.NodeEncryption;
 import weave.tools.docker.plugin.DiscoveryFile;
 import weave.tools.host.FallbackFile;
-import weave.tools.host.FileTrouble;
-import weave.tools.host.HostException;
 import weave.tools.host.WeaveBridge;
 import weave.tools.host.firewall.FirewallException;
 import weave.tools.kubernetes.ClusterSafeguardsCache;
+import weave.tools.support.FileTrouble;
+import weave.tools.support.HostException;
 import weave.tools.workload.AttachService;
 
 /**

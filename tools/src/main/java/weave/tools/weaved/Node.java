@@ -60,7 +60,6 @@ import weave.tools.datapath.NodeEncryption;
 import weave.tools.datapath.RevokedTrust;
 import weave.tools.datapath.uplink.UplinkMetrics;
 import weave.tools.docker.plugin.PluginOptions;
-import weave.tools.host.HostException;
 import weave.tools.host.WeaveBridge;
 import weave.tools.host.firewall.EspFirewall;
 import weave.tools.ipam.FreeRange;
@@ -72,6 +71,7 @@ import weave.tools.mesh.PasswordService;
 import weave.tools.mesh.StartPeers;
 import weave.tools.mesh.diagnosis.NeighbourAddresses;
 import weave.tools.mesh.diagnosis.NodeFindings;
+import weave.tools.support.HostException;
 import weave.tools.support.Version;
 import weave.tools.support.metrics.MetricGroup;
 

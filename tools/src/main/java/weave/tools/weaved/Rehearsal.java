@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import weave.tools.daemon.config.Environment;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 import weave.tools.support.log.LineLog;
 
 /**

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import weave.tools.daemon.StateLock;
 import weave.tools.daemon.config.NodeConfig;
-import weave.tools.host.HostException;
 import weave.tools.host.WeaveBridge;
+import weave.tools.support.HostException;
 import weave.tools.support.http.HttpAddress;
 
 /**

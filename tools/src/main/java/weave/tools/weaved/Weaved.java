@@ -13,9 +13,9 @@ import weave.tools.daemon.NodeState;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
-import weave.tools.host.HostException;
 import weave.tools.kubernetes.ClusterSafeguards;
 import weave.tools.kubernetes.KubernetesOptions;
+import weave.tools.support.HostException;
 import weave.tools.support.Version;
 import weave.tools.support.log.LineLog;
 

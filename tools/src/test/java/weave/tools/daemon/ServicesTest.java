@@ -20,7 +20,7 @@ import weave.tools.daemon.report.Report;
 import weave.tools.daemon.report.Samples;
 import weave.tools.daemon.report.ServiceReport;
 import weave.tools.daemon.report.StatusPage;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;

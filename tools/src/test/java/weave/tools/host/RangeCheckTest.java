@@ -19,6 +19,7 @@ import weave.gossip.store.StateStore;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.tools.daemon.config.Environment;
+import weave.tools.support.HostException;
 import weave.tools.weaved.DaemonConfig;
 import weave.tools.weaved.Flags;
 import weave.tools.weaved.Node;

@@ -16,6 +16,7 @@ import weave.core.peer.PeerName;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.tools.support.HostException;
 import weave.tools.support.log.CapturedLog;
 
 @Privileged

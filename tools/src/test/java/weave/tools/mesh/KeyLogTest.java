@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import weave.core.peer.PeerName;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 
 class KeyLogTest {
     private static final PeerName ONE = new PeerName(0x0200_0000_0001L);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import weave.tools.daemon.StateLock;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.NodeConfig;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 import weave.tools.support.Version;
 
 class WeavedTest {

@@ -23,7 +23,7 @@ import weave.core.udp.NextHops;
 import weave.gossip.mesh.ControlLoop;
 import weave.kernel.uplink.UplinkFollower;
 import weave.linux.LinuxException;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 import weave.xdp.port.Arrival;
 import weave.xdp.port.Departure;
 import weave.xdp.port.UplinkSample;

@@ -12,7 +12,7 @@ import weave.kernel.link.LinkDetails;
 import weave.kernel.link.Links;
 import weave.kernel.link.Route;
 import weave.kernel.link.Routes;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 import weave.xdp.port.XdpNic;
 
 /** An interface that may become the uplink and the devices below it, as they are at the moment. */

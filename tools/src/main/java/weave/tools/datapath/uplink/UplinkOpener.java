@@ -16,7 +16,7 @@ import weave.kernel.link.AttachedXdp;
 import weave.kernel.link.XdpPrograms;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 import weave.xdp.port.XdpNic;
 import weave.xdp.port.XdpUplink;
 import weave.xdp.port.XdpUplinkConfig;

@@ -14,7 +14,7 @@ import weave.tools.docker.DockerMonitor;
 import weave.tools.docker.proxy.Interceptor;
 import weave.tools.docker.proxy.ProxySettings;
 import weave.tools.host.Distribution;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 import weave.tools.workload.Attacher;
 import weave.tools.workload.WorkloadRegistry;
 

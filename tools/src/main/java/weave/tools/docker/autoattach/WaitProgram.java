@@ -9,8 +9,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.stream.Stream;
-import weave.tools.host.FileTrouble;
-import weave.tools.host.HostException;
+import weave.tools.support.FileTrouble;
+import weave.tools.support.HostException;
 
 /**
  * The entrypoint that waits until a container is attached and then executes its command: {@code

@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 
 /**
  * Keeps dockerd from waiting for the driver when it starts without weaved.

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 import weave.tools.support.http.TlsContexts;
 
 /** TLS for the proxy's TCP clients, with optional verification of client certificates. */

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 
 /**
  * The TLS settings of a dockerd, merged from its flags, environment and configuration file.

@@ -17,7 +17,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 import weave.tools.support.http.Access;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.support.http.SocketFile;

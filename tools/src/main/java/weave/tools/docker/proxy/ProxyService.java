@@ -10,7 +10,7 @@ import java.util.Optional;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.support.http.Routes;
 

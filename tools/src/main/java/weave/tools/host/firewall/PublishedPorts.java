@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 
 /**
  * Forwards ports of the host to containers, for Podman's {@code --publish}: netavark leaves that to

@@ -17,7 +17,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import weave.gossip.mesh.NettyTrouble;
-import weave.tools.host.FileTrouble;
+import weave.tools.support.FileTrouble;
 
 /** A unix socket that listens, and its file. */
 public final class SocketFile {

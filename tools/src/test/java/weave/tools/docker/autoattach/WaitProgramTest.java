@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import weave.tools.host.HostException;
+import weave.tools.support.HostException;
 
 class WaitProgramTest {
     @TempDir Path folder;

@@ -1,4 +1,4 @@
-package weave.tools.host;
+package weave.tools.support;
 
 /** The host is not as the daemon needs it; the message is one line that says what to do. */
 public final class HostException extends RuntimeException {

@@ -1,4 +1,4 @@
-package weave.tools.host;
+package weave.tools.support;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

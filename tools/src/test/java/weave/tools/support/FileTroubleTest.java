@@ -1,4 +1,4 @@
-package weave.tools.host;
+package weave.tools.support;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
