@@ -100,7 +100,10 @@ final class CompareCommand implements Runnable {
                             .orElseThrow(() ->
                                     refusal(
                                             "--only: unknown reference"
-                                                    + " " + name + ": want " + names())));
+                                                    + " "
+                                                    + name
+                                                    + ": want "
+                                                    + names())));
         }
         return wanted;
     }

@@ -55,8 +55,10 @@ final class DnsCommand implements Runnable {
 
     @Mixin private WeavedProgram weaved;
 
-    @Option(names = "--names", paramLabel = "<n>", description =
-            "Number of DNS names to register. [10000]")
+    @Option(
+            names = "--names",
+            paramLabel = "<n>",
+            description = "Number of DNS names to register. [10000]")
     private Integer names;
 
     @Option(

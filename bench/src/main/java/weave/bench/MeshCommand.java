@@ -114,7 +114,7 @@ final class MeshCommand implements Runnable {
         if (degree < 2 || degree % 2 != 0) {
             throw new ParameterException(
                     spec.commandLine(),
-                            "--degree: want an even number of at least 2, got " + degree);
+                    "--degree: want an even number of at least 2, got " + degree);
         }
         for (int count : peers) {
             if (count < PEERS_MIN || count > PEERS_MAX) {

@@ -47,12 +47,16 @@ final class PageCommand implements Runnable {
 
     @Mixin private WeavedProgram weaved;
 
-    @Option(names = "--hosts", paramLabel = "<n>", description =
-            "Number of simulated hosts, in addition to the daemon's. [299]")
+    @Option(
+            names = "--hosts",
+            paramLabel = "<n>",
+            description = "Number of simulated hosts, in addition to the daemon's. [299]")
     private int hosts = 299;
 
-    @Option(names = "--containers", paramLabel = "<n>", description =
-            "Containers per simulated host. [10]")
+    @Option(
+            names = "--containers",
+            paramLabel = "<n>",
+            description = "Containers per simulated host. [10]")
     private int containers = 10;
 
     @Option(names = "--seconds", paramLabel = "<s>", description = "Measurement time per row. [60]")

@@ -27,8 +27,8 @@ final class WeavedProgram {
     String path() {
         String path = weaved != null ? weaved : beside();
         if (!Commands.exists(path)) {
-            throw new ParameterException(command.commandLine(),
-                    "--weaved: not an executable: " + path);
+            throw new ParameterException(
+                    command.commandLine(), "--weaved: not an executable: " + path);
         }
         return path.contains("/") ? Path.of(path).toAbsolutePath().toString() : path;
     }

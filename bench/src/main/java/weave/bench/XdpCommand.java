@@ -191,7 +191,10 @@ final class XdpCommand implements Runnable {
         Way way = one(Way.values(), mode, "--mode");
         boolean isOverlayNamed = tasks.contains(OVERLAY);
         boolean canOverlay = device == null && length <= XdpRace.Plan.OVERLAY_LENGTH_MAX;
-        check(OVERLAY, "other", canOverlay || !isOverlayNamed,
+        check(
+                OVERLAY,
+                "other",
+                canOverlay || !isOverlayNamed,
                 "no --device and a --length of at most 3900");
         List<XdpTask> wanted =
                 tasks.isEmpty()
@@ -230,9 +233,9 @@ final class XdpCommand implements Runnable {
                 }
             }
             String wanted =
-                    names.isEmpty() ?
-                            "an interface, but this network namespace has"
-                                    + " none" : String.join(" or ", names);
+                    names.isEmpty()
+                            ? "an interface, but this network namespace has" + " none"
+                            : String.join(" or ", names);
             check("--device", device, names.contains(device), wanted);
         } catch (SocketException e) {
             throw new BenchException("--device: " + e.getMessage());

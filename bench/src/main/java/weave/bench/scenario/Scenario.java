@@ -55,8 +55,9 @@ public enum Scenario {
             false,
             frameLength -> new SealWork(frameLength, Sealing.AEGIS)),
     OPEN_AEGIS(
-            "AEGIS-128L opening with"
-                    + " libsodium", false, frameLength -> new OpenWork(frameLength, Sealing.AEGIS)),
+            "AEGIS-128L opening with" + " libsodium",
+            false,
+            frameLength -> new OpenWork(frameLength, Sealing.AEGIS)),
     FORWARD(
             "MAC learning, lookup and the forwarding decision for a captured frame",
             true,

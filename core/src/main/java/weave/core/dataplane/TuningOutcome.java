@@ -166,9 +166,8 @@ final class TuningOutcome {
     }
 
     private static String cutsNothingLine(int errno) {
-        return
-                "UDP segmentation offload (UDP_SEGMENT) is unavailable, sending datagrams"
-                        + " individually: "
+        return "UDP segmentation offload (UDP_SEGMENT) is unavailable, sending datagrams"
+                + " individually: "
                 + Errno.describe(errno);
     }
 

@@ -39,9 +39,9 @@ import weave.tools.support.http.BareHttp;
         footer = {
             "",
             "Each frame is captured once, on any datapath, including fast datapath traffic that"
-                + " tcpdump does not see on the bridge. The interface name in the capture"
-                + " identifies the sender: a local container or a remote host. Ctrl-C stops the"
-                + " capture.",
+                    + " tcpdump does not see on the bridge. The interface name in the capture"
+                    + " identifies the sender: a local container or a remote host. Ctrl-C stops the"
+                    + " capture.",
             "",
             "Examples:",
             "  weave capture | tshark -r -",
@@ -69,7 +69,7 @@ final class CaptureCommand implements Callable<Integer> {
             paramLabel = "<container>",
             description =
                     "Capture only frames from or to this container, given as for weave attach or by"
-                        + " IP address.")
+                            + " IP address.")
     private String container;
 
     @Option(

@@ -23,7 +23,6 @@ import weave.tools.cli.client.ControlDeniedException;
 import weave.tools.cli.client.WeaveClient;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
-import weave.tools.docker.DockerClient;
 import weave.tools.host.DockerBridge;
 import weave.tools.host.RangeCheck;
 import weave.tools.ipam.IpamSettings;
@@ -286,7 +285,8 @@ final class LaunchCommand implements Callable<Integer> {
     private boolean isDockerThere() {
         try {
             HttpAddress docker =
-                    HttpAddress.parseEndpoint(given("--docker-api").orElse(NodeConfig.DOCKER_DEFAULT));
+                    HttpAddress.parseEndpoint(
+                            given("--docker-api").orElse(NodeConfig.DOCKER_DEFAULT));
             return docker instanceof HttpAddress.Unix(Path path) && Files.exists(path);
         } catch (IllegalArgumentException malformed) {
             // The daemon says so.

@@ -83,10 +83,8 @@ final class InternalListener implements AutoCloseable {
         }
         Iptables iptables =
                 Iptables.of(namespace)
-                        .orElseThrow(
-                                () ->
-                                        new FirewallException(
-                                                "iptables or nsenter is not installed"));
+                        .orElseThrow(() ->
+                                new FirewallException("iptables or nsenter is not installed"));
         // The routes come first: queries then succeed before the rules have been read back.
         namespace.call(() -> {
             try (Links links = new Links();

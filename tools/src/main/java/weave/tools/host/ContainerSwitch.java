@@ -15,7 +15,8 @@ public sealed interface ContainerSwitch permits WeaveBridge, WeaveDatapath {
      * What somebody took away since {@link #attach}, in a line; empty if all is as it should be. A
      * TAP that is gone is not for us to tell.
      *
-     * @throws weave.tools.support.HostException if the kernel refuses, or the name is something else's now
+     * @throws weave.tools.support.HostException if the kernel refuses, or the name is something
+     *     else's now
      */
     Optional<String> damage(String port);
 

@@ -41,7 +41,8 @@ public final class PolicyStatus {
                 .forEach(one ->
                         page.append(
                                 "  %s: not known yet, so blocked where a policy could select it%n"
-                                        .formatted(one.name().isEmpty() ? one.ident() : one.name())));
+                                        .formatted(
+                                                one.name().isEmpty() ? one.ident() : one.name())));
         return page.toString();
     }
 

@@ -357,7 +357,9 @@ final class AttachmentTracker {
         } catch (ClosedByInterruptException _) {
             // The daemon ends; the next one looks who is there.
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "cannot store the list of attached containers: " + e.getMessage());
+            LOG.log(
+                    Level.WARNING,
+                    "cannot store the list of attached containers: " + e.getMessage());
         }
     }
 }

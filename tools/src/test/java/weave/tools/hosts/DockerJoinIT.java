@@ -56,8 +56,7 @@ class DockerJoinIT {
             assertEquals(7, proxied(host, RUN + " busy sh -c", "exit 7").exit());
             Result absent = proxied(host, RUN + " busy nosuch");
             assertEquals(127, absent.exit());
-            assertEquals(
-                    "exec: \"nosuch\": executable file not found in $PATH\n", absent.stderr());
+            assertEquals("exec: \"nosuch\": executable file not found in $PATH\n", absent.stderr());
 
             proxied(host, "run -d --name=app -eWEAVE_CIDR=10.2.0.9/16 busy sleep 99").orFail();
             String format =

@@ -130,10 +130,7 @@ class DockerPluginIT {
         second.docker("rm", "-f", "far").orFail();
         second.docker("network", "rm", "gate").orFail();
         String[] free = {"run", "--rm", "--network=plain", "--ip=10.33.4.1", "busy", "sh"};
-        Await.until(
-                "the gateway is free",
-                Host.SOON,
-                () -> first.docker(free).exit() == 0);
+        Await.until("the gateway is free", Host.SOON, () -> first.docker(free).exit() == 0);
     }
 
     private static boolean reaches(Docker docker, String from, String to) {

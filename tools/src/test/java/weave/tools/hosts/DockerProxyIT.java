@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
-import weave.tools.docker.DockerClient;
 import weave.tools.docker.proxy.DockerProxy;
 import weave.tools.docker.proxy.Interceptor;
 import weave.tools.support.http.HttpAddress;

@@ -120,7 +120,10 @@ class KubernetesIT {
         Await.until(
                 () -> "status tells: " + one.get("/status"),
                 Host.SOON,
-                () -> one.get("/status").contains("Trouble: cannot connect to the API server at 127.0.0.1:"));
+                () ->
+                        one.get("/status")
+                                .contains(
+                                        "Trouble: cannot connect to the API server at 127.0.0.1:"));
     }
 
     @Test
@@ -174,7 +177,8 @@ class KubernetesIT {
                 () ->
                         !one.get("/status/ipam").contains(three.peerName())
                                 && !two.get("/status/ipam").contains(three.peerName()));
-        ManifestPermissions rights = ManifestPermissions.in(Host.DIST.resolve("share/kubernetes/weave.yaml"));
+        ManifestPermissions rights =
+                ManifestPermissions.in(Host.DIST.resolve("share/kubernetes/weave.yaml"));
         for (FakeApiServer server : servers) {
             server.requests().forEach(each -> assertTrue(rights.allow(each), each.toString()));
         }

@@ -25,8 +25,9 @@ class HostSourceTest {
 
     private static final class FakeRuntime implements ContainerRuntime {
         private Optional<RuntimeContainer> container =
-                Optional.of(new RuntimeContainer(
-                        ID, "web", 1, "h", "", null, LABELS, List.of(), List.of()));
+                Optional.of(
+                        new RuntimeContainer(
+                                ID, "web", 1, "h", "", null, LABELS, List.of(), List.of()));
         private boolean isDown;
         private int queries;
 

@@ -86,12 +86,16 @@ class ReleasedNamesTest {
         List<String> keys = new ArrayList<>();
         for (RecordComponent field : Report.class.getRecordComponents()) {
             if (!field.getName().equals("sections")) {
-                addKey(UpperCamelCaseStrategy.INSTANCE.translate(field.getName()), field.getGenericType(), keys);
+                addKey(
+                        UpperCamelCaseStrategy.INSTANCE.translate(field.getName()),
+                        field.getGenericType(),
+                        keys);
             }
         }
         ModuleClasses tools = ModuleClasses.of("tools");
         for (Path file : tools.files()) {
-            Class<?> type = Class.forName(tools.className(file), false, getClass().getClassLoader());
+            Class<?> type =
+                    Class.forName(tools.className(file), false, getClass().getClassLoader());
             if (type.isRecord() && ReportSection.class.isAssignableFrom(type)) {
                 addKey(emptySection(type).key(), type, keys);
             }

@@ -82,8 +82,9 @@ class DirectoryServiceTest {
         near.attached(ID, "", new Interface(Source.ATTACH, 7, MAC, ADDRESSES));
         assertEquals("", known().getFirst().name());
 
-        near.updated(new RuntimeContainer(
-                ID, "db", 7, "h", "", null, LABELS, List.of(), List.of()), List.of());
+        near.updated(
+                new RuntimeContainer(ID, "db", 7, "h", "", null, LABELS, List.of(), List.of()),
+                List.of());
         List<Interface> interfaces = List.of(new Interface(Source.GOSSIP, 0, MAC, ADDRESSES));
         assertEquals(
                 List.of(

@@ -100,6 +100,14 @@ class HostsFileTest {
 
     private static RuntimeContainer container(String hostname, String domainname) {
         return new RuntimeContainer(
-                "f00", "a1", 1, hostname, domainname, Path.of("/hosts"), Map.of(), List.of(), List.of());
+                "f00",
+                "a1",
+                1,
+                hostname,
+                domainname,
+                Path.of("/hosts"),
+                Map.of(),
+                List.of(),
+                List.of());
     }
 }

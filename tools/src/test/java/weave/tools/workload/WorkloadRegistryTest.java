@@ -70,8 +70,7 @@ class WorkloadRegistryTest {
     }
 
     private static RuntimeContainer described(String name) {
-        return new RuntimeContainer(
-                ID, name, 7, "h", "", null, LABELS, List.of(), List.of())
+        return new RuntimeContainer(ID, name, 7, "h", "", null, LABELS, List.of(), List.of())
                 .withAddresses(List.of(Cidr.literal("172.17.0.2")));
     }
 

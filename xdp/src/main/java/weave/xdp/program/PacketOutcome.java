@@ -14,8 +14,7 @@ public enum PacketOutcome {
     TO_OTHER_PORT("passed: to a non-overlay port"),
     TO_OTHER_ADDRESS("passed: to an address that is not local in that VLAN"),
     CUT_OFF("passed: headers truncated or not in the first buffer"),
-    INCOMPLETE(
-            "passed: checksum not yet computed, or aggregated beyond the link MTU"),
+    INCOMPLETE("passed: checksum not yet computed, or aggregated beyond the link MTU"),
     MALFORMED("passed: invalid IP version or length fields"),
     TRUNCATED(
             "passed: overlay traffic truncated at 1,024 bytes or more, for example by a small"

@@ -59,8 +59,12 @@ final class SocketSetup {
      */
     MemorySegment offsets() {
         MemorySegment offsets = Arena.ofAuto().allocate(XdpMmapOffsets.LAYOUT);
-        option(state, file.number(),
-                "get the ring offsets", XdpConstants.XDP_MMAP_OFFSETS, offsets);
+        option(
+                state,
+                file.number(),
+                "get the ring offsets",
+                XdpConstants.XDP_MMAP_OFFSETS,
+                offsets);
         return offsets;
     }
 
@@ -128,8 +132,9 @@ final class SocketSetup {
                                             + (config.multiBuffer()
                                                     ? " for multi-buffer packets"
                                                     : "")
-                                    : "the driver of " + config.device() +
-                                            " does not support the requested mode";
+                                    : "the driver of "
+                                            + config.device()
+                                            + " does not support the requested mode";
                     case Errno.EINVAL ->
                             "the queue does not exist, or the kernel is too old for the requested"
                                     + " options";

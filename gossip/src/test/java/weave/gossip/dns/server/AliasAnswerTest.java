@@ -38,7 +38,8 @@ class AliasAnswerTest {
         Answerer answerer =
                 new Answerer(DnsName.wire("weave.local.").orElseThrow(), names.index(), 1);
         byte[] query = Message.query(7, "www.weave.local.", DnsRecordType.A);
-        assertEquals(Verdict.FORWARD_TARGET, answerer.answer(query, query.length, true, UNRESTRICTED));
+        assertEquals(
+                Verdict.FORWARD_TARGET, answerer.answer(query, query.length, true, UNRESTRICTED));
         known = Arrays.copyOf(answerer.message(), answerer.messageLength());
     }
 

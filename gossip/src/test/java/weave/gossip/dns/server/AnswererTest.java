@@ -83,7 +83,9 @@ class AnswererTest {
         Names.add(names, "www.weave.local", RecordType.CNAME, "www.example.com.");
         for (DnsRecordType type : List.of(DnsRecordType.A, DnsRecordType.AAAA)) {
             byte[] query = Message.query(7, "www.weave.local.", type);
-            assertEquals(Verdict.FORWARD_TARGET, answerer.answer(query, query.length, true, UNRESTRICTED));
+            assertEquals(
+                    Verdict.FORWARD_TARGET,
+                    answerer.answer(query, query.length, true, UNRESTRICTED));
             assertArrayEquals(DnsName.wire("www.example.com.").orElseThrow(), answerer.target());
             assertEquals(type.intValue(), answerer.questionType());
             assertEquals(query.length, answerer.questionEnd());
@@ -158,7 +160,8 @@ class AnswererTest {
         assertEquals(Verdict.ANSWERED, answerer.answer(update, update.length, true, UNRESTRICTED));
         assertEquals(AnswerWriter.NOT_IMPLEMENTED, message().code());
         assertEquals(List.of(), message().questions());
-        assertEquals(Verdict.ANSWERED, answerer.answer(query, query.length - 1, true, UNRESTRICTED));
+        assertEquals(
+                Verdict.ANSWERED, answerer.answer(query, query.length - 1, true, UNRESTRICTED));
         assertEquals(AnswerWriter.FORMAT_ERROR, message().code());
         byte[] answer = query.clone();
         answer[2] |= (byte) 0x80;

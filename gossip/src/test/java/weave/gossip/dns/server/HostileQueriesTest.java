@@ -129,7 +129,8 @@ class HostileQueriesTest {
                         random.nextLong());
         for (int i = 0; i < REQUESTS; i++) {
             byte[] query = malformed();
-            Answerer.Verdict verdict = answerer.answer(query, query.length, random.nextBoolean(), UNRESTRICTED);
+            Answerer.Verdict verdict =
+                    answerer.answer(query, query.length, random.nextBoolean(), UNRESTRICTED);
             if (verdict == Answerer.Verdict.ANSWERED) {
                 int length = answerer.messageLength();
                 assertTrue(length >= 12 && length <= AnswerWriter.LENGTH_MAX);

@@ -52,7 +52,8 @@ public final class CaptureSession implements AutoCloseable {
      * @param length the snapshot length in bytes
      * @throws weave.linux.LinuxException if the socket or its filter cannot be set up
      */
-    public CaptureSession(String bridge, int port, int length, MacOwnerCache owners, FrameFilter filter) {
+    public CaptureSession(
+            String bridge, int port, int length, MacOwnerCache owners, FrameFilter filter) {
         this.bridge = bridge;
         this.port = port;
         this.owners = owners;
@@ -159,8 +160,7 @@ public final class CaptureSession implements AutoCloseable {
                 kernelFilter.set(link, role);
             }
         });
-        roles
-                .keySet()
+        roles.keySet()
                 .removeIf(link -> {
                     boolean isGone = !now.containsKey(link);
                     if (isGone) {

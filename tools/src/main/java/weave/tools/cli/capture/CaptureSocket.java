@@ -163,7 +163,8 @@ final class CaptureSocket implements AutoCloseable {
         long address = slot * SockaddrLl.SIZE;
         boolean isSent =
                 SockaddrLl.sll_pkttype(addresses, address) == PacketConstants.PACKET_OUTGOING;
-        return new CapturedFrame(nanos, SockaddrLl.sll_ifindex(addresses, address), isSent, bytes, length);
+        return new CapturedFrame(
+                nanos, SockaddrLl.sll_ifindex(addresses, address), isSent, bytes, length);
     }
 
     /** Reinserts the VLAN tag, which the kernel passes as metadata. */

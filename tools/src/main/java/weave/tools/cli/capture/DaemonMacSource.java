@@ -36,7 +36,8 @@ public final class DaemonMacSource implements MacOwnerCache.Source {
         BareHttp.Reply attached = daemon.attached(List.of());
         if (attached.isSuccess()) {
             AttachedContainer.parse(attached.body())
-                    .forEach(one -> owners.put(one.mac(), new MacOwnerCache.Owner(self, one.sender())));
+                    .forEach(one ->
+                            owners.put(one.mac(), new MacOwnerCache.Owner(self, one.sender())));
         }
         return owners;
     }

@@ -7,8 +7,8 @@ import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_lookup_elem;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R1;
+import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R6;
 import static weave.linux.bpf.Register.R7;
@@ -77,8 +77,7 @@ final class InterfaceFilter implements AutoCloseable {
     /** Sets the role of an interface. */
     void set(int link, InterfaceRole role) {
         index.set(JAVA_INT, 0, link);
-        directions.set(
-                JAVA_INT, 0, (role.isReceived ? RECEIVED : 0) | (role.isSent ? SENT : 0));
+        directions.set(JAVA_INT, 0, (role.isReceived ? RECEIVED : 0) | (role.isSent ? SENT : 0));
         links.update(index, directions);
     }
 

@@ -69,8 +69,7 @@ public final class AutoAttachService implements Service {
         }
         DockerMonitor monitor =
                 dockerMonitor.orElseThrow(() ->
-                        new HostException(
-                                "--proxy and --attach need Docker: set --docker-api"));
+                        new HostException("--proxy and --attach need Docker: set --docker-api"));
         DockerClient docker = monitor.client();
         AutoAttacher automatic =
                 new AutoAttacher(

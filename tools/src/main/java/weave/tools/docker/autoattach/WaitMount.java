@@ -24,8 +24,7 @@ final class WaitMount {
     private static final String FALLBACK = WaitProgram.FALLBACK_MOUNT_POINT;
 
     /** Docker does not list an image's files, but a command or variable may reveal those in /w. */
-    private static final Pattern MENTION =
-            Pattern.compile("(?<![\\w./-])" + USUAL + "(?![\\w.-])");
+    private static final Pattern MENTION = Pattern.compile("(?<![\\w./-])" + USUAL + "(?![\\w.-])");
 
     private final DockerClient docker;
     private final String directory;

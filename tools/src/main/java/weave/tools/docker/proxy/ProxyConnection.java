@@ -163,7 +163,8 @@ final class ProxyConnection {
      *
      * @return false if the request was rejected; the connection remains usable
      */
-    private boolean sendChanged(MessageHead head, BodyFraming body, Exchange exchange) throws IOException {
+    private boolean sendChanged(MessageHead head, BodyFraming body, Exchange exchange)
+            throws IOException {
         if (head.expectsContinue()) {
             client.write(CONTINUE, 0, CONTINUE.length);
         }
@@ -261,7 +262,8 @@ final class ProxyConnection {
     }
 
     /** Returns false if a raw stream follows the head. */
-    private boolean forwardResponse(MessageReader from, MessageHead head, BodyFraming body, Exchange exchange)
+    private boolean forwardResponse(
+            MessageReader from, MessageHead head, BodyFraming body, Exchange exchange)
             throws IOException {
         ApiCall.Kind kind = exchange.call().kind();
         if (kind == ApiCall.Kind.START && head.status() <= OK_MAX) {
@@ -279,7 +281,8 @@ final class ProxyConnection {
         return !body.lastsUntilClose();
     }
 
-    private void forwardStarted(MessageReader from, MessageHead head, BodyFraming body, String container)
+    private void forwardStarted(
+            MessageReader from, MessageHead head, BodyFraming body, String container)
             throws IOException {
         byte[] rest = from.readBody(body, JsonBodies.LENGTH_MAX).raw();
         try {
@@ -291,7 +294,8 @@ final class ProxyConnection {
         send(client, head.bytes(), rest);
     }
 
-    private void forwardInspected(MessageReader from, MessageHead head, BodyFraming body) throws IOException {
+    private void forwardInspected(MessageReader from, MessageHead head, BodyFraming body)
+            throws IOException {
         BufferedBody received = from.readBody(body, JsonBodies.LENGTH_MAX);
         byte[] text = received.content();
         byte[] changed;

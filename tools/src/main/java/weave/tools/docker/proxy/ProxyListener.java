@@ -107,7 +107,8 @@ final class ProxyListener implements AutoCloseable {
     }
 
     /** Binds in a private directory, and moves the socket into place once its mode is set. */
-    private static ProxyListener openFile(HttpAddress.Unix address, HttpAddress docker) throws IOException {
+    private static ProxyListener openFile(HttpAddress.Unix address, HttpAddress docker)
+            throws IOException {
         Path path = address.path();
         SocketFile.makeRoom(path, Access.OWNER.withFolder("rwxr-xr-x"));
         if (path.getParent().toRealPath().equals(OWN_FOLDER)) {
@@ -202,7 +203,10 @@ final class ProxyListener implements AutoCloseable {
         follow(docker);
         return new Admission(
                 Optional.empty(),
-                () -> Permissions.of(docker).flatMap(now -> granted.map(now::include)).orElse(true));
+                () ->
+                        Permissions.of(docker)
+                                .flatMap(now -> granted.map(now::include))
+                                .orElse(true));
     }
 
     private static Object key(Path path) throws IOException {

@@ -17,7 +17,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             paramLabel = "true|false",
             description =
                     "Enable the Docker API proxy, which attaches containers before their entrypoint"
-                        + " runs; see weave env.")
+                            + " runs; see weave env.")
     boolean isOn;
 
     @Option(
@@ -25,7 +25,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             paramLabel = "<address>",
             description =
                     "Listen address of the Docker API proxy: unix://<path> or tcp://<host>:<port>;"
-                        + " may be repeated. [unix:///var/run/weave/weave.sock]")
+                            + " may be repeated. [unix:///var/run/weave/weave.sock]")
     List<String> addresses = new ArrayList<>();
 
     @Option(
@@ -35,7 +35,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             paramLabel = "true|false",
             description =
                     "Proxy: do not allocate IP addresses by default; attach only containers that"
-                        + " have WEAVE_CIDR.")
+                            + " have WEAVE_CIDR.")
     boolean noDefaultAddress;
 
     @Option(
@@ -81,7 +81,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             paramLabel = "<pattern>",
             description =
                     "Proxy: Go regular expression matched against the container name to derive its"
-                        + " hostname; may have (?P<name>...) groups. [(.*)]")
+                            + " hostname; may have (?P<name>...) groups. [(.*)]")
     String hostnameMatch;
 
     @Option(
@@ -89,7 +89,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             paramLabel = "<text>",
             description =
                     "Proxy: replacement for --hostname-match that yields the hostname; $1, $name or"
-                        + " $${name} inserts a group. [$1]")
+                            + " $${name} inserts a group. [$1]")
     String hostnameReplacement;
 
     @Option(
@@ -107,7 +107,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             paramLabel = "true|false",
             description =
                     "Proxy: require TLS and a client certificate signed by --tlscacert (mutual"
-                        + " TLS).")
+                            + " TLS).")
     boolean tlsVerify;
 
     @Option(
@@ -135,7 +135,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             paramLabel = "true|false",
             description =
                     "Proxy: serve TCP clients without TLS, whatever dockerd requires. Any client"
-                        + " then has root on this host.")
+                            + " then has root on this host.")
     boolean noDetectTls;
 
     @Override

@@ -18,8 +18,8 @@ import weave.tools.support.FileTrouble;
 
 /**
  * Forwards ports of the host to containers, for Podman's {@code --publish}: netavark leaves that to
- * the plugin. The rules exist only while a port is published. They are saved under {@code /run},
- * so that the next daemon maintains them. Thread-safe.
+ * the plugin. The rules exist only while a port is published. They are saved under {@code /run}, so
+ * that the next daemon maintains them. Thread-safe.
  *
  * <pre>
  *   nat     PREROUTING, OUTPUT   packets to a local address: to WEAVE-PORTS

@@ -17,7 +17,8 @@ final class AddressShares {
 
     private void count(IpamStatus status) {
         for (IpamStatus.Entry entry : status.entries()) {
-            shares.merge(entry.peer(), (double) entry.size() / status.universe().size(), Double::sum);
+            shares.merge(
+                    entry.peer(), (double) entry.size() / status.universe().size(), Double::sum);
         }
     }
 

@@ -7,4 +7,5 @@ package weave.tools.observe.page;
  * @param domain the DNS domain; empty if DNS is off
  * @param sinceMillis the start time, in milliseconds since the epoch
  */
-public record DaemonInfo(String version, String range, String domain, String bridge, long sinceMillis) {}
+public record DaemonInfo(
+        String version, String range, String domain, String bridge, long sinceMillis) {}

@@ -27,7 +27,8 @@ final class EventLog {
 
     /** Drops expired events. */
     void prune(long nowMillis) {
-        while (!items.isEmpty() && nowMillis - items.peek().news().at() > HostTable.RETENTION_MILLIS) {
+        while (!items.isEmpty()
+                && nowMillis - items.peek().news().at() > HostTable.RETENTION_MILLIS) {
             items.remove();
         }
     }

@@ -88,7 +88,9 @@ final class FindingBuilder {
 
     /** The remote host that a finding concerns; {@code null} if it is not in the host table. */
     private HostEntry peer(FindingReport finding) {
-        return finding.peer().isEmpty() ? null : history.hosts().find(PeerName.parse(finding.peer()));
+        return finding.peer().isEmpty()
+                ? null
+                : history.hosts().find(PeerName.parse(finding.peer()));
     }
 
     /** Records a finding, and publishes it once it has persisted for {@link #DEBOUNCE_MILLIS}. */

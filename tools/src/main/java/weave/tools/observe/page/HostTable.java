@@ -34,7 +34,8 @@ final class HostTable {
      * @param weaved whether it advertised weaved's features while it was a neighbour
      * @param gone when it was lost, in milliseconds since the epoch; 0 while it is present
      */
-    record HostEntry(PeerName name, int id, String nickName, boolean weaved, long since, long gone) {
+    record HostEntry(
+            PeerName name, int id, String nickName, boolean weaved, long since, long gone) {
         boolean isPresent() {
             return gone == 0;
         }
@@ -55,10 +56,12 @@ final class HostTable {
     }
 
     /** The hosts that joined, returned or were lost between two snapshots. */
-    record MembershipChange(List<HostEntry> joined, List<HostEntry> returned, List<HostEntry> lost) {}
+    record MembershipChange(
+            List<HostEntry> joined, List<HostEntry> returned, List<HostEntry> lost) {}
 
     MembershipChange update(DaemonSnapshot snapshot) {
-        MembershipChange change = new MembershipChange(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        MembershipChange change =
+                new MembershipChange(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         Set<PeerName> weaved = new HashSet<>(Set.of(snapshot.own().name()));
         for (MeshStatus.Connection connection : snapshot.own().connections()) {
             if (connection.isWeaved()) {
@@ -73,10 +76,15 @@ final class HostTable {
         for (HostEntry entry : List.copyOf(all.values())) {
             if (entry.isPresent() && !present.contains(entry.name())) {
                 HostEntry lost =
-                        entry.with(entry.nickName(), entry.weaved(), entry.since(), snapshot.atMillis());
+                        entry.with(
+                                entry.nickName(),
+                                entry.weaved(),
+                                entry.since(),
+                                snapshot.atMillis());
                 put(lost);
                 change.lost().add(lost);
-            } else if (!entry.isPresent() && snapshot.atMillis() - entry.gone() > RETENTION_MILLIS) {
+            } else if (!entry.isPresent()
+                    && snapshot.atMillis() - entry.gone() > RETENTION_MILLIS) {
                 all.remove(entry.name());
                 byId.remove(entry.id());
             }
@@ -84,10 +92,12 @@ final class HostTable {
         return change;
     }
 
-    private void markPresent(DaemonSnapshot.Host host, boolean isWeaved, long now, MembershipChange change) {
+    private void markPresent(
+            DaemonSnapshot.Host host, boolean isWeaved, long now, MembershipChange change) {
         HostEntry before = all.get(host.name());
         if (before == null) {
-            HostEntry joined = new HostEntry(host.name(), ++lastId, host.nickName(), isWeaved, now, 0);
+            HostEntry joined =
+                    new HostEntry(host.name(), ++lastId, host.nickName(), isWeaved, now, 0);
             put(joined);
             change.joined().add(joined);
         } else if (!before.isPresent()) {

@@ -18,7 +18,10 @@ final class LinkStateBuilder {
     /**
      * @param summaries by host
      */
-    LinkStateBuilder(DaemonSnapshot snapshot, MeshHistory history, Map<PeerName, LinkReportCache.Summary> summaries) {
+    LinkStateBuilder(
+            DaemonSnapshot snapshot,
+            MeshHistory history,
+            Map<PeerName, LinkReportCache.Summary> summaries) {
         this.own = snapshot.own();
         this.summaries = summaries;
         this.hosts = history.hosts();

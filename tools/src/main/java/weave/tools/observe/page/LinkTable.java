@@ -25,7 +25,11 @@ final class LinkTable {
 
     private final BitSet[] mutual;
 
-    private LinkTable(List<DaemonSnapshot.Host> hosts, BitSet present, BitSet[] reported, BitSet[] established) {
+    private LinkTable(
+            List<DaemonSnapshot.Host> hosts,
+            BitSet present,
+            BitSet[] reported,
+            BitSet[] established) {
         this.hosts = hosts;
         this.present = present;
         this.reported = reported;

@@ -149,7 +149,8 @@ public final class LivePage implements AutoCloseable {
     }
 
     private boolean hasClients() {
-        return stream.hasClients() || System.nanoTime() - acceptedNanos < 2 * ACTIVE_INTERVAL.toNanos();
+        return stream.hasClients()
+                || System.nanoTime() - acceptedNanos < 2 * ACTIVE_INTERVAL.toNanos();
     }
 
     private void watch() {
@@ -172,16 +173,22 @@ public final class LivePage implements AutoCloseable {
 
     private long intervalNanos() {
         return hasClients()
-                ? Math.clamp(INTERVAL_FACTOR * pollDurationNanos, ACTIVE_INTERVAL.toNanos(), ACTIVE_INTERVAL_MAX.toNanos())
+                ? Math.clamp(
+                        INTERVAL_FACTOR * pollDurationNanos,
+                        ACTIVE_INTERVAL.toNanos(),
+                        ACTIVE_INTERVAL_MAX.toNanos())
                 : Math.clamp(
-                        INTERVAL_FACTOR * pollDurationNanos, IDLE_INTERVAL.toNanos(), IDLE_INTERVAL_MAX.toNanos());
+                        INTERVAL_FACTOR * pollDurationNanos,
+                        IDLE_INTERVAL.toNanos(),
+                        IDLE_INTERVAL_MAX.toNanos());
     }
 
     private void poll() throws InterruptedException {
         polledNanos = System.nanoTime();
         boolean hasClients = hasClients();
         try {
-            DaemonSnapshot snapshot = snapshot(hasClients ? Optional.of(stream.selected()) : Optional.empty());
+            DaemonSnapshot snapshot =
+                    snapshot(hasClients ? Optional.of(stream.selected()) : Optional.empty());
             if (hasClients) {
                 stream.update(snapshot.atMillis(), state.build(snapshot));
             } else {

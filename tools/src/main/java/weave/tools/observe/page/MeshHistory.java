@@ -64,7 +64,8 @@ final class MeshHistory {
         events.prune(now);
     }
 
-    private void log(long now, String level, List<HostEntry> subjects, String singular, String plural) {
+    private void log(
+            long now, String level, List<HostEntry> subjects, String singular, String plural) {
         if (!subjects.isEmpty()) {
             List<Integer> ids = subjects.stream().map(HostEntry::id).toList();
             events.add(now, level, names(ids) + (subjects.size() == 1 ? singular : plural), ids);

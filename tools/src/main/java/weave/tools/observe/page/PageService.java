@@ -102,7 +102,9 @@ public final class PageService implements Service {
                                 sources.isReady().getAsBoolean(),
                                 hosts(mesh),
                                 mesh.ownStatus(),
-                                sources.links().map(links -> links.reports(selected)).orElse(Map.of()),
+                                sources.links()
+                                        .map(links -> links.reports(selected))
+                                        .orElse(Map.of()),
                                 sources.findings().get(),
                                 sources.addresses().map(Supplier::get),
                                 selected.isPresent() ? Optional.of(inventory()) : Optional.empty()),
@@ -113,7 +115,8 @@ public final class PageService implements Service {
     private static List<DaemonSnapshot.Host> hosts(MeshRouter mesh) {
         return mesh.peers().all().stream()
                 .filter(peer -> peer.uid() != 0)
-                .map(peer -> new DaemonSnapshot.Host(peer.name(), peer.nickName(), peer.connections()))
+                .map(peer ->
+                        new DaemonSnapshot.Host(peer.name(), peer.nickName(), peer.connections()))
                 .toList();
     }
 

@@ -53,8 +53,8 @@ record ContainerLocator(
     }
 
     List<Match> byMac(long mac) {
-        return matching(one ->
-                mac != 0 && one.interfaces().stream().anyMatch(link -> link.mac() == mac));
+        return matching(
+                one -> mac != 0 && one.interfaces().stream().anyMatch(link -> link.mac() == mac));
     }
 
     List<Match> byAddress(InetAddress address) {

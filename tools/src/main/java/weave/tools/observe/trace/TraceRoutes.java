@@ -35,8 +35,7 @@ final class TraceRoutes {
                                 answer(status, ways, peers.getFirst(), peers.getLast())));
     }
 
-    private static Response answer(
-            MeshStatus status, Routes ways, PeerName start, PeerName end) {
+    private static Response answer(MeshStatus status, Routes ways, PeerName start, PeerName end) {
         Trace trace = new Trace(status);
         List<PeerName> path = ways.path(start, end);
         if (!path.isEmpty()) {

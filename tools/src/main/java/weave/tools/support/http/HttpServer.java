@@ -125,9 +125,7 @@ public final class HttpServer implements AutoCloseable {
 
     /** Browsers do not reach unix sockets. */
     private static Consumer<HttpHeaders> admission(HttpAddress address) {
-        return address instanceof HttpAddress.Unix
-                ? _ -> {}
-                : new HostCheck(hostName())::require;
+        return address instanceof HttpAddress.Unix ? _ -> {} : new HostCheck(hostName())::require;
     }
 
     /** As the kernel has it: asking a name server could take long. */

@@ -174,7 +174,9 @@ public final class MessageHead {
         if (status == SWITCHING_PROTOCOLS || (method.equals("CONNECT") && status == Response.OK)) {
             return BodyFraming.untilClose();
         }
-        if (method.equals("HEAD") || status == Response.NO_CONTENT || status == Response.NOT_MODIFIED) {
+        if (method.equals("HEAD")
+                || status == Response.NO_CONTENT
+                || status == Response.NOT_MODIFIED) {
             return BodyFraming.ofLength(0);
         }
         List<String> codings = values(TRANSFER_ENCODING);

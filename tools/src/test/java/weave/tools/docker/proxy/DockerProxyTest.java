@@ -198,8 +198,7 @@ class DockerProxyTest {
         }
     }
 
-    private static DockerProxy listen(FakeDocker docker, Admission.Source tcp)
-            throws IOException {
+    private static DockerProxy listen(FakeDocker docker, Admission.Source tcp) throws IOException {
         return DockerProxy.listen(
                 List.of(LOOPBACK), docker.address(), tcp, new RecordingInterceptor(false));
     }

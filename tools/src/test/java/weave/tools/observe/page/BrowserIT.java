@@ -215,8 +215,7 @@ class BrowserIT {
         browser.open(server.address());
         browser.awaitText(
                 "#lost",
-                "The daemon refused the event stream: 32 listen already: try again"
-                        + " later.");
+                "The daemon refused the event stream: 32 listen already: try again" + " later.");
         server.show(thirty);
         browser.awaitText("h1", "All is well");
         assertTrue(browser.complaints().toString().contains("503"));

@@ -136,7 +136,8 @@ final class FakeMesh {
                 there.stream()
                         .map(host -> peers.find(name(host)).orElseThrow())
                         .map(host ->
-                                new DaemonSnapshot.Host(host.name(), host.nickName(), host.connections()))
+                                new DaemonSnapshot.Host(
+                                        host.name(), host.nickName(), host.connections()))
                         .toList();
         MeshStatus own = own();
         Map<PeerName, LinkExchange.Heard> links = new HashMap<>(heard);
