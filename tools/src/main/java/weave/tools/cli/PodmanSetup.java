@@ -173,7 +173,7 @@ record PodmanSetup(Path plugins, Optional<Path> networks, Consumer<String> say) 
                             + ": omit --podman-network-dir");
         }
         try {
-            run.apply(CREATE);
+            var _ = run.apply(CREATE);
         } catch (FirewallException failed) {
             return Optional.of("cannot create Podman's network: " + failed.getMessage());
         }

@@ -55,7 +55,10 @@ record NetavarkHandler(
     void handle(Request request, Predicate<String> respond) {
         String command = request.path().substring(PREFIX.length());
         switch (command) {
-            case "create" -> respond.test(NetavarkNetwork.define(request.json(), bridge) + "\n");
+            case "create" -> {
+                // Nothing was created here, so there is nothing to undo if the plugin has gone.
+                var _ = respond.test(NetavarkNetwork.define(request.json(), bridge) + "\n");
+            }
             case "setup" -> setUp(request, respond);
             case "teardown" -> attachments.delete(NetavarkRequest.attachment(request.json()));
             default ->

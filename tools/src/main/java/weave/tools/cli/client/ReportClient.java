@@ -32,11 +32,6 @@ public final class ReportClient {
         return value("{{json .Host.Bridge}}").map(Json::text).filter(name -> !name.isEmpty());
     }
 
-    /** The peers that the daemon was told to connect to, as they were given. */
-    public List<String> targets() throws IOException {
-        return value("{{json .Router.Targets}}").map(all -> all.list(Json::text)).orElse(List.of());
-    }
-
     /** The daemon's own connections, and targets that have none. */
     public List<Report.Connection> connections() throws IOException {
         return value("{{json .Router.Connections}}")

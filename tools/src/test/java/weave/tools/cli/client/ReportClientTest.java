@@ -44,7 +44,6 @@ class ReportClientTest {
             ReportClient client = new ReportClient(daemon.client());
             assertEquals(Optional.of(report.version()), client.version());
             assertEquals(Optional.of("br7"), client.bridge());
-            assertEquals(report.router().targets(), client.targets());
             assertEquals(report.router().connections(), client.connections());
             assertEquals(Map.of(Samples.SELF, "host1", Samples.OTHER, "host2"), client.nickNames());
             assertEquals(Optional.of(ADDRESSES), client.ipam());
@@ -57,7 +56,6 @@ class ReportClientTest {
         try (ServedReport daemon = new ServedReport(socket, Samples.alone())) {
             ReportClient client = new ReportClient(daemon.client());
             assertEquals(Optional.empty(), client.bridge());
-            assertEquals(List.of(), client.targets());
             assertEquals(List.of(), client.connections());
             assertEquals(Optional.empty(), client.ipam());
         }
