@@ -13,12 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PodmanSetupTest {
-    private static final String INFO =
-            """
-            {"host": {"networkBackend": "%s", "networkBackendInfo": {"version": "%s"}},
-             "plugins": {"network": ["bridge", "%s"]}, "version": {"Version": "%s"}}
-            """;
-
     @TempDir private Path folder;
 
     @ParameterizedTest
@@ -38,7 +32,12 @@ class PodmanSetupTest {
             String plugin,
             String driver,
             String expected) {
-        String info = INFO.formatted(backend, netavark, plugin, podman);
+        String info =
+                """
+                {"host": {"networkBackend": "%s", "networkBackendInfo": {"version": "%s"}},
+                 "plugins": {"network": ["bridge", "%s"]}, "version": {"Version": "%s"}}
+                """
+                        .formatted(backend, netavark, plugin, podman);
         String problem =
                 new PodmanSetup(folder, Optional.empty(), _ -> {})
                         .configure(command -> command.contains("info") ? info : driver + "\n")

@@ -117,7 +117,7 @@ class DockerPluginIT {
         second.docker((create + "twin").split(" ")).orFail();
         second.docker("network", "rm", "twin").orFail();
         first.docker("network", "rm", "gate").orFail();
-        first.docker((create.replaceFirst(" --gateway.*", " plain")).split(" ")).orFail();
+        first.docker(create.replaceFirst(" --gateway.*", " plain").split(" ")).orFail();
         for (String reserved : List.of("--ip=10.33.4.1", "--ip=10.33.4.2")) {
             String error = refusal(first, "run", "--rm", "--network=plain", reserved, "busy", "sh");
             assertTrue(error.contains("is reserved by a Docker network on"), error);

@@ -25,7 +25,7 @@ public final class ControlOptions {
                             + " --http-read-only: /run/weave/control.sock]")
     String socket;
 
-    /** Not a flag: {@link weave.tools.weaved.Flags} derives it from the whole command line. */
+    /** Not a flag: {@code Flags} derives it from the whole command line. */
     public boolean isInstalledService;
 
     public ControlSettings settings(boolean hasEmptyPassword) {
