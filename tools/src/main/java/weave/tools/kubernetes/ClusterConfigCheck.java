@@ -84,7 +84,7 @@ public final class ClusterConfigCheck {
                                 services.toString(),
                                 "the pod range "
                                         + range
-                                        + " overlaps the service range "
+                                        + " overlaps the addresses of services, "
                                         + services,
                                 "set IPALLOC_RANGE to another range before creating pods"));
             }

@@ -155,9 +155,7 @@ final class ObjectWatch<T> implements AutoCloseable {
     private void recovered() {
         if (trouble != null) {
             trouble = null;
-            LOG.log(
-                    Level.INFO,
-                    "connected to the API server: " + store.size() + " " + kind.plural());
+            LOG.log(Level.INFO, "the API server answers: " + store.size() + " " + kind.plural());
         }
     }
 

@@ -49,7 +49,7 @@ class InstalledConfigurationIT {
     @Test
     void shouldUseTheConfigurationWhenTheServiceIsStopped() throws Exception {
         String advice = accounts.weave(ROOT, "status").stderr();
-        assertTrue(advice.contains("answers at /run/weave/api.sock"), advice);
+        assertTrue(advice.contains("cannot reach weaved at /run/weave/api.sock"), advice);
         assertTrue(advice.contains("start it with: systemctl start weaved,"), advice);
         Result unreadable = accounts.weave(OTHER, "launch", "--log=/dev/null");
         assertEquals(1, unreadable.exit());

@@ -40,7 +40,8 @@ final class SwitchCapture {
         command.addAll(List.of("-w", file.toString()));
         command.addAll(choice);
         Process capture = host.namespace().start(log, command.toArray(String[]::new));
-        Await.until(() -> "it captures: " + read(log), Host.SOON, () -> read(log).contains("^C"));
+        Await.until(
+                () -> "it captures: " + read(log), Host.SOON, () -> read(log).contains("Ctrl-C"));
         talk.run();
         Await.until(
                 () -> "all are in " + pings(file), Host.SOON, () -> pings(file).size() >= pings);
