@@ -113,8 +113,11 @@ public final class Roster {
      */
     public boolean isHere(String place) {
         try {
+            List<Attached> present = new AttachedContainers(bridge).list();
+            // The registry learns of a port that was added by hand only at its next scan.
             return isAmong(ContainerInterface.of(bridge), place)
-                    || isFound(place, new AttachedContainers(bridge).list());
+                    || present.stream().anyMatch(one -> isAmong(one.addresses(), place))
+                    || isFound(place, present);
         } catch (LinuxException refused) {
             LOG.log(Level.DEBUG, refused.getMessage());
             return false;
