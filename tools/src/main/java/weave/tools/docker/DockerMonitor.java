@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import weave.tools.daemon.Service;
 import weave.tools.docker.DockerClient.Summary;
+import weave.tools.support.KeyedSequencer;
 import weave.tools.workload.AddressesInUse;
 import weave.tools.workload.ContainerRuntime;
 import weave.tools.workload.RuntimeContainer;
@@ -57,9 +58,7 @@ public final class DockerMonitor implements ContainerRuntime, Service {
     /** The running containers as they were last reported. */
     private final Map<String, RuntimeContainer> running = new ConcurrentHashMap<>();
 
-    /** The last task in each container's queue. */
-    private final Map<String, CompletableFuture<Void>> queues = new ConcurrentHashMap<>();
-
+    private final KeyedSequencer queues = new KeyedSequencer();
     private final ExecutorService workers =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("weaved-docker").factory());
     private final Thread events =
@@ -323,22 +322,15 @@ public final class DockerMonitor implements ContainerRuntime, Service {
     }
 
     private CompletableFuture<Void> enqueue(String id, Runnable task) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        CompletableFuture<Void> earlier = queues.put(id, done);
-        workers.execute(() -> {
-            try {
-                if (earlier != null) {
-                    earlier.join();
-                }
-                task.run();
-            } catch (RuntimeException bug) {
-                logBug(bug);
-            } finally {
-                queues.remove(id, done);
-                done.complete(null);
-            }
-        });
-        return done;
+        Runnable logged =
+                () -> {
+                    try {
+                        task.run();
+                    } catch (RuntimeException bug) {
+                        logBug(bug);
+                    }
+                };
+        return queues.submit(id, logged, workers);
     }
 
     private void publish(Collection<Listener> receivers, Consumer<Listener> event) {

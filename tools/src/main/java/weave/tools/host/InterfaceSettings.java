@@ -33,6 +33,11 @@ public final class InterfaceSettings {
         ProcSettings.set("net/ipv4/conf/" + link + "/promote_secondaries", "1");
     }
 
+    /** Whether packets with addresses in 127.0.0.0/8 may be routed over the link. */
+    public static void setRouteLocalnet(String link, boolean isOn) {
+        ProcSettings.set("net/ipv4/conf/" + link + "/route_localnet", isOn ? "1" : "0");
+    }
+
     /** The host passes packets of IPv4 on between its interfaces, all of them. */
     public static void withForwarding() {
         ProcSettings.set("net/ipv4/ip_forward", "1");

@@ -24,6 +24,9 @@ public final class OwnLinks {
     /** How they begin for networks of Docker's. */
     public static final String DOCKER_PORT_PREFIX = "vethwl";
 
+    /** How much of a Docker endpoint's id is in the names of its veth pair, as in Weave Net. */
+    public static final int ENDPOINT_ID_LENGTH = 9;
+
     private final String bridge;
     private final Set<String> names = new HashSet<>();
 
@@ -70,6 +73,20 @@ public final class OwnLinks {
         down.forEach(link -> indexes.remove(link.index()));
         wereUp.addAll(indexes);
         return down.stream().filter(link -> wereUp.contains(link.index())).toList();
+    }
+
+    /** The name of the port of a Docker endpoint. */
+    public static String dockerPort(String endpointId) {
+        return DOCKER_PORT_PREFIX + shortEndpointId(endpointId);
+    }
+
+    /** The name of the other end of that port, while it is in the host's namespace. */
+    public static String dockerPortPeer(String endpointId) {
+        return "vethwg" + shortEndpointId(endpointId);
+    }
+
+    private static String shortEndpointId(String id) {
+        return id.substring(0, Math.min(id.length(), ENDPOINT_ID_LENGTH));
     }
 
     /** Whether it is the host's end of a container's interface, on this bridge or another. */

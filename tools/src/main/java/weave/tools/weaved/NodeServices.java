@@ -81,7 +81,6 @@ final class NodeServices {
     private final Optional<Cidr> range;
     private final Optional<DnsConfig> dnsSettings;
     private final Optional<String> domain;
-    private final Optional<DockerClient> docker;
     private final Optional<DockerMonitor> monitor;
     private final WorkloadRegistry workloads;
     private final Liveness liveness;
@@ -110,7 +109,7 @@ final class NodeServices {
         dnsSettings = Optional.of(config.of(DnsOptions.class)).filter(DnsConfig::enabled);
         domain = dnsSettings.map(DnsConfig::domain);
         // A rehearsal has no datapath, and must leave Docker alone.
-        docker =
+        Optional<DockerClient> docker =
                 host.datapath()
                         .filter(_ -> !(node.docker() instanceof HttpAddress.Off))
                         .map(_ -> new DockerClient(node.docker()));

@@ -1,7 +1,6 @@
 package weave.tools.workload;
 
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,7 +30,7 @@ public final class AddressesInUse {
      */
     public static List<InetAddress> ofProcess(long pid) {
         try {
-            Namespace namespace = Namespace.ofPath(Path.of("/proc/" + pid + "/ns/net"));
+            Namespace namespace = Namespace.ofProcess(pid);
             if (namespace.isOwn()) {
                 namespace.close();
                 return List.of();

@@ -109,14 +109,16 @@ public final class Roster {
 
     /**
      * Whether the text is an address of the bridge, or denotes an attached container in a way that
-     * the registry does not know, such as by a pid or the path of its namespace.
+     * the registry does not know, such as by a pid, the path of its namespace, or an address on a
+     * port that it has not scanned yet.
      */
     public boolean isHere(String place) {
         try {
+            if (isAmong(ContainerInterface.of(bridge), place)) {
+                return true;
+            }
             List<Attached> present = new AttachedContainers(bridge).list();
-            // The registry learns of a port that was added by hand only at its next scan.
-            return isAmong(ContainerInterface.of(bridge), place)
-                    || present.stream().anyMatch(one -> isAmong(one.addresses(), place))
+            return present.stream().anyMatch(one -> isAmong(one.addresses(), place))
                     || isFound(place, present);
         } catch (LinuxException refused) {
             LOG.log(Level.DEBUG, refused.getMessage());

@@ -15,9 +15,6 @@ import weave.tools.workload.Workload.Source;
 
 /** Applies the runtime's view of its containers to the registry and to their addresses. */
 final class RuntimeReconciler implements ContainerRuntime.Listener {
-    /** A port's name holds this much of its endpoint's id, as in Weave Net. */
-    private static final int ENDPOINT_ID_LENGTH = 9;
-
     private final WorkloadRegistry registry;
     private final AttachmentTracker tracker;
 
@@ -61,10 +58,8 @@ final class RuntimeReconciler implements ContainerRuntime.Listener {
     }
 
     private static Optional<Link> port(Links links, Endpoint endpoint) {
-        return endpoint.id().matches("[0-9a-zA-Z]{" + ENDPOINT_ID_LENGTH + ",}")
-                ? links.byName(
-                        OwnLinks.DOCKER_PORT_PREFIX
-                                + endpoint.id().substring(0, ENDPOINT_ID_LENGTH))
+        return endpoint.id().matches("[0-9a-zA-Z]{" + OwnLinks.ENDPOINT_ID_LENGTH + ",}")
+                ? links.byName(OwnLinks.dockerPort(endpoint.id()))
                 : Optional.empty();
     }
 

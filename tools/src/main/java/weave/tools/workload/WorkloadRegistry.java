@@ -8,8 +8,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -17,6 +15,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
+import weave.tools.support.KeyedSequencer;
 import weave.tools.workload.Workload.Interface;
 import weave.tools.workload.Workload.Source;
 
@@ -43,8 +42,8 @@ public final class WorkloadRegistry {
     private final Optional<? extends ContainerRuntime> runtime;
     private final List<WorkloadListener> listeners = new CopyOnWriteArrayList<>();
 
-    /** The last report about each id that has one in progress. */
-    private final Map<String, CompletableFuture<Void>> reports = new ConcurrentHashMap<>();
+    /** Listeners may block for seconds, so reports are ordered only for the same id. */
+    private final KeyedSequencer reports = new KeyedSequencer();
 
     private volatile WorkloadSnapshot snapshot = WorkloadSnapshot.EMPTY;
 
@@ -86,7 +85,7 @@ public final class WorkloadRegistry {
      * @param name {@code namespace/name} for a pod; empty if unknown, or if the runtime knows it
      */
     public void attached(String id, String name, Interface added) {
-        inOrder(
+        reports.run(
                 id,
                 () -> {
                     Optional<RuntimeContainer> container =
@@ -142,7 +141,7 @@ public final class WorkloadRegistry {
                                         .map(own -> own.without(addresses))
                                         .filter(own -> !own.addresses().isEmpty())
                                         .toList());
-        inOrder(id, () -> update(id, detach));
+        reports.run(id, () -> update(id, detach));
     }
 
     /**
@@ -150,7 +149,7 @@ public final class WorkloadRegistry {
      * alone: if it still has one, it has only lost its other interfaces, or was started again.
      */
     public void ended(String id) {
-        inOrder(
+        reports.run(
                 id,
                 () -> {
                     update(id, one -> without(one, own -> own.source() != Source.DOCKER_NETWORK));
@@ -165,7 +164,7 @@ public final class WorkloadRegistry {
         Predicate<Interface> isGone = own -> own.port() == port;
         for (Workload known : snapshot.local()) {
             if (known.interfaces().stream().anyMatch(isGone)) {
-                inOrder(known.id(), () -> update(known.id(), one -> without(one, isGone)));
+                reports.run(known.id(), () -> update(known.id(), one -> without(one, isGone)));
             }
         }
     }
@@ -199,7 +198,7 @@ public final class WorkloadRegistry {
                     interfaces.addAll(endpoints);
                     return one.isPod() ? one : one.with(container).with(interfaces);
                 };
-        inOrder(container.id(), () -> update(container.id(), replace));
+        reports.run(container.id(), () -> update(container.id(), replace));
     }
 
     /** Reports that a container has left a shared namespace, where its addresses stay in use. */
@@ -213,13 +212,13 @@ public final class WorkloadRegistry {
                 .filter(isShared)
                 .map(own -> new Interface(own.source(), port, own.mac(), own.addresses()))
                 .forEach(unnamed -> attached(to, "", unnamed));
-        inOrder(from, () -> update(from, one -> without(one, isShared)));
+        reports.run(from, () -> update(from, one -> without(one, isShared)));
     }
 
     /** Reports that the runtime has stopped a container, which disconnects it from its networks. */
     void stopped(String id) {
         Predicate<Interface> isEndpoint = own -> own.source() == Source.DOCKER_NETWORK;
-        inOrder(id, () -> update(id, one -> without(one, isEndpoint)));
+        reports.run(id, () -> update(id, one -> without(one, isEndpoint)));
     }
 
     void runtimeSynchronized() {
@@ -236,24 +235,6 @@ public final class WorkloadRegistry {
 
     private static Workload without(Workload one, Predicate<Interface> unwanted) {
         return one.with(one.interfaces().stream().filter(unwanted.negate()).toList());
-    }
-
-    /**
-     * Runs a report after the earlier ones about the same id. Listeners may block for seconds, so
-     * reports about different ids must not wait for each other.
-     */
-    private void inOrder(String id, Runnable report) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        CompletableFuture<Void> earlier = reports.put(id, done);
-        try {
-            if (earlier != null) {
-                earlier.join();
-            }
-            report.run();
-        } finally {
-            reports.remove(id, done);
-            done.complete(null);
-        }
     }
 
     /** A workload exists as long as it has an interface. */

@@ -10,8 +10,8 @@ import weave.tools.host.OwnLinks;
  * the endpoint's id, as in Weave Net.
  */
 record Endpoint(String network, String id) {
-    private static final int PREFIX_LENGTH = 9;
-    private static final Pattern ID = Pattern.compile("[0-9a-zA-Z]{" + PREFIX_LENGTH + ",128}");
+    private static final Pattern ID =
+            Pattern.compile("[0-9a-zA-Z]{" + OwnLinks.ENDPOINT_ID_LENGTH + ",128}");
 
     /**
      * @throws PluginException if the id is malformed
@@ -30,7 +30,7 @@ record Endpoint(String network, String id) {
 
     /** The name of the host's end, which is a port of the bridge. */
     String port() {
-        return OwnLinks.DOCKER_PORT_PREFIX + prefix();
+        return OwnLinks.dockerPort(id);
     }
 
     /** The interface index of that port; 0 if it does not exist. */
@@ -42,10 +42,6 @@ record Endpoint(String network, String id) {
 
     /** The name of the container's end while it is in the host's namespace. */
     String containerEnd() {
-        return "vethwg" + prefix();
-    }
-
-    private String prefix() {
-        return id.substring(0, Math.min(id.length(), PREFIX_LENGTH));
+        return OwnLinks.dockerPortPeer(id);
     }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
+import weave.tools.host.InterfaceSettings;
 import weave.tools.support.FileTrouble;
 
 /**
@@ -199,13 +200,8 @@ public final class PublishedPorts {
     }
 
     private void setRouteLocalnet(boolean isOn) {
-        Path setting = Path.of("/proc/sys/net/ipv4/conf", bridge, "route_localnet");
-        try {
-            Files.writeString(setting, isOn ? "1" : "0");
-        } catch (IOException e) {
-            // In a container /proc/sys is often read-only. The host's other addresses still work.
-            LOG.log(Level.DEBUG, "cannot write {0}: {1}", setting, FileTrouble.reason(e));
-        }
+        // In a container /proc/sys is often read-only. The host's other addresses still work.
+        InterfaceSettings.setRouteLocalnet(bridge, isOn);
     }
 
     /** In the form that iptables-save prints. */
