@@ -1,12 +1,37 @@
 package weave.tools.datapath;
 
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
+import weave.core.conductor.EspTunnels;
+import weave.tools.daemon.config.Arguments;
+import weave.tools.daemon.config.Durations;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.config.UsageException;
+import weave.tools.datapath.DatapathSettings.Choice;
+import weave.tools.datapath.uplink.UplinkMode;
+import weave.tools.datapath.uplink.UplinkSettings;
+import weave.tools.host.OdpNames;
 
 /** The flags about the fast datapath, as they were given; {@code null} if not. */
 public final class DatapathOptions implements FlagGroup<DatapathSettings> {
+    private static final int NAME_LENGTH_MAX = 15;
+    private static final Duration ESP_REKEY_DEFAULT = Duration.ofHours(1);
+    private static final Duration ESP_REKEY_MAX = Duration.ofHours(24);
+    private static final Pattern NAME = Pattern.compile("[^/:\\s]+");
+    private static final Map<String, Choice> CHOICES =
+            Map.of(
+                    "auto", Choice.AUTO,
+                    "vxlan", Choice.VXLAN,
+                    "odp", Choice.ODP,
+                    "xdp", Choice.XDP,
+                    "sleeve", Choice.SLEEVE);
+
     @Option(
             names = "--datapath",
             paramLabel = "<which>",
@@ -91,6 +116,145 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
 
     @Override
     public DatapathSettings settings(NodeConfig node, Environment environment) {
-        return DatapathArguments.datapath(this, node.bridge(), environment);
+        Choice choice = choice(datapath);
+        boolean isFastdpOff = isOn(noFastdp, "WEAVE_NO_FASTDP", environment);
+        if (isFastdpOff) {
+            if (choice == Choice.VXLAN || choice == Choice.ODP) {
+                throw new UsageException("--no-fastdp contradicts --datapath=" + datapath);
+            }
+            choice = choice == Choice.XDP ? choice : Choice.SLEEVE;
+        }
+        boolean isBridged =
+                choice == Choice.SLEEVE
+                        || !isOn(noBridgedFastdp, "WEAVE_NO_BRIDGED_FASTDP", environment);
+        Optional<UplinkSettings> xdp = uplink(choice);
+        if (!isBridged && choice != Choice.ODP) {
+            checkUnbridged(choice, xdp.isPresent());
+        }
+        return new DatapathSettings(
+                choice,
+                odpName(datapath, node.bridge()),
+                isBridged,
+                !noBypass,
+                !isFastdpOff,
+                espRekey(espRekey),
+                xdp);
+    }
+
+    private void checkUnbridged(Choice choice, boolean hasUplink) {
+        if (choice != Choice.AUTO) {
+            throw new UsageException("--no-bridged-fastdp contradicts --datapath=" + datapath);
+        }
+        if (hasUplink) {
+            throw new UsageException("--no-bridged-fastdp contradicts --uplink");
+        }
+    }
+
+    /** By itself, no card is touched: programs reset some. */
+    private Optional<UplinkSettings> uplink(Choice choice) {
+        boolean isNamed = !Arguments.isEmpty(uplink);
+        boolean hasChunkSize = !Arguments.isEmpty(xdpChunkSize);
+        boolean isMore = !Arguments.isEmpty(xdpMode) || xdpForce || hasChunkSize;
+        boolean isAuto = choice == Choice.AUTO;
+        if (choice != Choice.XDP && !(isAuto && isNamed)) {
+            if (isNamed || isMore) {
+                String flag =
+                        isNamed
+                                ? "--uplink"
+                                : xdpForce
+                                        ? "--xdp-force"
+                                        : hasChunkSize ? "--xdp-chunk-size" : "--xdp-mode";
+                throw new UsageException(flag + against(choice) + ": requires --datapath=xdp");
+            }
+            return Optional.empty();
+        }
+        Optional<UplinkMode> mode = mode(xdpMode);
+        if (isAuto && mode.isPresent() && mode.get() != UplinkMode.ZERO_COPY) {
+            throw new UsageException(
+                    "--xdp-mode="
+                            + xdpMode
+                            + ": --datapath=auto uses AF_XDP only in zero-copy mode; add"
+                            + " --datapath=xdp");
+        }
+        return Optional.of(
+                new UplinkSettings(
+                        isNamed ? Optional.of(device(uplink)) : Optional.empty(),
+                        isAuto ? Optional.of(UplinkMode.ZERO_COPY) : mode,
+                        mode.isPresent(),
+                        hasChunkSize ? chunkSize(xdpChunkSize) : 0,
+                        xdpForce));
+    }
+
+    private static int chunkSize(String given) {
+        return switch (given) {
+            case "2048", "4096" -> Integer.parseInt(given);
+            default -> throw Arguments.wrong("--xdp-chunk-size", given, "2048 or 4096");
+        };
+    }
+
+    private String against(Choice choice) {
+        if (choice == Choice.AUTO) {
+            return "";
+        }
+        return choice(datapath) == Choice.AUTO
+                ? " contradicts --no-fastdp"
+                : " contradicts --datapath=" + datapath;
+    }
+
+    private static String device(String given) {
+        if (given.length() > NAME_LENGTH_MAX || !NAME.matcher(given).matches()) {
+            throw Arguments.wrong("--uplink", given, "the name of an interface, like eth0");
+        }
+        return given;
+    }
+
+    private static Optional<UplinkMode> mode(String given) {
+        if (Arguments.isEmpty(given)) {
+            return Optional.empty();
+        }
+        for (UplinkMode mode : UplinkMode.values()) {
+            if (mode.word().equalsIgnoreCase(given)) {
+                return Optional.of(mode);
+            }
+        }
+        throw Arguments.wrong("--xdp-mode", given, "zero-copy, copy or generic");
+    }
+
+    /** In the environment, anything but nothing means yes. */
+    private static boolean isOn(Boolean given, String variable, Environment environment) {
+        return given == null ? environment.variable(variable) != null : given;
+    }
+
+    private static Duration espRekey(String given) {
+        if (Arguments.isEmpty(given)) {
+            return ESP_REKEY_DEFAULT;
+        }
+        return Durations.parse(given)
+                .filter(time ->
+                        time.compareTo(EspTunnels.RENEWAL_MIN) >= 0
+                                && time.compareTo(ESP_REKEY_MAX) <= 0)
+                .orElseThrow(() ->
+                        Arguments.wrong("--esp-rekey", given, "a time like 30m, from 10s to 24h"));
+    }
+
+    private static Choice choice(String given) {
+        return given == null
+                ? Choice.AUTO
+                : CHOICES.getOrDefault(given.toLowerCase(Locale.ROOT), Choice.AUTO);
+    }
+
+    /** What is none of the choices is the name of a device, as Weave Net has it. */
+    private static String odpName(String given, String bridge) {
+        if (given == null
+                || given.isEmpty()
+                || CHOICES.containsKey(given.toLowerCase(Locale.ROOT))) {
+            return OdpNames.of(bridge).datapath();
+        }
+        if (given.length() > NAME_LENGTH_MAX || !NAME.matcher(given).matches()) {
+            throw new UsageException(
+                    "--datapath: want auto, vxlan, odp, xdp, sleeve or the name of a device, got "
+                            + given);
+        }
+        return given;
     }
 }

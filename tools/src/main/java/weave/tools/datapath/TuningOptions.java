@@ -1,13 +1,24 @@
 package weave.tools.datapath;
 
 import picocli.CommandLine.Option;
+import weave.core.tuning.IdleMode;
+import weave.core.tuning.ThreadingMode;
 import weave.core.tuning.Tuning;
+import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
 
 /** The flags that say how to use the machine, as they were given; {@code null} if not. */
 public final class TuningOptions implements FlagGroup<Tuning> {
+    private static final int SOCKET_BUFFER_LENGTH_MIN = 64 * 1024;
+
+    /** The kernel doubles it, and counts in an int. */
+    private static final int SOCKET_BUFFER_LENGTH_MAX = Integer.MAX_VALUE / 2;
+
+    /** More would hold up the agents' other work. */
+    private static final int BUSY_POLL_MICROS_MAX = 10_000;
+
     @Option(
             names = "--batch",
             paramLabel = "<count>",
@@ -93,6 +104,59 @@ public final class TuningOptions implements FlagGroup<Tuning> {
 
     @Override
     public Tuning settings(NodeConfig node, Environment environment) {
-        return TuningArguments.tuning(this);
+        Tuning.Builder tuning = Tuning.builder();
+        if (!Arguments.isEmpty(batch)) {
+            tuning.batch(Arguments.number("--batch", batch, 1, Tuning.BATCH_MAX));
+        }
+        if (!Arguments.isEmpty(queues)) {
+            tuning.queues(Arguments.number("--queues", queues, 1, Tuning.QUEUES_MAX));
+        }
+        tuning.idle(idle(idle));
+        tuning.threads(threads(threads));
+        tuning.cpus(Processors.parse(cpus));
+        tuning.hugePages(hugePages);
+        if (!Arguments.isEmpty(busyPoll)) {
+            tuning.busyPollMicros(Arguments.number("--busy-poll", busyPoll, 0, BUSY_POLL_MICROS_MAX));
+        }
+        if (!Arguments.isEmpty(socketBuffers)) {
+            tuning.socketBufferLength(
+                    Arguments.number(
+                            "--socket-buffers",
+                            socketBuffers,
+                            SOCKET_BUFFER_LENGTH_MIN,
+                            SOCKET_BUFFER_LENGTH_MAX));
+        }
+        return tuning.offloads(isOn("--offloads", offloads))
+                .answersArp(isOn("--arp-answers", arpAnswers))
+                .build();
+    }
+
+    private static IdleMode idle(String given) {
+        return switch (Arguments.word(given, "block")) {
+            case "block" -> IdleMode.BLOCK;
+            case "yield" -> IdleMode.YIELD;
+            case "spin" -> IdleMode.SPIN;
+            default -> throw Arguments.wrong("--idle", given, "block, yield or spin");
+        };
+    }
+
+    private static ThreadingMode threads(String given) {
+        return switch (Arguments.word(given, "auto")) {
+            case "auto" -> ThreadingMode.suited();
+            case "shared" -> ThreadingMode.SHARED;
+            case "dedicated" -> ThreadingMode.DEDICATED;
+            case "adaptive" -> ThreadingMode.ADAPTIVE;
+            default ->
+                    throw Arguments.wrong(
+                            "--threads", given, "auto, shared, dedicated or adaptive");
+        };
+    }
+
+    private static boolean isOn(String flag, String given) {
+        return switch (Arguments.word(given, "on")) {
+            case "on", "true", "yes" -> true;
+            case "off", "false", "no" -> false;
+            default -> throw Arguments.wrong(flag, given, "on or off");
+        };
     }
 }

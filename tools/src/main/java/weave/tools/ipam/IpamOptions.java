@@ -1,13 +1,24 @@
 package weave.tools.ipam;
 
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
+import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.IpamConfig;
+import weave.gossip.ipam.IpamInit;
+import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.config.UsageException;
 
 /** The flags about addresses, as they were given; {@code null} if not. */
 public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
+    private static final String RANGE = "--ipalloc-range";
+    private static final String SUBNET = "--ipalloc-default-subnet";
+    private static final String INIT = "--ipalloc-init";
+    private static final int PEERS_MAX = 4096;
+
     @Option(
             names = {"--ipalloc-range", "--iprange", "-iprange"},
             paramLabel = "<cidr>",
@@ -58,8 +69,53 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
             hidden = true)
     boolean observer;
 
+    /** Empty if no addresses are handed out. */
     @Override
     public Optional<IpamSettings> settings(NodeConfig node, Environment environment) {
-        return IpamArguments.ipam(this);
+        boolean isOff = range != null && range.isBlank();
+        if (isOff) {
+            if (!Arguments.isEmpty(defaultSubnet)) {
+                throw new UsageException(SUBNET + ": requires " + RANGE);
+            }
+            return Optional.empty();
+        }
+        Cidr whole = network(RANGE, range == null ? IpamSettings.RANGE_DEFAULT : range);
+        Cidr subnet = Arguments.isEmpty(defaultSubnet) ? whole : network(SUBNET, defaultSubnet);
+        if (!whole.range().overlaps(subnet.range())) {
+            throw Arguments.wrong(SUBNET, subnet.toString(), "a subnet inside " + whole);
+        }
+        return Optional.of(new IpamSettings(whole, range != null, subnet, init(), noMasqLocal));
+    }
+
+    private static Cidr network(String flag, String given) {
+        String accepted =
+                "a network of " + IpamConfig.SIZE_MIN + " addresses or more, like 10.32.0.0/12";
+        try {
+            Cidr network = Cidr.parseIpv4(given);
+            if (network.isNetwork()
+                    && network.prefixLength() > 0
+                    && network.size() >= IpamConfig.SIZE_MIN) {
+                return network;
+            }
+        } catch (IllegalArgumentException _) {
+            // Refused like any other.
+        }
+        throw Arguments.wrong(flag, given, accepted);
+    }
+
+    private IpamInit init() {
+        if (!Arguments.isEmpty(init)) {
+            try {
+                return IpamInit.parse(init);
+            } catch (IllegalArgumentException e) {
+                throw Arguments.wrong(
+                        INIT, init, "consensus, consensus=3, seed=::1,::2 or observer");
+            }
+        }
+        if (observer) {
+            return new IpamInit(IpamInit.Mode.OBSERVER, 0, List.of());
+        }
+        int count = Arguments.number("--init-peer-count", initPeerCount, 0, PEERS_MAX, 0);
+        return new IpamInit(IpamInit.Mode.CONSENSUS, count, List.of());
     }
 }

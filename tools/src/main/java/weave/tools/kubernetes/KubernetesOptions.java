@@ -1,13 +1,20 @@
 package weave.tools.kubernetes;
 
+import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;
+import weave.tools.daemon.config.Arguments;
+import weave.tools.daemon.config.Durations;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.config.UsageException;
 
 /** The flags about Kubernetes, as they were given. */
 public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSettings>> {
+    private static final String FILE = "--kubeconfig";
+    private static final String RECLAIM = "--reclaim-after";
+
     @Option(
             names = "--kubernetes",
             arity = "0..1",
@@ -44,8 +51,37 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
                             + " the cluster was first installed. Flags given here override them.")
     boolean hasSafeguards;
 
+    /** Empty without {@code --kubernetes}. */
     @Override
     public Optional<KubernetesSettings> settings(NodeConfig node, Environment environment) {
-        return KubernetesArguments.kubernetes(this, environment);
+        if (!isOn) {
+            if (!Arguments.isEmpty(kubeconfig)) {
+                throw new UsageException(FILE + ": requires --kubernetes");
+            }
+            if (!Arguments.isEmpty(reclaimAfter)) {
+                throw new UsageException(RECLAIM + ": requires --kubernetes");
+            }
+            if (hasSafeguards) {
+                throw new UsageException("--cluster-safeguards: requires --kubernetes");
+            }
+            return Optional.empty();
+        }
+        return Optional.of(
+                new KubernetesSettings(
+                        Arguments.path(FILE, kubeconfig, "a path"),
+                        Optional.ofNullable(environment.variable("NODE_NAME")),
+                        reclaimAfter(reclaimAfter),
+                        hasSafeguards));
+    }
+
+    /** A shorter time would reclaim the addresses of nodes that are merely rebooting. */
+    private static Duration reclaimAfter(String given) {
+        if (Arguments.isEmpty(given)) {
+            return Duration.ZERO;
+        }
+        return Durations.parse(given)
+                .filter(time -> time.compareTo(Duration.ofMinutes(10)) >= 0)
+                .orElseThrow(() ->
+                        Arguments.wrong(RECLAIM, given, "a duration of at least 10m, like 24h"));
     }
 }

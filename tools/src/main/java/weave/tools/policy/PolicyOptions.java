@@ -1,6 +1,7 @@
 package weave.tools.policy;
 
 import picocli.CommandLine.Option;
+import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
@@ -27,6 +28,12 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
 
     @Override
     public PolicySettings settings(NodeConfig node, Environment environment) {
-        return PolicyArguments.policy(this, node.isKubernetesNode());
+        String accepted = "the path of a file";
+        if (file != null && file.isBlank()) {
+            throw Arguments.wrong("--policy", file, accepted);
+        }
+        // Weave Net's scripts pass --expect-npc without --kubernetes.
+        return new PolicySettings(
+                Arguments.path("--policy", file, accepted), ofCluster && node.isKubernetesNode());
     }
 }

@@ -93,7 +93,7 @@ public final class Arguments {
     }
 
     public int timeScale(String given) {
-        return isEmpty(given) ? 1 : number("--time-scale", given, 1, TIME_SCALE_MAX);
+        return number("--time-scale", given, 1, TIME_SCALE_MAX, 1);
     }
 
     public int port(String given) {
@@ -179,12 +179,8 @@ public final class Arguments {
     }
 
     public int minProtocolVersion(String given) {
-        return isEmpty(given)
-                ? MeshConfig.PROTOCOL_MIN
-                : number(
-                        new Source("--min-protocol-version", given),
-                        MeshConfig.PROTOCOL_MIN,
-                        MeshConfig.PROTOCOL_MAX);
+        int oldest = MeshConfig.PROTOCOL_MIN;
+        return number("--min-protocol-version", given, oldest, MeshConfig.PROTOCOL_MAX, oldest);
     }
 
     /** Here an empty value means something: off. */
@@ -303,6 +299,11 @@ public final class Arguments {
         return number(new Source(flag, given), min, max);
     }
 
+    /** The same, or {@code byDefault} if the flag was not given. */
+    public static int number(String flag, String given, int min, int max, int byDefault) {
+        return isEmpty(given) ? byDefault : number(flag, given, min, max);
+    }
+
     private static int number(Source source, int min, int max) {
         if (NUMBER.matcher(source.value()).matches()) {
             long number = Long.parseLong(source.value());
@@ -315,6 +316,17 @@ public final class Arguments {
                         ? "a number, " + min + " or more"
                         : "a number from " + min + " to " + max;
         throw wrong(source.name(), source.value(), accepted);
+    }
+
+    /** The path that a flag was given, if any. */
+    public static Optional<Path> path(String flag, String given, String accepted) {
+        if (isEmpty(given)) {
+            return Optional.empty();
+        }
+        if (given.indexOf('\0') >= 0) {
+            throw wrong(flag, given, accepted);
+        }
+        return Optional.of(Path.of(given));
     }
 
     /** One of several words, in any case. */

@@ -48,7 +48,7 @@ public final class DiscoveryFile {
 
     /** Removes the file of the default driver, for a reset, which may lack the plugin's flags. */
     public static void removeDefault() {
-        new DiscoveryFile(Path.of(PluginArguments.MESH_SOCKET_DEFAULT)).remove();
+        new DiscoveryFile(Path.of(PluginOptions.MESH_SOCKET_DEFAULT)).remove();
     }
 
     /** Writes it, unless it exists or this file system is not the one with Docker's settings. */

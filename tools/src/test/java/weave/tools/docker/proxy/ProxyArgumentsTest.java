@@ -125,7 +125,7 @@ class ProxyArgumentsTest {
     private static Optional<ProxySettings> proxy(Environment environment, String... arguments) {
         ProxyOptions options = new ProxyOptions();
         new CommandLine(new Holder(options)).parseArgs(arguments);
-        return ProxyArguments.proxy(options, environment);
+        return options.settings(/* node= */ null, environment);
     }
 
     @CommandLine.Command
