@@ -21,18 +21,18 @@ public final class AttachRoutes {
     private static final int CONFLICT = 409;
 
     private final Attacher attacher;
-    private final Roster roster;
+    private final LocalInterfaces interfaces;
     private final Exposures exposures;
 
-    private AttachRoutes(Attacher attacher, Roster roster, Exposures exposures) {
+    private AttachRoutes(Attacher attacher, LocalInterfaces interfaces, Exposures exposures) {
         this.attacher = attacher;
-        this.roster = roster;
+        this.interfaces = interfaces;
         this.exposures = exposures;
     }
 
     /** Adds what attaches containers and the host itself, and who is attached. */
-    public static void addTo(Routes routes, Attacher attacher, Roster roster, Exposures exposures) {
-        AttachRoutes attaching = new AttachRoutes(attacher, roster, exposures);
+    static void addTo(Routes routes, Attacher attacher, LocalInterfaces interfaces, Exposures exposures) {
+        AttachRoutes attaching = new AttachRoutes(attacher, interfaces, exposures);
         routes.add("POST", "/attach", attaching::attach)
                 .add("POST", "/detach", attaching::detach)
                 .add("GET", "/ps", attaching::list)
@@ -73,17 +73,17 @@ public final class AttachRoutes {
     private CompletionStage<Response> list(Request request) {
         request.expect("container");
         return answer(() ->
-                roster.list(request.all("container")).stream()
+                interfaces.list(request.all("container")).stream()
                         .map(AttachRoutes::line)
                         .collect(Collectors.joining()));
     }
 
     /** As scripts read it: id, MAC and addresses, between blanks. */
-    private static String line(Roster.Member member) {
+    private static String line(LocalInterfaces.Entry entry) {
         StringJoiner line = new StringJoiner(" ", "", "\n");
-        line.add(member.shownIdent());
-        line.add(PeerName.format(member.mac()));
-        member.addresses().forEach(address -> line.add(address.toString()));
+        line.add(entry.owner());
+        line.add(PeerName.format(entry.mac()));
+        entry.addresses().forEach(address -> line.add(address.toString()));
         return line.toString();
     }
 

@@ -30,7 +30,7 @@ public final class AttachService implements Service {
     private final Firewall firewall;
     private final AttachmentTracker tracker;
     private final Attacher attacher;
-    private final Roster roster;
+    private final LocalInterfaces interfaces;
     private final Exposures exposures;
     private final Optional<BridgeWatch> bridgeWatch;
     private final HostWatch watch;
@@ -67,7 +67,7 @@ public final class AttachService implements Service {
                         tracker,
                         names,
                         registry);
-        this.roster = new Roster(bridge, finder);
+        this.interfaces = new LocalInterfaces(bridge, registry, finder);
         this.exposures = new Exposures(bridge, store, pool, firewall, names);
         RuntimeReconciler reconciler = new RuntimeReconciler(registry, tracker);
         this.watch =
@@ -101,7 +101,7 @@ public final class AttachService implements Service {
 
     @Override
     public void addNumbers(Routes routes) {
-        List<MetricGroup> traffic = List.of(new ContainerMetrics(roster::talkers));
+        List<MetricGroup> traffic = List.of(new ContainerMetrics(interfaces::containers));
         routes.add(
                 "GET",
                 ContainerMetrics.PATH,
@@ -110,7 +110,7 @@ public final class AttachService implements Service {
 
     @Override
     public void addRoutes(Routes routes) {
-        AttachRoutes.addTo(routes, attacher, roster, exposures);
+        AttachRoutes.addTo(routes, attacher, interfaces, exposures);
     }
 
     /** Who attaches containers. */
@@ -125,7 +125,7 @@ public final class AttachService implements Service {
 
     /** Whether somebody attached here, or the host itself, is called so or has such an address. */
     public boolean isHere(String place) {
-        return roster.isHere(place);
+        return interfaces.isHere(place);
     }
 
     @Override

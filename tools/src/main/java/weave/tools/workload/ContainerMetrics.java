@@ -44,12 +44,12 @@ public final class ContainerMetrics implements MetricGroup {
                     "Packets sent on the container's overlay interface; a GSO frame counts as one.",
                     WHOSE);
 
-    private final Supplier<List<Roster.Talker>> containers;
+    private final Supplier<List<LocalInterfaces.Entry>> containers;
 
     /**
      * @param containers all of this moment; may block
      */
-    public ContainerMetrics(Supplier<List<Roster.Talker>> containers) {
+    public ContainerMetrics(Supplier<List<LocalInterfaces.Entry>> containers) {
         this.containers = containers;
     }
 
@@ -66,13 +66,11 @@ public final class ContainerMetrics implements MetricGroup {
     /** Unlike others it may block. */
     @Override
     public void collect(Samples samples) {
-        for (Roster.Talker talker : containers.get()) {
-            String name = talker.member().shownIdent();
-            String link = talker.member().interfaceName();
-            talker.member()
-                    .addresses()
-                    .forEach(cidr -> samples.add(INFO, 1, name, link, cidr.addressText()));
-            Traffic traffic = talker.traffic();
+        for (LocalInterfaces.Entry entry : containers.get()) {
+            String name = entry.owner();
+            String link = entry.name();
+            entry.addresses().forEach(cidr -> samples.add(INFO, 1, name, link, cidr.addressText()));
+            Traffic traffic = entry.traffic();
             samples.add(RECEIVED_BYTES, traffic.bytesReceived(), name, link);
             samples.add(RECEIVED_PACKETS, traffic.packetsReceived(), name, link);
             samples.add(SENT_BYTES, traffic.bytesSent(), name, link);

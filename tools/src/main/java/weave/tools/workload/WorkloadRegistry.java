@@ -25,7 +25,7 @@ import weave.tools.workload.Workload.Source;
  * <pre>
  *   attach, CNI ─────────────────▶ ┐             ┌─▶ listeners: policy, DNS names, gossip
  *   Docker, by RuntimeReconciler ▶ ├─ registry ──┤
- *   the kernel, by PortScanner ──▶ │             └─▶ snapshots: DNS server, trace, the page
+ *   the kernel, by PortScanner ──▶ │             └─▶ snapshots: DNS server, ps, trace, the page
  *   gossip, the API server ──────▶ ┘
  * </pre>
  *
