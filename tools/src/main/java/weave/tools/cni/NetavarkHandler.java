@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +28,7 @@ import weave.tools.workload.Exposures;
  *
  * @param bridge the name of our bridge
  * @param exposures the host's addresses, one of which is the containers' gateway
- * @param dns empty while our DNS server is not listening
+ * @param dns empty while containers cannot use our DNS server
  */
 record NetavarkHandler(
         String bridge,
@@ -40,9 +39,6 @@ record NetavarkHandler(
         PublishedPorts publishedPorts,
         Supplier<Optional<DnsListener>> dns) {
     private static final String PREFIX = "/netavark/";
-
-    /** The only port that resolv.conf can name. */
-    private static final int DNS_PORT = 53;
 
     static boolean handles(Request request) {
         return request.path().startsWith(PREFIX);
@@ -70,7 +66,7 @@ record NetavarkHandler(
         deletions.replay();
         NetavarkRequest setup = NetavarkRequest.parse(request.json(), pool.defaultSubnet());
         Optional<DnsListener> server =
-                dns.get().filter(found -> setup.network().hasDns() && isUsable(found.address()));
+                dns.get().filter(found -> setup.network().hasDns() && servesIpv4(found));
         String path = String.join("", request.exact("netns"));
         try (Namespace namespace = AttachmentManager.openNamespace("the namespace", path)) {
             attachments.attach(
@@ -81,11 +77,9 @@ record NetavarkHandler(
         }
     }
 
-    private static boolean isUsable(InetSocketAddress server) {
-        InetAddress address = server.getAddress();
-        return server.getPort() == DNS_PORT
-                && (address.isAnyLocalAddress()
-                        || (address instanceof Inet4Address && !address.isLoopbackAddress()));
+    private static boolean servesIpv4(DnsListener server) {
+        InetAddress address = server.address().getAddress();
+        return address.isAnyLocalAddress() || address instanceof Inet4Address;
     }
 
     private Routing routing(

@@ -12,6 +12,9 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
 import weave.gossip.dns.FileNameStore;
 import weave.gossip.dns.Nameserver;
@@ -28,6 +31,7 @@ import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
 import weave.tools.host.ContainerNetworks;
 import weave.tools.host.DockerBridge;
+import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.workload.EndpointListener;
@@ -136,22 +140,32 @@ public final class DnsService implements Service {
         }
     }
 
-    /** The IPv4 addresses that {@code weave dns-args} may give to containers. */
-    private List<InetAddress> containerFacingAddresses() {
+    /**
+     * The addresses at which containers reach the server, the preferred one first. They are looked
+     * up for each call: Docker creates its bridge after the daemon has started.
+     *
+     * @param bridges whose addresses count if the server listens on all
+     * @throws UncheckedIOException if the host's addresses cannot be read
+     */
+    private List<InetAddress> addressesVia(List<String> bridges) {
         InetAddress listening = config.address().getAddress();
         if (!listening.isAnyLocalAddress()) {
-            boolean isUsable = listening instanceof Inet4Address && !listening.isLoopbackAddress();
-            return isUsable ? List.of(listening) : List.of();
+            return listening.isLoopbackAddress() ? List.of() : List.of(listening);
         }
         List<InetAddress> addresses = new ArrayList<>();
         try {
-            for (String bridge : gateways) {
+            for (String bridge : bridges) {
                 DockerBridge.address(bridge).map(InetAddress::ofLiteral).ifPresent(addresses::add);
             }
         } catch (SocketException e) {
-            throw new UncheckedIOException("cannot read the host's addresses", e);
+            throw new UncheckedIOException("cannot read the host's addresses: " + e.getMessage(), e);
         }
         return addresses;
+    }
+
+    /** The IPv4 addresses that {@code weave dns-args} may give to containers. */
+    private List<InetAddress> containerFacingAddresses() {
+        return addressesVia(gateways).stream().filter(Inet4Address.class::isInstance).toList();
     }
 
     /** For Docker's network driver. */
@@ -171,32 +185,47 @@ public final class DnsService implements Service {
 
     /** The address for the resolv.conf of Docker's containers; empty if they cannot query here. */
     public Optional<String> addressForContainers() {
-        InetAddress listening = config.address().getAddress();
-        if (server.isEmpty()
-                || config.address().getPort() != DNS_PORT
-                || listening.isLoopbackAddress()) {
-            return Optional.empty();
-        }
         try {
-            return listening.isAnyLocalAddress()
-                    ? DockerBridge.address(dockerBridge)
-                    : Optional.of(listening.getHostAddress());
-        } catch (SocketException _) {
+            return listenAddress()
+                    .flatMap(_ -> addressesVia(List.of(dockerBridge)).stream().findFirst())
+                    .map(InetAddress::getHostAddress);
+        } catch (UncheckedIOException _) {
             return Optional.empty();
         }
     }
 
-    /** Empty while the server is not listening. */
+    /** Empty unless the server listens where a container's resolv.conf can point. */
     public Optional<InetSocketAddress> listenAddress() {
-        return server.map(DnsServer::address);
+        return server.map(DnsServer::address)
+                .filter(at -> at.getPort() == DNS_PORT && !at.getAddress().isLoopbackAddress());
     }
 
     @Override
     public void addRoutes(Routes routes) {
         DnsRoutes.addTo(routes, names, address(), liveness, workloadNames::addedByUser);
         if (server.isPresent() && config.address().getAddress().isAnyLocalAddress()) {
-            DnsGatewayRoutes.addTo(routes, gateways);
+            Executor blocking = Executors.newVirtualThreadPerTaskExecutor();
+            routes.add(
+                    "GET",
+                    "/dns-gateway",
+                    _ -> CompletableFuture.supplyAsync(this::gateway, blocking));
         }
+    }
+
+    private Response gateway() {
+        try {
+            List<InetAddress> addresses = addressesVia(gateways);
+            if (!addresses.isEmpty()) {
+                return Response.text(Response.OK, addresses.getFirst().getHostAddress());
+            }
+        } catch (UncheckedIOException e) {
+            return Response.refusal(Response.INTERNAL_SERVER_ERROR, e.getMessage());
+        }
+        return Response.refusal(
+                Response.CONFLICT,
+                "containers have no address to reach the DNS server at: neither "
+                        + String.join(" nor ", gateways)
+                        + " has one; start Docker, run weave expose, or set --dns-listen-address");
     }
 
     @Override
