@@ -76,5 +76,5 @@ public interface Service extends AutoCloseable {
     default void retire() {}
 
     @Override
-    void close();
+    default void close() {}
 }

@@ -37,7 +37,7 @@ public final class ConfinementService implements Service {
      * Installs the rules, or without the flag removes those of an earlier run. Call it before any
      * mesh port is opened.
      *
-     * @param closer stops the watch over the rules
+     * @param closer stops the watch over the rules, which outlasts the services
      */
     static Optional<ConfinementService> open(NodeConfig config, Closer closer) {
         if (!config.refusesContainerPeers()) {
@@ -108,8 +108,4 @@ public final class ConfinementService implements Service {
                         + FLAG
                         + "=false");
     }
-
-    /** The watch over the rules ends later, with the host's side. */
-    @Override
-    public void close() {}
 }

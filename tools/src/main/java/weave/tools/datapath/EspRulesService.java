@@ -24,7 +24,4 @@ public record EspRulesService(EspFirewall firewall) implements Service {
                                 "repair iptables, or restart with --datapath=sleeve"))
                 .toList();
     }
-
-    @Override
-    public void close() {}
 }

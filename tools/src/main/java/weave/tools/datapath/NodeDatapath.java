@@ -268,16 +268,21 @@ public record NodeDatapath(
     }
 
     /**
-     * Has the kernel carry nothing any more to other hosts and from them that a predecessor told it
-     * to.
+     * Stops the kernel from forwarding by the last run's entries.
      *
-     * @throws LinuxException if the kernel refuses
+     * @throws HostException if the kernel refuses
      */
     static void silence(DatapathConfig config) {
-        VxlanDatapath.remove(config.bridge());
-        takeOdpAway(config);
-        if (WeaveDatapath.isThere(config.bridge())) {
-            OdpDatapath.removeTunnels(config.bridge());
+        try {
+            VxlanDatapath.remove(config.bridge());
+            takeOdpAway(config);
+            if (WeaveDatapath.isThere(config.bridge())) {
+                OdpDatapath.removeTunnels(config.bridge());
+            }
+        } catch (LinuxException refused) {
+            throw new HostException(
+                    "cannot remove the fast datapath of the last run: " + refused.getMessage(),
+                    refused);
         }
     }
 

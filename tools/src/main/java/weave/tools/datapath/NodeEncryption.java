@@ -50,27 +50,12 @@ public final class NodeEncryption {
      * What a predecessor's kernel datapath carries goes on meanwhile, but not in clear if there is
      * a password now, nor without what encrypts it if there is none any more.
      *
-     * @throws HostException if the kernel refuses
+     * @throws weave.tools.support.HostException if the kernel refuses
      */
     static void keepOrRemoveDatapath(DatapathConfig config) {
         boolean wasEncrypted = XfrmTunnels.isLeft(XfrmTunnels.requestId(config.bridge()));
         if (wasEncrypted != config.node().isEncrypted()) {
-            removeDatapath(config);
-        }
-    }
-
-    /**
-     * Stops the kernel from forwarding by the last run's entries.
-     *
-     * @throws HostException if the kernel refuses
-     */
-    static void removeDatapath(DatapathConfig config) {
-        try {
             NodeDatapath.silence(config);
-        } catch (LinuxException refused) {
-            throw new HostException(
-                    "cannot remove the fast datapath of the last run: " + refused.getMessage(),
-                    refused);
         }
     }
 

@@ -104,9 +104,6 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
         public Optional<String> trouble() {
             return source.get();
         }
-
-        @Override
-        public void close() {}
     }
 
     /** Sleeve, which learns of next hops where there is an uplink. */

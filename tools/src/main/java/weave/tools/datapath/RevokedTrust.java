@@ -40,7 +40,7 @@ public final class RevokedTrust {
             return;
         }
         if (config.node().isEncrypted() && !now.containsAll(before)) {
-            NodeEncryption.removeDatapath(config);
+            NodeDatapath.silence(config);
         }
         store.putOrDefer(KEY, String.join("\n", now).getBytes(UTF_8));
     }

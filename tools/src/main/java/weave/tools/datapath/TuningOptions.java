@@ -116,7 +116,8 @@ public final class TuningOptions implements FlagGroup<Tuning> {
         tuning.cpus(Processors.parse(cpus));
         tuning.hugePages(hugePages);
         if (!Arguments.isEmpty(busyPoll)) {
-            tuning.busyPollMicros(Arguments.number("--busy-poll", busyPoll, 0, BUSY_POLL_MICROS_MAX));
+            tuning.busyPollMicros(
+                    Arguments.number("--busy-poll", busyPoll, 0, BUSY_POLL_MICROS_MAX));
         }
         if (!Arguments.isEmpty(socketBuffers)) {
             tuning.socketBufferLength(

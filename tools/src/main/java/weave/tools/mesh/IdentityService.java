@@ -73,9 +73,6 @@ public final class IdentityService implements Service {
                                 + " in weave status");
     }
 
-    @Override
-    public void close() {}
-
     private Finding excluded(IdentityStatus.Host incumbent) {
         return Finding.fail(
                 Reasons.DUPLICATE_PEER_NAME,

@@ -1,6 +1,7 @@
 package weave.tools.mesh;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.channels.FileChannel;
@@ -16,6 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.gossip.crypto.SessionListener;
+import weave.tools.daemon.Service;
+import weave.tools.daemon.config.NodeConfig;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.HostException;
 
@@ -29,9 +32,9 @@ import weave.tools.support.HostException;
  * </pre>
  *
  * The last form is that of Wireshark's own file {@code esp_sa}. Whatever happens to the file later,
- * connections do not notice.
+ * connections do not notice. Status shows a warning for as long as the file is in use.
  */
-public final class KeyLog implements SessionListener, AutoCloseable {
+public final class KeyLog implements SessionListener, Service {
     private static final Logger LOG = System.getLogger("weaved");
 
     private static final String TITLE =
@@ -68,11 +71,28 @@ public final class KeyLog implements SessionListener, AutoCloseable {
     }
 
     /**
+     * @return empty without {@code --key-log}, or without a password
+     * @throws HostException if the file cannot be written
+     */
+    public static Optional<KeyLog> of(NodeConfig config) {
+        if (config.keyLog().isEmpty()) {
+            return Optional.empty();
+        }
+        if (!config.isEncrypted()) {
+            LOG.log(Level.WARNING, "--key-log: there are no keys without a password");
+            return Optional.empty();
+        }
+        KeyLog log = open(config.keyLog().get());
+        LOG.log(Level.WARNING, "--key-log: " + log.warning());
+        return Optional.of(log);
+    }
+
+    /**
      * Opens the file and writes what it is into it.
      *
      * @throws HostException if that cannot be
      */
-    public static KeyLog open(Path file) {
+    static KeyLog open(Path file) {
         try {
             FileChannel channel = SecretFile.append(file);
             try {
@@ -142,8 +162,18 @@ public final class KeyLog implements SessionListener, AutoCloseable {
         }
     }
 
+    @Override
+    public String name() {
+        return "key log";
+    }
+
+    @Override
+    public Optional<String> trouble() {
+        return Optional.of(warning());
+    }
+
     /** What an operator should not forget, in one line. */
-    public String warning() {
+    private String warning() {
         return "the keys of all connections are written to "
                 + file
                 + ": anyone who can read it can decrypt this host's traffic"
@@ -152,13 +182,17 @@ public final class KeyLog implements SessionListener, AutoCloseable {
 
     /** Writes what is still to be written, unless the disk hangs. */
     @Override
-    public void close() throws IOException {
+    public void close() {
         disk.shutdown();
         try {
             disk.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        channel.close();
+        try {
+            channel.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

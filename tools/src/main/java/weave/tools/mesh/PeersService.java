@@ -1,34 +1,30 @@
 package weave.tools.mesh;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import weave.gossip.mesh.Mesh;
 import weave.gossip.mesh.MeshRouter;
-import weave.gossip.mesh.MeshStatus;
 import weave.gossip.store.StateStore;
 import weave.tools.daemon.Service;
-import weave.tools.daemon.StateRetry;
+import weave.tools.support.http.Request;
+import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 
 /**
- * A mesh whose peers are written down whenever an operator changes them, before that is
- * acknowledged. On the control loop only; the disk has a thread of its own. Writes that the disk
- * refuses are retried.
+ * The routes that change the direct peers. Each change is saved, a new peer before the response is
+ * sent. On the control loop only; the disk has a thread of its own.
  */
-public final class PeersService implements Mesh, Service {
+public final class PeersService implements Service {
     private final MeshRouter mesh;
     private final StartPeers memory;
-    private final StateRetry retry;
     private final ExecutorService disk =
             Executors.newSingleThreadExecutor(Thread.ofVirtual().name("weaved-peers").factory());
 
     public PeersService(MeshRouter mesh, StateStore store) {
         this.mesh = mesh;
         this.memory = new StartPeers(store);
-        this.retry = StateRetry.start(store);
     }
 
     @Override
@@ -38,25 +34,30 @@ public final class PeersService implements Mesh, Service {
 
     @Override
     public void addRoutes(Routes routes) {
-        PeerRoutes.addTo(routes, this);
+        routes.add("POST", "/connect", this::connect).add("POST", "/forget", this::forget);
     }
 
-    @Override
-    public CompletableFuture<List<String>> connect(Collection<String> peers, boolean replace) {
-        return mesh.connect(peers, replace)
-                .thenCompose(refusals -> remember().thenApply(_ -> refusals));
+    private CompletionStage<Response> connect(Request request) {
+        request.expect("peer", "replace");
+        return mesh.connect(request.all("peer"), request.flag("replace"))
+                .thenCompose(refusals -> remember().thenApply(_ -> outcome(refusals)));
     }
 
-    @Override
-    public List<String> forget(Collection<String> peers) {
-        List<String> unknown = mesh.forget(peers);
+    private CompletionStage<Response> forget(Request request) {
+        request.expect("peer");
+        StringBuilder body = new StringBuilder();
+        for (String unknown : mesh.forget(request.all("peer"))) {
+            body.append("no such target: ").append(unknown.replaceAll("\\p{Cntrl}", "?"));
+            body.append('\n');
+        }
         remember();
-        return unknown;
+        return CompletableFuture.completedStage(Response.text(Response.OK, body.toString()));
     }
 
-    @Override
-    public MeshStatus status() {
-        return mesh.status();
+    private static Response outcome(List<String> refusals) {
+        return refusals.isEmpty()
+                ? Response.text(Response.OK, "")
+                : Response.refusal(Response.BAD_REQUEST, String.join("; ", refusals));
     }
 
     private CompletableFuture<Void> remember() {
@@ -68,6 +69,5 @@ public final class PeersService implements Mesh, Service {
     @Override
     public void close() {
         disk.close();
-        retry.close();
     }
 }

@@ -139,7 +139,4 @@ final class HardeningService implements Service {
     private Finding missingFlag(String reason, String flag, String message) {
         return Finding.warn(reason, flag, message, deployment.flagRemedy.replace("%s", flag));
     }
-
-    @Override
-    public void close() {}
 }

@@ -64,7 +64,8 @@ import weave.tools.host.WeaveBridge;
 import weave.tools.host.firewall.EspFirewall;
 import weave.tools.ipam.FreeRange;
 import weave.tools.ipam.IpamOptions;
-import weave.tools.mesh.KeyLogService;
+import weave.tools.mesh.KeyLog;
+import weave.tools.mesh.LoggedEsp;
 import weave.tools.mesh.MeshMetrics;
 import weave.tools.mesh.NodeShortId;
 import weave.tools.mesh.PasswordService;
@@ -106,7 +107,7 @@ public final class Node implements AutoCloseable {
     private NodeServices features;
     private NeighbourAddresses neighbours;
     private NodeFindings findings;
-    private Optional<KeyLogService> keyLog = Optional.empty();
+    private Optional<KeyLog> keyLog = Optional.empty();
     private volatile boolean ready;
 
     private Node(DaemonConfig settings) {
@@ -239,16 +240,14 @@ public final class Node implements AutoCloseable {
 
     private void makeMesh() {
         NegotiatedFrameCiphers ciphers = NodeEncryption.ciphers(datapathConfig);
-        keyLog = KeyLogService.open(config);
+        keyLog = KeyLog.of(config);
         loop = closer.add(NettyControlLoop.open());
         neighbours = new NeighbourAddresses(config.port());
         NodeShortId shortId = new NodeShortId(store, name);
+        SessionListener sessions = keyLog.isPresent() ? keyLog.get() : SessionListener.NONE;
         mesh =
                 new MeshRouter(
-                        config.mesh(
-                                name,
-                                shortId.current(),
-                                keyLog.map(KeyLogService::sessions).orElse(SessionListener.NONE)),
+                        config.mesh(name, shortId.current(), sessions),
                         loop,
                         host.screening(new NettyTransport(loop)),
                         overlays(ciphers),
@@ -276,10 +275,10 @@ public final class Node implements AutoCloseable {
         }
         EspFirewall espRules = new EspFirewall(config.bridge());
         services.add("encryption", () -> Optional.of(new EspRulesService(espRules)));
-        EspKernel esp =
-                NodeEncryption.open(datapathConfig, espRules)
-                        .map(kernel -> keyLog.map(log -> log.heard(kernel)).orElse(kernel))
-                        .orElse(null);
+        EspKernel esp = NodeEncryption.open(datapathConfig, espRules).orElse(null);
+        if (esp != null && keyLog.isPresent()) {
+            esp = new LoggedEsp(esp, keyLog.get());
+        }
         EspKeys keys = new HkdfEspKeys(new SecureRandom());
         Overlay fastDatapath =
                 dataplane.fastDatapath(esp, keys, datapathConfig.datapath().espRekey(), loop);
