@@ -8,7 +8,6 @@ import java.lang.management.RuntimeMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import weave.tools.support.Version;
@@ -52,20 +51,6 @@ public final class ProcessMetrics implements MetricGroup {
     @Override
     public String title() {
         return "Process";
-    }
-
-    @Override
-    public List<Series> series() {
-        return List.of(
-                INFO,
-                CPU,
-                RESIDENT,
-                OPEN_FILES,
-                STARTED,
-                HEAP,
-                COLLECTIONS,
-                COLLECTION_SECONDS,
-                THREADS);
     }
 
     @Override

@@ -1,8 +1,6 @@
 package weave.tools.datapath;
 
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -16,36 +14,33 @@ import weave.tools.support.metrics.Series;
 public final class DataplaneMetrics implements MetricGroup {
     private static final String PREFIX = "weave_dataplane_";
 
+    private static final Map<DataplaneCounter, Series> COUNTERS = counters();
     private static final Series DROPS =
             Series.counter(
                     PREFIX + "drops_total", "Frames and datagrams dropped, by reason.", "reason");
     private static final Series MACS =
             Series.gauge(PREFIX + "mac_addresses", "MAC addresses currently learned.");
 
-    private final Map<DataplaneCounter, Series> counters = new EnumMap<>(DataplaneCounter.class);
     private final Supplier<DataplaneStatus> dataplane;
 
     public DataplaneMetrics(Supplier<DataplaneStatus> dataplane) {
         this.dataplane = dataplane;
+    }
+
+    private static Map<DataplaneCounter, Series> counters() {
+        Map<DataplaneCounter, Series> counters = new EnumMap<>(DataplaneCounter.class);
         for (DataplaneCounter counter : DataplaneCounter.values()) {
             if (!counter.isDrop()) {
                 String name = PREFIX + lower(counter) + "_total";
                 counters.put(counter, Series.counter(name, sentence(counter.help())));
             }
         }
+        return counters;
     }
 
     @Override
     public String title() {
         return "Dataplane";
-    }
-
-    @Override
-    public List<Series> series() {
-        List<Series> all = new ArrayList<>(counters.values());
-        all.add(DROPS);
-        all.add(MACS);
-        return all;
     }
 
     /** The values of the label {@code reason}, with what they mean. */
@@ -67,7 +62,7 @@ public final class DataplaneMetrics implements MetricGroup {
                     if (counter.isDrop()) {
                         samples.add(DROPS, value, lower(counter));
                     } else {
-                        samples.add(counters.get(counter), value);
+                        samples.add(COUNTERS.get(counter), value);
                     }
                 });
         samples.add(MACS, status.macs().size());

@@ -1,6 +1,5 @@
 package weave.tools.datapath;
 
-import java.util.List;
 import java.util.function.Supplier;
 import weave.core.fastdp.KernelDatapathStatus;
 import weave.tools.support.metrics.MetricGroup;
@@ -25,11 +24,6 @@ public final class FastDatapathMetrics implements MetricGroup {
     @Override
     public String title() {
         return "Fast datapath";
-    }
-
-    @Override
-    public List<Series> series() {
-        return List.of(FLOWS, TROUBLES);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package weave.tools.dns;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import weave.gossip.dns.server.DnsCounters;
@@ -38,11 +37,6 @@ public final class DnsMetrics implements MetricGroup {
     @Override
     public String title() {
         return "DNS";
-    }
-
-    @Override
-    public List<Series> series() {
-        return List.of(OWN, ALL, QUERIES);
     }
 
     @Override

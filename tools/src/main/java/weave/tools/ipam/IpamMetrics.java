@@ -1,7 +1,6 @@
 package weave.tools.ipam;
 
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import weave.core.peer.PeerName;
@@ -49,20 +48,6 @@ public final class IpamMetrics implements MetricGroup {
     @Override
     public String title() {
         return "Addresses";
-    }
-
-    @Override
-    public List<Series> series() {
-        return List.of(
-                IPS,
-                MAX_IPS,
-                UNREACHABLE,
-                UNREACHABLE_PERCENTAGE,
-                PENDING_ALLOCATES,
-                PENDING_CLAIMS,
-                OWNED,
-                ENTRIES,
-                CONFLICTS);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package weave.tools.kubernetes;
 
-import java.util.List;
 import java.util.function.Supplier;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.metrics.Samples;
@@ -27,11 +26,6 @@ public final class ClusterMetrics implements MetricGroup {
     @Override
     public String title() {
         return "Kubernetes";
-    }
-
-    @Override
-    public List<Series> series() {
-        return List.of(NODES, UP);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package weave.tools.mesh;
 
-import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import weave.core.overlay.OverlayStatus;
@@ -66,20 +65,6 @@ public final class MeshMetrics implements MetricGroup {
     @Override
     public String title() {
         return "Mesh";
-    }
-
-    @Override
-    public List<Series> series() {
-        return List.of(
-                CONNECTIONS,
-                TERMINATIONS,
-                PEERS,
-                RTT,
-                MTU,
-                SENT,
-                SENT_DATAGRAMS,
-                RECEIVED,
-                RECEIVED_DATAGRAMS);
     }
 
     @Override

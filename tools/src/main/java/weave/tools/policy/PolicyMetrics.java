@@ -1,6 +1,5 @@
 package weave.tools.policy;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -43,11 +42,6 @@ public final class PolicyMetrics implements MetricGroup {
     @Override
     public String title() {
         return "Network policy";
-    }
-
-    @Override
-    public List<Series> series() {
-        return List.of(BLOCKED, ERRORS, POLICIES, APPLIED);
     }
 
     @Override

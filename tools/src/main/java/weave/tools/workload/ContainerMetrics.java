@@ -58,11 +58,6 @@ public final class ContainerMetrics implements MetricGroup {
         return "Containers";
     }
 
-    @Override
-    public List<Series> series() {
-        return List.of(INFO, RECEIVED_BYTES, RECEIVED_PACKETS, SENT_BYTES, SENT_PACKETS);
-    }
-
     /** Unlike others it may block. */
     @Override
     public void collect(Samples samples) {

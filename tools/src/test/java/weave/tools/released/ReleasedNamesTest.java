@@ -74,7 +74,10 @@ class ReleasedNamesTest {
     void shouldKeepMetricsWhenCodeChanges() throws IOException {
         List<String> names = new ArrayList<>();
         for (Series series :
-                AllMetrics.GROUPS.stream().flatMap(group -> group.series().stream()).toList()) {
+                AllMetrics.GROUPS.stream()
+                        .map(AllMetrics::seriesOf)
+                        .flatMap(List::stream)
+                        .toList()) {
             names.add(series.name() + " " + series.kind());
             series.labels().forEach(label -> names.add(series.name() + " label " + label));
         }

@@ -28,11 +28,6 @@ public final class FindingMetrics implements MetricGroup {
     }
 
     @Override
-    public List<Series> series() {
-        return List.of(FINDINGS);
-    }
-
-    @Override
     public void collect(Samples samples) {
         findings.get().forEach(one -> samples.add(FINDINGS, 1, one.reason(), one.severity()));
     }

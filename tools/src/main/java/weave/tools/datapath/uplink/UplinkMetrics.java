@@ -64,21 +64,6 @@ public final class UplinkMetrics implements MetricGroup {
     }
 
     @Override
-    public List<Series> series() {
-        return List.of(
-                DEPARTURES,
-                ARRIVALS,
-                PACKETS,
-                RECEIVED,
-                SENT,
-                FRAMES_LENT,
-                ZERO_COPY,
-                KERNEL_DROPS,
-                STEP_DOWNS,
-                LOSING);
-    }
-
-    @Override
     public void collect(Samples samples) {
         UplinkStatus status = uplink.get();
         status.departures().forEach((way, count) -> samples.add(DEPARTURES, count, lower(way)));

@@ -1,7 +1,10 @@
 package weave.tools.support.metrics;
 
+import java.lang.reflect.Field;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.tools.daemon.ProcessMetrics;
 import weave.tools.daemon.findings.FindingMetrics;
@@ -32,4 +35,24 @@ public final class AllMetrics {
                     new ProcessMetrics());
 
     private AllMetrics() {}
+
+    /** The series in a group's fields, in the order of their declaration. */
+    public static List<Series> seriesOf(MetricGroup group) {
+        return Stream.of(group.getClass().getDeclaredFields())
+                .map(field -> valueOf(field, group))
+                .<Object>flatMap(value ->
+                        value instanceof Map<?, ?> map ? map.values().stream() : Stream.of(value))
+                .filter(Series.class::isInstance)
+                .map(Series.class::cast)
+                .toList();
+    }
+
+    private static Object valueOf(Field field, MetricGroup group) {
+        try {
+            field.setAccessible(true);
+            return field.get(group);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
 }

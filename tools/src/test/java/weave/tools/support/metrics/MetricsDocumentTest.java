@@ -45,7 +45,7 @@ class MetricsDocumentTest {
                                 + " collect them.\n\n");
             }
             page.append("| series | type | labels | |\n|---|---|---|---|\n");
-            group.series().forEach(series -> page.append(row(series)));
+            AllMetrics.seriesOf(group).forEach(series -> page.append(row(series)));
         }
         page.append("\n## Drop reasons\n\n");
         page.append("Values of the label `reason` of `weave_dataplane_drops_total`:\n\n");
