@@ -5,7 +5,6 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -118,28 +117,15 @@ public final class ContainerPeerFirewall implements AutoCloseable {
      */
     public static List<String> remove(String bridge) {
         ContainerPeerRules rules = new ContainerPeerRules(bridge, List.of(), 0);
+        WantedTable table = rules.table();
         List<Iptables> programs = programs();
         // IPv4 is installed first and removed last, so without it there is nothing to remove.
-        if (programs.isEmpty() || !saved(programs.getFirst()).chains().contains(rules.chain())) {
+        if (programs.isEmpty() || !programs.getFirst().save(table.name()).hasChain(rules.chain())) {
             return List.of();
         }
-        WantedTable table = rules.table();
-        List<String> left = new ArrayList<>();
-        for (Iptables program : programs.reversed()) {
-            try {
-                table.removal(saved(program)).ifPresent(program::restore);
-                SavedRules rest = saved(program);
-                table.deletion(rest).ifPresent(program::restore);
-                left.addAll(table.needed(rest));
-            } catch (FirewallException refused) {
-                left.add(refused.getMessage());
-            }
-        }
-        return left;
-    }
-
-    private static SavedRules saved(Iptables program) {
-        return program.save(ContainerPeerRules.TABLE);
+        return programs.reversed().stream()
+                .flatMap(program -> program.tryRemove(table).stream())
+                .toList();
     }
 
     /** Stops watching, and leaves the rules. */

@@ -126,21 +126,9 @@ public final class EspFirewall implements EspRules {
         }
         List<String> left = new ArrayList<>();
         for (WantedTable table : new EspRuleSet(bridge, List.of(), Map.of()).tables()) {
-            left.addAll(remove(present.get(), table));
+            boolean isShared = EspRuleSet.isShared(present.get().save(table.name()), bridge);
+            left.addAll(present.get().tryRemove(isShared ? table.keepingChains() : table));
         }
         return left;
-    }
-
-    private List<String> remove(Iptables from, WantedTable table) {
-        SavedRules saved = from.save(table.name());
-        WantedTable unwanted = EspRuleSet.isShared(saved, bridge) ? table.keepingChains() : table;
-        try {
-            unwanted.removal(saved).ifPresent(from::restore);
-            SavedRules rest = from.save(table.name());
-            unwanted.deletion(rest).ifPresent(from::restore);
-            return unwanted.needed(rest);
-        } catch (FirewallException refused) {
-            return List.of(refused.getMessage());
-        }
     }
 }

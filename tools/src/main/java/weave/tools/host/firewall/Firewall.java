@@ -145,23 +145,13 @@ public final class Firewall {
             if (!other.equals(bridge) && WeaveBridge.isAtWork(other)) {
                 isShared = true;
             } else if (!other.equals(bridge)) {
-                unwanted.addAll(new HostRules(other, 0, docker(), overlayPort, exposed).unshared());
+                unwanted.addAll(
+                        new HostRules(other, 0, docker(), overlayPort, exposed, List.of())
+                                .unshared());
             }
         }
         unwanted.addAll(isShared ? rules().unshared() : rules().tables());
-        return unwanted.stream().flatMap(table -> remove(present.get(), table).stream()).toList();
-    }
-
-    /** The rules first: a chain that cannot go does not keep them. */
-    private static List<String> remove(Iptables iptables, WantedTable table) {
-        try {
-            table.removal(iptables.save(table.name())).ifPresent(iptables::restore);
-            SavedRules rest = iptables.save(table.name());
-            table.deletion(rest).ifPresent(iptables::restore);
-            return table.needed(rest);
-        } catch (FirewallException refused) {
-            return List.of(refused.getMessage());
-        }
+        return unwanted.stream().flatMap(table -> present.get().tryRemove(table).stream()).toList();
     }
 
     /**

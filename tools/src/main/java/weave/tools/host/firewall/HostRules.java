@@ -62,16 +62,6 @@ public record HostRules(
      */
     public record ExposedNetwork(String cidr, boolean masqueraded) {}
 
-    /** All networks are masqueraded alike. */
-    public HostRules(
-            String bridge,
-            int controlPort,
-            DockerBridge docker,
-            int overlayPort,
-            Collection<ExposedNetwork> exposed) {
-        this(bridge, controlPort, docker, overlayPort, exposed, List.of());
-    }
-
     public List<WantedTable> tables() {
         return List.of(filter(), nat(), mangle());
     }
@@ -104,7 +94,7 @@ public record HostRules(
         }
         DockerBridge docker = new DockerBridge(dockerBridge, "");
         return bridges(saved).stream()
-                .flatMap(one -> new HostRules(one, 0, docker, 0, List.of()).forward().stream())
+                .flatMap(one -> forward(one, docker).stream())
                 .collect(Collectors.toSet());
     }
 
@@ -121,7 +111,7 @@ public record HostRules(
                         "filter",
                         true,
                         Map.of(EXPOSE, List.of()),
-                        Map.of("FORWARD", forward()),
+                        Map.of("FORWARD", forward(bridge, docker)),
                         Map.of("INPUT", input()),
                         shared),
                 new WantedTable("nat", true, Map.of(WEAVE, List.of()), Map.of(), Map.of(), shared));
@@ -141,7 +131,7 @@ public record HostRules(
     private Set<String> ofOthers(List<String> forward) {
         return bridges(forward).stream()
                 .filter(other -> !other.equals(bridge))
-                .flatMap(other -> new HostRules(other, 0, docker, 0, List.of()).forward().stream())
+                .flatMap(other -> forward(other, docker).stream())
                 .collect(Collectors.toSet());
     }
 
@@ -173,12 +163,12 @@ public record HostRules(
                 "filter",
                 true,
                 chains,
-                Map.of("FORWARD", forward()),
+                Map.of("FORWARD", forward(bridge, docker)),
                 Map.of("INPUT", input()),
                 sharing());
     }
 
-    private List<String> forward() {
+    private static List<String> forward(String bridge, DockerBridge docker) {
         List<String> rules = new ArrayList<>();
         if (docker != null) {
             rules.add("-i " + docker.name + " -o " + bridge + " -j DROP");

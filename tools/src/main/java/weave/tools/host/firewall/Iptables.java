@@ -125,6 +125,28 @@ public final class Iptables {
                         this + " lists weaved's rules in an unknown format: table " + table.name());
     }
 
+    /**
+     * Removes a table's rules, and then its chains: a chain that cannot go does not keep the rules.
+     *
+     * @return which chains are left, and why, a line each
+     * @throws FirewallException if it cannot be read or written
+     */
+    List<String> remove(WantedTable table) {
+        table.removal(save(table.name())).ifPresent(this::restore);
+        SavedRules rest = save(table.name());
+        table.deletion(rest).ifPresent(this::restore);
+        return table.needed(rest);
+    }
+
+    /** Like {@link #remove}, but returns a failure as a line. */
+    List<String> tryRemove(WantedTable table) {
+        try {
+            return remove(table);
+        } catch (FirewallException refused) {
+            return List.of(refused.getMessage());
+        }
+    }
+
     /** Returns why not, or {@code null}. */
     private FirewallException tryRestore(String script) {
         try {

@@ -76,8 +76,6 @@ public final class MulticastRules {
         } else if (!subnets.isEmpty() && !present.contains(drop)) {
             lines.add("-A " + CHAIN + " " + drop);
         }
-        return lines.isEmpty()
-                ? Optional.empty()
-                : Optional.of("*" + TABLE + "\n" + String.join("\n", lines) + "\nCOMMIT\n");
+        return WantedTable.script(TABLE, lines);
     }
 }

@@ -46,7 +46,7 @@ final class PolicyLeftovers {
         }
         chains.forEach(chain -> lines.add("-F " + chain));
         chains.forEach(chain -> lines.add("-X " + chain));
-        iptables.restore("*" + TABLE + "\n" + String.join("\n", lines) + "\nCOMMIT\n");
+        WantedTable.script(TABLE, lines).ifPresent(iptables::restore);
         if (Commands.exist("ipset")) {
             removeSets();
         }

@@ -193,10 +193,7 @@ public final class PublishedPorts {
 
     private void uninstall(Iptables programs) {
         setRouteLocalnet(false);
-        for (WantedTable table : tables()) {
-            table.removal(programs.save(table.name())).ifPresent(programs::restore);
-            table.deletion(programs.save(table.name())).ifPresent(programs::restore);
-        }
+        tables().forEach(programs::remove);
     }
 
     private void setRouteLocalnet(boolean isOn) {

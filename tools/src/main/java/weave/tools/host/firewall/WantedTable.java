@@ -61,7 +61,7 @@ public record WantedTable(
                 }
             }
         });
-        return script(lines);
+        return script(name, lines);
     }
 
     /** What takes all rules of it away and empties the chains; empty if nothing is there. */
@@ -80,7 +80,7 @@ public record WantedTable(
                 lines.addAll(deletions(saved, chain));
             }
         }
-        return script(lines);
+        return script(name, lines);
     }
 
     /** What then takes those chains away that nobody else's rule needs; empty if there are none. */
@@ -89,6 +89,7 @@ public record WantedTable(
             return Optional.empty();
         }
         return script(
+                name,
                 present(saved).stream()
                         .filter(chain -> saved.referring(chain).isEmpty())
                         .map(chain -> "-X " + chain)
@@ -136,9 +137,10 @@ public record WantedTable(
         return chains.keySet().stream().filter(saved::hasChain).toList();
     }
 
-    private Optional<String> script(List<String> lines) {
+    /** The input of {@code iptables-restore} for these commands; empty if there are none. */
+    static Optional<String> script(String table, List<String> lines) {
         return lines.isEmpty()
                 ? Optional.empty()
-                : Optional.of("*" + name + "\n" + String.join("\n", lines) + "\nCOMMIT\n");
+                : Optional.of("*" + table + "\n" + String.join("\n", lines) + "\nCOMMIT\n");
     }
 }

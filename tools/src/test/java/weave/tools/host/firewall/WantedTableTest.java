@@ -115,7 +115,8 @@ class WantedTableTest {
                         0,
                         null,
                         6783,
-                        List.of(new HostRules.ExposedNetwork("10.40.0.0/16", true)));
+                        List.of(new HostRules.ExposedNetwork("10.40.0.0/16", true)),
+                        List.of());
         WantedTable filter = rules.tables().get(0);
         WantedTable nat = rules.tables().get(1);
         SavedRules theirs =
