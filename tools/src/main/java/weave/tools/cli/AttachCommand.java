@@ -3,14 +3,9 @@ package weave.tools.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.workload.AddressRequest;
 import weave.tools.workload.HostEntry;
 
@@ -31,10 +26,7 @@ import weave.tools.workload.HostEntry;
             "  weave attach 10.32.0.1/12 box",
             "  weave attach net:10.40.0.0/16 -h db.weave.local box"
         })
-final class AttachCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
-
+final class AttachCommand extends Subcommand {
     @Option(
             names = "--no-multicast-route",
             description = "Do not add a multicast route through the overlay interface.")
@@ -98,8 +90,7 @@ final class AttachCommand implements Callable<Integer> {
         try {
             hosts.forEach(HostEntry::parse);
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(
-                    spec.commandLine(), "attach: --add-host: " + e.getMessage());
+            throw usageError("--add-host: " + e.getMessage());
         }
     }
 }

@@ -5,12 +5,8 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.cli.bugreport.Bugreport;
 import weave.tools.support.FileTrouble;
 
@@ -30,11 +26,8 @@ import weave.tools.support.FileTrouble;
             "  weave bugreport",
             "  weave bugreport -o /tmp/host1.tar.gz"
         })
-final class BugreportCommand implements Callable<Integer> {
+final class BugreportCommand extends Subcommand {
     private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss");
-
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
 
     @Option(
             names = {"-o", "--output"},
@@ -69,13 +62,11 @@ final class BugreportCommand implements Callable<Integer> {
         try {
             report.write(into);
         } catch (IOException e) {
-            weave.complain("cannot write " + into + ": " + FileTrouble.reason(e));
-            return WeaveCommand.FAILED;
+            throw new CommandException("cannot write " + into + ": " + FileTrouble.reason(e));
         }
-        spec.commandLine().getOut().println(into);
+        out().println(into);
         if (report.daemonFailure().isPresent()) {
-            weave.complain(weave.absence(report.daemonFailure().get()));
-            return WeaveCommand.FAILED;
+            throw new CommandException(weave.absence(report.daemonFailure().get()));
         }
         return WeaveCommand.OK;
     }

@@ -1,5 +1,7 @@
 package weave.tools.cli;
 
+import static weave.tools.cli.CommandException.requireSuccess;
+
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -10,18 +12,12 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.linux.LinuxException;
 import weave.tools.cli.capture.AttachedContainer;
 import weave.tools.cli.capture.CaptureSession;
@@ -29,8 +25,8 @@ import weave.tools.cli.capture.DaemonMacSource;
 import weave.tools.cli.capture.FrameFilter;
 import weave.tools.cli.capture.MacOwnerCache;
 import weave.tools.cli.client.ReportClient;
+import weave.tools.cli.client.WeaveClient;
 import weave.tools.support.FileTrouble;
-import weave.tools.support.http.BareHttp;
 
 /** {@code weave capture}. */
 @Command(
@@ -49,14 +45,11 @@ import weave.tools.support.http.BareHttp;
             "  weave capture --container web -w web.pcapng",
             "  weave capture --peer host3 -c 100 -w - | tshark -r - -Y icmp"
         })
-final class CaptureCommand implements Callable<Integer> {
+final class CaptureCommand extends Subcommand {
     private static final int LENGTH_MIN = 14;
     private static final int LENGTH_MAX = 1 << 17;
     private static final int END_SECONDS = 3;
     private static final Path STDOUT = Path.of("/proc/self/fd/1");
-
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
 
     @Option(
             names = "--peer",
@@ -92,32 +85,27 @@ final class CaptureCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        check(count < 0, "--count: want 0 or more");
-        check(length < LENGTH_MIN, "--snaplen: " + length + ": want 14 or more");
-        check(
+        refuseIf(count < 0, "--count: want 0 or more");
+        refuseIf(length < LENGTH_MIN, "--snaplen: " + length + ": want 14 or more");
+        refuseIf(
                 file.equals("-") && isTerminal(),
                 "stdout is a terminal: use -w <file>, or pipe to tshark -r -");
         ReportClient report = weave.report();
-        Optional<FrameFilter> selection = selection(report);
-        if (selection.isEmpty()) {
-            return WeaveCommand.FAILED;
-        }
+        FrameFilter selection = selection(report);
         String bridge = report.bridge().orElse("weave");
         MacOwnerCache directory =
                 new MacOwnerCache(new DaemonMacSource(weave.client(), report.name()));
         int wanted = Math.min(length, LENGTH_MAX);
         try (FileChannel out = open();
                 CaptureSession capture =
-                        new CaptureSession(
-                                bridge, report.port(), wanted, directory, selection.get())) {
+                        new CaptureSession(bridge, report.port(), wanted, directory, selection)) {
             weave.complain("capturing on " + bridge + "; press Ctrl-C to stop");
             return run(capture, out);
         } catch (FileSystemException e) {
-            weave.complain("cannot write " + file + ": " + FileTrouble.reason(e));
+            throw new CommandException("cannot write " + file + ": " + FileTrouble.reason(e));
         } catch (LinuxException refused) {
-            weave.complain(refused.getMessage() + (isRoot() ? "" : "; run it as root"));
+            throw new CommandException(refused.getMessage() + (isRoot() ? "" : "; run it as root"));
         }
-        return WeaveCommand.FAILED;
     }
 
     /** Whoever interrupts it gets the sum, too, and a file that is whole. */
@@ -179,64 +167,44 @@ final class CaptureCommand implements Callable<Integer> {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
-    /** What was asked for; empty if there is no such peer or container, which is said. */
-    private Optional<FrameFilter> selection(ReportClient report) throws IOException {
-        FrameFilter selection = FrameFilter.ALL;
-        if (peer != null) {
-            List<String> names =
-                    report.nickNames().entrySet().stream()
-                            .filter(one -> one.getKey().equals(peer) || one.getValue().equals(peer))
-                            .map(Map.Entry::getKey)
-                            .toList();
-            if (names.size() != 1) {
-                weave.complain(
-                        names.isEmpty()
-                                ? "no such peer: " + peer
-                                : peer
-                                        + " is ambiguous ("
-                                        + String.join(" and ", names)
-                                        + "): use the peer name");
-                return Optional.empty();
-            }
-            selection = selection.and(FrameFilter.ofPeer(names.getFirst()));
-        }
-        if (container != null) {
-            Set<Long> macs = macsOfContainer();
-            if (macs.isEmpty()) {
-                return Optional.empty();
-            }
-            selection = selection.and(FrameFilter.ofContainer(macs));
-        }
-        return Optional.of(selection);
+    private FrameFilter selection(ReportClient report) throws IOException {
+        FrameFilter selection =
+                peer == null ? FrameFilter.ALL : FrameFilter.ofPeer(peerName(report));
+        return container == null
+                ? selection
+                : selection.and(FrameFilter.ofContainer(containerMacs()));
     }
 
-    /** Its MAC addresses; none if there is no such container here, which is said. */
-    private Set<Long> macsOfContainer() throws IOException {
+    private String peerName(ReportClient report) throws IOException {
+        List<String> names =
+                report.nickNames().entrySet().stream()
+                        .filter(one -> one.getKey().equals(peer) || one.getValue().equals(peer))
+                        .map(Map.Entry::getKey)
+                        .toList();
+        if (names.isEmpty()) {
+            throw new CommandException("no such peer: " + peer);
+        }
+        if (names.size() > 1) {
+            throw new CommandException(
+                    peer
+                            + " is ambiguous ("
+                            + String.join(" and ", names)
+                            + "): use the peer name");
+        }
+        return names.getFirst();
+    }
+
+    private Set<Long> containerMacs() throws IOException {
+        WeaveClient client = weave.client();
         List<AttachedContainer> found =
-                everyone().stream().filter(one -> one.has(container)).toList();
+                AttachedContainer.all(client).stream().filter(one -> one.has(container)).toList();
         if (found.isEmpty()) {
-            BareHttp.Reply answer = weave.client().attached(List.of(container));
-            if (!answer.isSuccess()) {
-                weave.print(answer);
-                return Set.of();
-            }
-            found = AttachedContainer.parse(answer.body());
-            if (found.isEmpty()) {
-                weave.complain(container + " is not attached");
-            }
+            found = AttachedContainer.parse(requireSuccess(client.attached(List.of(container))));
+        }
+        if (found.isEmpty()) {
+            throw new CommandException(container + " is not attached");
         }
         return found.stream().map(AttachedContainer::mac).collect(Collectors.toSet());
-    }
-
-    private List<AttachedContainer> everyone() throws IOException {
-        BareHttp.Reply answer = weave.client().attached(List.of());
-        return answer.isSuccess() ? AttachedContainer.parse(answer.body()) : List.of();
-    }
-
-    private void check(boolean isWrong, String line) {
-        if (isWrong) {
-            throw new ParameterException(spec.commandLine(), line);
-        }
     }
 
     private static boolean isRoot() {

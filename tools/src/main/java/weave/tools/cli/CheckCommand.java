@@ -3,14 +3,9 @@ package weave.tools.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.gossip.mesh.MeshConfig;
 import weave.tools.cli.check.HostCheckup;
 
@@ -27,11 +22,8 @@ import weave.tools.cli.check.HostCheckup;
             "  weave check",
             "  weave check host2 host3:6783"
         })
-final class CheckCommand implements Callable<Integer> {
+final class CheckCommand extends Subcommand {
     private static final int PORT_MAX = 65_535;
-
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
 
     @Option(
             names = "--port",
@@ -63,11 +55,8 @@ final class CheckCommand implements Callable<Integer> {
         if (bridge == null) {
             bridge = weave.configuredBridge();
         }
-        if (port < 1 || port > PORT_MAX) {
-            throw new ParameterException(spec.commandLine(), "--port: want 1 to 65535");
-        }
-        boolean isFit =
-                HostCheckup.run(weave.client(), bridge, port, peers, spec.commandLine().getOut());
+        refuseIf(port < 1 || port > PORT_MAX, "--port: want 1 to 65535");
+        boolean isFit = HostCheckup.run(weave.client(), bridge, port, peers, out());
         return isFit ? WeaveCommand.OK : WeaveCommand.FAILED;
     }
 }

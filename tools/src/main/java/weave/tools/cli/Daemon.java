@@ -4,9 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import weave.tools.host.Distribution;
 
-/** The daemon as seen from outside: where its program is, whether it still runs. */
+/** The daemon as seen from outside: whether it still runs. */
 final class Daemon {
     private static final Duration END_WITHIN = Duration.ofSeconds(30);
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
@@ -14,21 +13,12 @@ final class Daemon {
     private Daemon() {}
 
     /**
-     * The folder with {@code bin} and {@code lib}, in which this class is.
-     *
-     * @throws IOException if it runs from anywhere else
-     */
-    static Path home() throws IOException {
-        return Distribution.home();
-    }
-
-    /**
      * Waits until a daemon that was told to stop has ended.
      *
      * @param pid its process, as it said
-     * @return the exit status
+     * @throws CommandException if it is still running after the timeout
      */
-    static int awaitEnd(WeaveCommand weave, String pid) throws IOException {
+    static void awaitEnd(String pid) throws IOException {
         if (!pid.strip().matches("[0-9]{1,18}")) {
             throw new IOException("the daemon did not report its process ID");
         }
@@ -36,17 +26,16 @@ final class Daemon {
         long deadline = System.nanoTime() + END_WITHIN.toNanos();
         while (System.nanoTime() < deadline) {
             if (hasEnded(number)) {
-                return WeaveCommand.OK;
+                return;
             }
             pause();
         }
-        weave.complain(
+        throw new CommandException(
                 "weaved (process "
                         + number
                         + ") is still running after "
                         + END_WITHIN.toSeconds()
                         + " s");
-        return WeaveCommand.FAILED;
     }
 
     /**

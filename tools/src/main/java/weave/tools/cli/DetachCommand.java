@@ -2,12 +2,8 @@ package weave.tools.cli;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.support.http.BareHttp.Reply;
 import weave.tools.workload.AddressRequest;
 
@@ -22,10 +18,7 @@ import weave.tools.workload.AddressRequest;
                 + " the prefix length is optional."
         },
         footer = {"", "Examples:", "  weave detach box", "  weave detach 10.32.0.1 box"})
-final class DetachCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
-
+final class DetachCommand extends Subcommand {
     @Parameters(
             arity = "1..*",
             paramLabel = "[<addr>...] <container>",

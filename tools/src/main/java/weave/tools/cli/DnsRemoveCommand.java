@@ -4,12 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.cli.client.NameClient;
 import weave.tools.support.http.BareHttp.Reply;
 
@@ -23,19 +19,16 @@ import weave.tools.support.http.BareHttp.Reply;
             "  weave dns-remove box",
             "  weave dns-remove 10.32.0.1 -h db.weave.local"
         })
-final class DnsRemoveCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
+final class DnsRemoveCommand extends Subcommand {
     @Mixin private NameArguments names;
 
     @Override
     public Integer call() throws IOException {
         List<String> addresses = names.addresses(spec);
         List<String> records = names.records(spec);
-        boolean isBounded = names.hasContainer() || names.hostname != null;
-        if (!isBounded) {
-            throw NameArguments.wrong(spec, "want a container, or a name with -h");
-        }
+        refuseIf(
+                !names.hasContainer() && names.hostname == null,
+                "want a container, or a name with -h");
         NameClient client = weave.names();
         Optional<String> hostname = Optional.ofNullable(names.hostname);
         String container = names.container(client);

@@ -2,12 +2,8 @@ package weave.tools.cli;
 
 import java.net.SocketException;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.host.DockerBridge;
 
 /** {@code weave docker-bridge-ip}, which scripts made for Weave Net ask. */
@@ -16,10 +12,7 @@ import weave.tools.host.DockerBridge;
         hidden = true,
         description = "Prints the IP address of Docker's bridge.",
         footer = {"", "Examples:", "  weave docker-bridge-ip"})
-final class DockerBridgeIpCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
-
+final class DockerBridgeIpCommand extends Subcommand {
     @Option(
             names = "--docker-bridge",
             paramLabel = "<bridge>",
@@ -31,10 +24,9 @@ final class DockerBridgeIpCommand implements Callable<Integer> {
     public Integer call() throws SocketException {
         Optional<String> address = DockerBridge.address(bridge);
         if (address.isEmpty()) {
-            weave.complain(bridge + " has no IPv4 address here: is Docker running?");
-            return WeaveCommand.FAILED;
+            throw new CommandException(bridge + " has no IPv4 address here: is Docker running?");
         }
-        spec.commandLine().getOut().println(address.get());
+        out().println(address.get());
         return WeaveCommand.OK;
     }
 }

@@ -3,13 +3,9 @@ package weave.tools.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.workload.AddressRequest;
 
 /** {@code weave expose}. */
@@ -27,10 +23,7 @@ import weave.tools.workload.AddressRequest;
             "  weave expose",
             "  weave expose 10.32.0.99/12 -h host1.weave.local"
         })
-final class ExposeCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
-
+final class ExposeCommand extends Subcommand {
     @Option(
             names = "--without-masquerade",
             description = "Disable masquerading (NAT): containers keep their own source addresses.")

@@ -1,21 +1,18 @@
 package weave.tools.cli;
 
+import static weave.tools.cli.CommandException.requireSuccess;
+
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import weave.tools.support.http.BareHttp;
 
 /** {@code weave forget}. */
 @Command(
         name = "forget",
         description = "Stops reconnecting to peers; established connections stay open.",
         footer = {"", "Examples:", "  weave forget host2", "  weave forget host3:6783"})
-final class ForgetCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-
+final class ForgetCommand extends Subcommand {
     @Parameters(
             arity = "1..*",
             paramLabel = "<peer>",
@@ -26,11 +23,10 @@ final class ForgetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        BareHttp.Reply reply = weave.client().forget(peers);
-        if (reply.isSuccess() && !reply.body().isEmpty()) {
-            weave.complain(reply.body());
-            return WeaveCommand.FAILED;
+        String unknown = requireSuccess(weave.client().forget(peers));
+        if (!unknown.isEmpty()) {
+            throw new CommandException(unknown);
         }
-        return weave.print(reply);
+        return WeaveCommand.OK;
     }
 }

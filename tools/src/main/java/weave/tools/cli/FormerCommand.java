@@ -3,14 +3,12 @@ package weave.tools.cli;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Unmatched;
 import weave.tools.workload.AddressRequest;
 
@@ -19,7 +17,7 @@ import weave.tools.workload.AddressRequest;
  * the same today.
  */
 @Command(hidden = true, description = "Prints the command that replaces this one.")
-final class FormerCommand implements Callable<Integer> {
+final class FormerCommand extends Subcommand {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_.,:/@%+=-]+");
 
     private static final Map<String, Function<List<String>, String>> TODAY =
@@ -35,8 +33,6 @@ final class FormerCommand implements Callable<Integer> {
                     "stop-plugin", _ -> "weave stop && weave launch --plugin=false");
 
     private final String name;
-
-    @ParentCommand private WeaveCommand weave;
 
     @Unmatched private List<String> arguments = new ArrayList<>();
 
@@ -67,8 +63,8 @@ final class FormerCommand implements Callable<Integer> {
             int options = (int) all.stream().takeWhile(AddressRequest::looksLikeOne).count();
             all.addAll(options, List.of("-h", hostName));
         }
-        weave.complain("'weave " + name + "' has been removed; use: " + today(name, all));
-        return WeaveCommand.FAILED;
+        throw new CommandException(
+                "'weave " + name + "' has been removed; use: " + today(name, all));
     }
 
     static String today(String name, List<String> arguments) {

@@ -3,12 +3,8 @@ package weave.tools.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.workload.AddressRequest;
 
 /** {@code weave hide}. */
@@ -20,10 +16,7 @@ import weave.tools.workload.AddressRequest;
             "Without an address, all are removed."
         },
         footer = {"", "Examples:", "  weave hide", "  weave hide 10.32.0.99"})
-final class HideCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
-
+final class HideCommand extends Subcommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "<addr>",

@@ -2,11 +2,7 @@ package weave.tools.cli;
 
 import java.io.IOException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.support.http.BareHttp;
 
 /** {@code weave ipam}. */
@@ -14,14 +10,11 @@ import weave.tools.support.http.BareHttp;
         name = "ipam",
         description = "Checks and repairs IP address allocation (IPAM) across peers.",
         footer = {"", "Examples:", "  weave ipam check", "  weave ipam repair --dry-run"})
-final class IpamCommand implements Runnable {
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
-
+final class IpamCommand extends Subcommand {
     /** Without a command of its own. */
     @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "ipam: want check or repair");
+    public Integer call() {
+        throw usageError("want check or repair");
     }
 
     @Command(

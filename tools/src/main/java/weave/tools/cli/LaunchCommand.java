@@ -10,19 +10,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 import weave.gossip.ipam.Cidr;
 import weave.tools.cli.client.ControlDeniedException;
 import weave.tools.cli.client.WeaveClient;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
+import weave.tools.host.Distribution;
 import weave.tools.host.DockerBridge;
 import weave.tools.host.RangeCheck;
 import weave.tools.ipam.IpamSettings;
@@ -54,7 +50,7 @@ import weave.tools.weaved.SecretSyntax;
             "  weave launch host2 host3:6783",
             "  weave launch --log=/tmp/weaved.log --ipalloc-range=10.40.0.0/16 host2"
         })
-final class LaunchCommand implements Callable<Integer> {
+final class LaunchCommand extends Subcommand {
     private static final Duration READY_WITHIN = Duration.ofSeconds(60);
     private static final String HTTP_ADDRESS = "--http-addr";
     private static final String DNS_ADDRESS = "--dns-listen-address";
@@ -67,9 +63,6 @@ final class LaunchCommand implements Callable<Integer> {
     private static final String CONTROL_SOCKET_DEFAULT = "/run/weave/control.sock";
     static final String LOG_DEFAULT = "/var/log/weaved.log";
     private static final Path LOG_FALLBACK = Path.of("/run/weave/weaved.log");
-
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
 
     @Option(
             names = "--no-restart",
@@ -106,32 +99,27 @@ final class LaunchCommand implements Callable<Integer> {
         HttpAddress address = address();
         WeaveClient client = new WeaveClient(address);
         if (answers(client) || (installed.isPresent() && isServiceRunning())) {
-            weave.complain("weaved is already running; you can stop it with 'weave stop'");
-            return WeaveCommand.FAILED;
+            throw new CommandException(
+                    "weaved is already running; you can stop it with 'weave stop'");
         }
-        if (installed.isPresent() && !canHonour(installed.get())) {
-            return WeaveCommand.FAILED;
-        }
+        installed.ifPresent(this::checkInstallation);
         AbsentServices.named(flags).forEach(weave::complain);
         if (!isRangeFree()) {
             return WeaveCommand.FAILED;
         }
-        if (!canLog()) {
-            return WeaveCommand.FAILED;
-        }
+        prepareLog();
         long logStart;
         Process process;
         try {
             logStart = Files.exists(log) ? Files.size(log) : 0;
             process = start(address);
         } catch (IOException e) {
-            weave.complain("cannot start weaved: " + e.getMessage());
-            return WeaveCommand.FAILED;
+            throw new CommandException("cannot start weaved: " + e.getMessage());
         }
         long deadline = System.nanoTime() + READY_WITHIN.toNanos();
         while (System.nanoTime() < deadline) {
             if (isReady(client)) {
-                spec.commandLine().getOut().println(process.pid());
+                out().println(process.pid());
                 return WeaveCommand.OK;
             }
             if (!process.isAlive()) {
@@ -139,12 +127,11 @@ final class LaunchCommand implements Callable<Integer> {
             }
             Daemon.pause();
         }
-        weave.complain(
+        throw new CommandException(
                 "weaved is running but not ready after "
                         + READY_WITHIN.toSeconds()
                         + " s: see weave status and "
                         + log);
-        return WeaveCommand.FAILED;
     }
 
     /** A daemon with its own bridge and its own state serves another network. */
@@ -166,7 +153,7 @@ final class LaunchCommand implements Callable<Integer> {
     }
 
     /** Refuses a start that could lack the service's password or policy. */
-    private boolean canHonour(Path file) {
+    private void checkInstallation(Path file) {
         Installation installation = weave.installation();
         Optional<String> obstacle =
                 Files.isReadable(file)
@@ -180,13 +167,11 @@ final class LaunchCommand implements Callable<Integer> {
                     weave.variable(Installation.VARIABLE).isEmpty()
                             ? "start weaved with: " + installation.startCommand()
                             : "check " + Installation.VARIABLE;
-            weave.complain(obstacle.get() + "; " + remedy);
-            return false;
+            throw new CommandException(obstacle.get() + "; " + remedy);
         }
         if (!configured.isEmpty()) {
             weave.complain("using the flags of " + file);
         }
-        return true;
     }
 
     /** The daemon looks, too; here it is said in Weave Net's words, which scripts know. */
@@ -229,7 +214,7 @@ final class LaunchCommand implements Callable<Integer> {
     }
 
     /** Tries before anything is started: what fails then is said by the name of the file. */
-    private boolean canLog() {
+    private void prepareLog() {
         try {
             Path folder = log.toAbsolutePath().getParent();
             if (folder != null) {
@@ -237,25 +222,25 @@ final class LaunchCommand implements Callable<Integer> {
             }
             Files.newOutputStream(log, StandardOpenOption.CREATE, StandardOpenOption.APPEND)
                     .close();
-            return true;
         } catch (IOException e) {
             if (log.equals(Path.of(LOG_DEFAULT)) && !(e instanceof AccessDeniedException)) {
                 // A full or read-only disk must not keep the host's containers off the network.
                 weave.complain("cannot write " + log + "; logging to " + LOG_FALLBACK);
                 log = LOG_FALLBACK;
-                return canLog();
+                prepareLog();
+                return;
             }
             String hint =
                     e instanceof AccessDeniedException
                             ? "run as root, or choose --log"
                             : "choose another --log";
-            weave.complain("cannot write " + log + ": " + FileTrouble.reason(e) + ": " + hint);
-            return false;
+            throw new CommandException(
+                    "cannot write " + log + ": " + FileTrouble.reason(e) + ": " + hint);
         }
     }
 
     private Process start(HttpAddress address) throws IOException {
-        Path home = Daemon.home();
+        Path home = Distribution.home();
         List<String> command = new ArrayList<>(List.of("setsid"));
         if (!noRestart) {
             command.add("sh");
@@ -358,14 +343,10 @@ final class LaunchCommand implements Callable<Integer> {
                 return address;
             }
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(
-                    spec.commandLine(), "launch: " + HTTP_ADDRESS + ": " + e.getMessage());
+            throw usageError(HTTP_ADDRESS + ": " + e.getMessage());
         }
-        throw new ParameterException(
-                spec.commandLine(),
-                "launch: "
-                        + HTTP_ADDRESS
-                        + ": must not be empty, because weave needs the daemon's HTTP API");
+        throw usageError(
+                HTTP_ADDRESS + ": must not be empty, because weave needs the daemon's HTTP API");
     }
 
     /** For a configuration that turns TCP off, which launch must not turn on. */

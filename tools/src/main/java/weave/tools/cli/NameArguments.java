@@ -115,7 +115,7 @@ final class NameArguments {
         }
     }
 
-    static ParameterException wrong(CommandSpec spec, String reason) {
+    private static ParameterException wrong(CommandSpec spec, String reason) {
         return new ParameterException(spec.commandLine(), spec.name() + ": " + reason);
     }
 }

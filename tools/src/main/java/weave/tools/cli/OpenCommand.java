@@ -3,12 +3,8 @@ package weave.tools.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.HttpAddress;
 
@@ -25,34 +21,28 @@ import weave.tools.support.http.HttpAddress;
             "  weave open",
             "  weave open --print"
         })
-final class OpenCommand implements Callable<Integer> {
+final class OpenCommand extends Subcommand {
     /** Where status is served, which has the page, too. */
     private static final String STATUS_ADDRESS = "127.0.0.1:6782";
 
     /** A file of the page. */
     private static final String ICON = "/page/icon.svg";
 
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
-
     @Option(names = "--print", description = "Print the URL without opening a browser.")
     private boolean isPrinted;
 
     @Override
     public Integer call() throws IOException {
-        Optional<HttpAddress.Tcp> found = find();
-        if (found.isEmpty()) {
-            return WeaveCommand.FAILED;
-        }
+        HttpAddress.Tcp served = find();
         Desktop desktop = new Desktop(weave::variable, System.getProperty("user.name"));
-        String address = Desktop.page(found.get());
-        PrintWriter out = spec.commandLine().getOut();
+        String address = Desktop.page(served);
+        PrintWriter out = out();
         out.println(address);
         out.flush();
         if (isPrinted) {
             return WeaveCommand.OK;
         }
-        Optional<String> forward = desktop.forward(found.get());
+        Optional<String> forward = desktop.forward(served);
         if (forward.isPresent()) {
             out.println("From your own machine, forward the port, and open the address there:");
             out.println("  " + forward.get());
@@ -63,24 +53,23 @@ final class OpenCommand implements Callable<Integer> {
     }
 
     /** Browsers do not reach unix sockets, but status is served at a port of this host. */
-    private Optional<HttpAddress.Tcp> find() throws IOException {
+    private HttpAddress.Tcp find() throws IOException {
         HttpAddress address = weave.address();
         BareHttp.Reply reply = weave.client().file(ICON);
         if (!reply.isSuccess()) {
-            weave.complain(
+            throw new CommandException(
                     "weaved does not serve the live page at "
                             + address
                             + "; start it with --page=loopback, or with --page=everywhere for a"
                             + " non-loopback address");
-            return Optional.empty();
         }
         if (address instanceof HttpAddress.Tcp tcp) {
-            return Optional.of(tcp);
+            return tcp;
         }
         weave.complain(
                 "browsers cannot open "
                         + address
                         + "; the page is at this URL unless weaved has another --status-addr:");
-        return Optional.of((HttpAddress.Tcp) HttpAddress.parse(STATUS_ADDRESS));
+        return (HttpAddress.Tcp) HttpAddress.parse(STATUS_ADDRESS);
     }
 }

@@ -4,10 +4,6 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code weave password}. */
 @Command(
@@ -19,16 +15,13 @@ import picocli.CommandLine.Spec;
             "  (umask 077; weave password generate >>/etc/weave/passwords)",
             "  weave password status"
         })
-final class PasswordCommand implements Runnable {
+final class PasswordCommand extends Subcommand {
     private static final int PASSWORD_BYTES = 32;
-
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
 
     /** Without a subcommand. */
     @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "password: want generate or status");
+    public Integer call() {
+        throw usageError("want generate or status");
     }
 
     @Command(
@@ -42,7 +35,7 @@ final class PasswordCommand implements Runnable {
     int generate() {
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);
-        spec.commandLine().getOut().println(HexFormat.of().formatHex(random));
+        out().println(HexFormat.of().formatHex(random));
         return WeaveCommand.OK;
     }
 

@@ -2,14 +2,9 @@ package weave.tools.cli;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code weave ping}. */
 @Command(
@@ -25,15 +20,12 @@ import picocli.CommandLine.Spec;
             "  weave ping 7a:2f:9e:01:02:03 -c 100 -i 0.1",
             "  weave ping 192.0.2.3 -s 1376"
         })
-final class PingCommand implements Callable<Integer> {
+final class PingCommand extends Subcommand {
     private static final double INTERVAL_MIN = 0.01;
     private static final double SECONDS_MAX = 60;
     private static final double MILLIS = 1000;
     private static final int SIZE_MIN = 18;
     private static final int SIZE_MAX = 65_521;
-
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
 
     @Option(
             names = {"-c", "--count"},
@@ -66,21 +58,16 @@ final class PingCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        check(peer.isBlank(), "<peer>: want a name, nickname or address");
-        check(count < 0, "--count: want 0 or more");
-        check(isOutside(interval), "--interval: " + interval + ": want 0.01 to 60 seconds");
-        check(isOutside(timeout), "--timeout: " + timeout + ": want 0.01 to 60 seconds");
-        check(size < SIZE_MIN || size > SIZE_MAX, "--size: " + size + ": want 18 to 65521 bytes");
+        refuseIf(peer.isBlank(), "<peer>: want a name, nickname or address");
+        refuseIf(count < 0, "--count: want 0 or more");
+        refuseIf(isOutside(interval), "--interval: " + interval + ": want 0.01 to 60 seconds");
+        refuseIf(isOutside(timeout), "--timeout: " + timeout + ": want 0.01 to 60 seconds");
+        refuseIf(
+                size < SIZE_MIN || size > SIZE_MAX, "--size: " + size + ": want 18 to 65521 bytes");
         int timeoutMillis = (int) Math.round(timeout * MILLIS);
         Duration pause = Duration.ofMillis(Math.round(interval * MILLIS));
-        Pinger pinger = new Pinger(weave, spec.commandLine().getOut(), peer, size, timeoutMillis);
+        Pinger pinger = new Pinger(weave, out(), peer, size, timeoutMillis);
         return pinger.run(count, pause);
-    }
-
-    private void check(boolean isWrong, String line) {
-        if (isWrong) {
-            throw new ParameterException(spec.commandLine(), line);
-        }
     }
 
     private static boolean isOutside(double seconds) {

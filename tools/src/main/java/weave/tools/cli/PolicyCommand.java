@@ -4,14 +4,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.policy.PolicyCheck;
 import weave.tools.support.http.BareHttp;
+import weave.tools.support.http.Response;
 
 /** {@code weave policy}. */
 @Command(
@@ -25,20 +22,15 @@ import weave.tools.support.http.BareHttp;
             "  weave policy log",
             "  weave policy check /etc/weave/policy.yaml"
         })
-final class PolicyCommand implements Runnable {
+final class PolicyCommand extends Subcommand {
     private static final String DATA = "data: ";
-    private static final int NOT_FOUND = 404;
     private static final String NONE =
             "no policies are enforced here: start weaved with --policy=<file>";
 
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
-
     /** Without a command of its own. */
     @Override
-    public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "policy: want status, explain, log or check");
+    public Integer call() {
+        throw usageError("want status, explain, log or check");
     }
 
     @Command(
@@ -86,7 +78,7 @@ final class PolicyCommand implements Runnable {
             description = "Streams the traffic that policies block, until Ctrl-C.",
             footer = {"", "Examples:", "  weave policy log"})
     int log() throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         int status =
                 weave.client()
                         .followPolicyLog(line -> {
@@ -95,14 +87,12 @@ final class PolicyCommand implements Runnable {
                                 out.flush();
                             }
                         });
-        weave.complain(status == NOT_FOUND ? NONE : "the daemon has exited");
-        return WeaveCommand.FAILED;
+        throw new CommandException(status == Response.NOT_FOUND ? NONE : "the daemon has exited");
     }
 
     private int print(BareHttp.Reply reply) {
-        if (reply.status() == NOT_FOUND) {
-            weave.complain(NONE);
-            return WeaveCommand.FAILED;
+        if (reply.status() == Response.NOT_FOUND) {
+            throw new CommandException(NONE);
         }
         return weave.print(reply);
     }
@@ -125,7 +115,7 @@ final class PolicyCommand implements Runnable {
                             paramLabel = "<file>",
                             description = "YAML or JSON file with NetworkPolicy objects.")
                     Path file) {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         try {
             // Unlike println, print does not flush each of perhaps a million lines.
             PolicyCheck check =

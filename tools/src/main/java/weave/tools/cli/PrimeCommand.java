@@ -1,9 +1,7 @@
 package weave.tools.cli;
 
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ParentCommand;
 import weave.tools.cli.client.WeaveClient;
 
 /** {@code weave prime}. */
@@ -11,9 +9,7 @@ import weave.tools.cli.client.WeaveClient;
         name = "prime",
         description = "Waits until IPAM is ready to allocate IP addresses.",
         footer = {"", "Examples:", "  weave prime && weave attach box"})
-final class PrimeCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-
+final class PrimeCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         return Patience.await(weave, WeaveClient::prime);

@@ -1,15 +1,16 @@
 package weave.tools.cli;
 
+import static weave.tools.cli.CommandException.requireSuccess;
+
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.tools.support.http.BareHttp;
+import weave.tools.support.http.Response;
 
 /** Where Docker's clients find the proxy in front of it. */
 final class ProxyAddress {
-    private static final int NOT_FOUND = 404;
     private static final Pattern EVERYWHERE =
             Pattern.compile("tcp://(?:0\\.0\\.0\\.0|\\[[0:]+])(:[0-9]+)");
     private static final Pattern TCP =
@@ -20,30 +21,24 @@ final class ProxyAddress {
     /**
      * The first address that the proxy listens at, as {@code DOCKER_HOST} has it.
      *
-     * @param environment where Docker is asked at present, or in {@code PROXY_HOST} another host
-     * @return empty if there is no proxy; why is said on stderr
+     * @throws CommandException if there is no proxy
      */
-    static Optional<String> find(WeaveCommand weave, Map<String, String> environment)
-            throws IOException {
+    static String find(WeaveCommand weave) throws IOException {
         BareHttp.Reply reply = weave.client().proxyAddresses();
-        if (reply.status() == NOT_FOUND || reply.isSuccess() && reply.body().isBlank()) {
-            weave.complain(
+        if (reply.status() == Response.NOT_FOUND || reply.isSuccess() && reply.body().isBlank()) {
+            throw new CommandException(
                     "the daemon's Docker API proxy is not running: "
                             + weave.installation()
                                     .file()
                                     .map(file -> "add --proxy to " + file + " and restart it")
                                     .orElse("launch it with --proxy")
                             + ", or see weave status for the reason");
-            return Optional.empty();
         }
-        if (!reply.isSuccess()) {
-            weave.print(reply);
-            return Optional.empty();
-        }
-        return reply.body().lines().findFirst().map(address -> reachable(address, environment));
+        String first = requireSuccess(reply).lines().findFirst().orElseThrow();
+        return reachable(first, weave.environment());
     }
 
-    /** Who listens at all addresses is found where Docker is. */
+    /** Who listens at all addresses is found where Docker is, or at {@code PROXY_HOST}. */
     private static String reachable(String address, Map<String, String> environment) {
         Matcher everywhere = EVERYWHERE.matcher(address);
         if (!everywhere.matches()) {

@@ -3,10 +3,8 @@ package weave.tools.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code weave ps}. */
 @Command(
@@ -17,9 +15,7 @@ import picocli.CommandLine.ParentCommand;
             "The host itself is listed as weave:expose."
         },
         footer = {"", "Examples:", "  weave ps", "  weave ps box weave:expose"})
-final class PsCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-
+final class PsCommand extends Subcommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "<container>",

@@ -1,10 +1,8 @@
 package weave.tools.cli;
 
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code weave report}. */
 @Command(
@@ -23,10 +21,8 @@ import picocli.CommandLine.ParentCommand;
                     + " {{.State}}{{\"\\n\"}}{{end}}'",
             "  weave report -f '{{json .Router.Targets}}'"
         })
-final class ReportCommand implements Callable<Integer> {
+final class ReportCommand extends Subcommand {
     private static final String JSON = "json";
-
-    @ParentCommand private WeaveCommand weave;
 
     @Option(
             names = {"-f", "--format"},

@@ -1,19 +1,21 @@
 package weave.tools.cli;
 
+import static weave.tools.cli.CommandException.requireSuccess;
+
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 import weave.kernel.link.Links;
 import weave.tools.cli.client.ControlDeniedException;
+import weave.tools.host.Distribution;
 import weave.tools.host.WeaveBridge;
 import weave.tools.support.http.BareHttp;
+import weave.tools.support.http.Response;
 
 /** {@code weave reset}. */
 @Command(
@@ -25,11 +27,7 @@ import weave.tools.support.http.BareHttp;
                     + " containers, and removes the bridge, the iptables rules and the state."
         },
         footer = {"", "Examples:", "  weave reset", "  weave reset --force --interface=weave1"})
-final class ResetCommand implements Callable<Integer> {
-    private static final int NOT_FOUND = 404;
-
-    @ParentCommand private WeaveCommand weave;
-
+final class ResetCommand extends Subcommand {
     @Option(
             names = "--force",
             description =
@@ -55,7 +53,7 @@ final class ResetCommand implements Callable<Integer> {
         try {
             BareHttp.Reply left = weave.client().leave();
             // Without address allocation there is nothing to hand over.
-            if (!left.isSuccess() && left.status() != NOT_FOUND && !force) {
+            if (!left.isSuccess() && left.status() != Response.NOT_FOUND && !force) {
                 return weave.print(left);
             }
         } catch (ControlDeniedException denied) {
@@ -68,24 +66,19 @@ final class ResetCommand implements Callable<Integer> {
                 weave.complain("weaved is not running, and there is nothing to remove");
                 return WeaveCommand.OK;
             }
-            weave.complain(
+            throw new CommandException(
                     "weaved is not running; unable to remove this host from the network."
                             + " Re-launch weaved before reset"
                             + (weave.installation().file().isPresent()
                                     ? " (" + weave.installation().startCommand() + ")"
                                     : "")
                             + ", or use --force to override.");
-            return WeaveCommand.FAILED;
         }
-        BareHttp.Reply reply = weave.client().stop(true);
-        if (!reply.isSuccess()) {
-            return weave.print(reply);
-        }
-        List<String> answer = reply.body().lines().toList();
-        int status = Daemon.awaitEnd(weave, answer.isEmpty() ? "" : answer.getFirst());
+        List<String> answer = requireSuccess(weave.client().stop(true)).lines().toList();
+        Daemon.awaitEnd(answer.isEmpty() ? "" : answer.getFirst());
         Path left = Path.of(answer.size() < 2 ? "" : answer.get(1));
-        if (status != WeaveCommand.OK || !Files.isRegularFile(left)) {
-            return status;
+        if (!Files.isRegularFile(left)) {
+            return WeaveCommand.OK;
         }
         Files.readAllLines(left).forEach(weave::complain);
         if (Files.isWritable(left)) {
@@ -112,7 +105,7 @@ final class ResetCommand implements Callable<Integer> {
 
     private int cleanUp() throws IOException {
         List<String> command = new ArrayList<>();
-        command.add(Daemon.home().resolve("bin/weaved").toString());
+        command.add(Distribution.home().resolve("bin/weaved").toString());
         command.add("--reset");
         command.add("--interface=" + bridge());
         command.add("--db-prefix=" + databasePrefix());

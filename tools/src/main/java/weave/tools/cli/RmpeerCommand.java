@@ -2,10 +2,8 @@ package weave.tools.cli;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code weave rmpeer}. */
 @Command(
@@ -16,9 +14,7 @@ import picocli.CommandLine.ParentCommand;
             "Run it on one host only."
         },
         footer = {"", "Examples:", "  weave rmpeer host4", "  weave rmpeer 7a:2f:9e:01:02:03"})
-final class RmpeerCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-
+final class RmpeerCommand extends Subcommand {
     @Parameters(
             arity = "1..*",
             paramLabel = "<peer>",

@@ -1,5 +1,7 @@
 package weave.tools.cli;
 
+import static weave.tools.cli.CommandException.requireSuccess;
+
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.file.FileSystemException;
@@ -11,16 +13,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.host.Distribution;
 import weave.tools.support.FileTrouble;
-import weave.tools.support.http.BareHttp;
 
 /** {@code weave setup-cni}. */
 @Command(
@@ -34,7 +31,7 @@ import weave.tools.support.http.BareHttp;
             "  weave setup-cni",
             "  weave setup-cni --bin-dir=/usr/libexec/cni"
         })
-final class SetupCniCommand implements Callable<Integer> {
+final class SetupCniCommand extends Subcommand {
     private static final Path PROGRAMS = Path.of("/opt/cni/bin");
 
     /** Where Debian installs CNI plugins, and where its runtimes look for them. */
@@ -45,9 +42,6 @@ final class SetupCniCommand implements Callable<Integer> {
 
     /** Lists the non-default folders that this command wrote to, for {@code apt purge}. */
     private static final Path FOLDER_LIST = Path.of("/var/lib/weave/cni-folders");
-
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
 
     @Option(
             names = "--bin-dir",
@@ -88,37 +82,34 @@ final class SetupCniCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         boolean isRunning = true;
         try {
-            BareHttp.Reply reply = weave.client().startCni();
-            if (!reply.isSuccess()) {
-                return weave.print(reply);
-            }
+            requireSuccess(weave.client().startCni());
         } catch (SocketException _) {
             // The first call of a plugin makes the daemon open its socket.
             isRunning = false;
         }
         Path program = Distribution.program("weave-cni");
         if (!Files.exists(program)) {
-            weave.complain(
+            throw new CommandException(
                     "this distribution was built without the plugins for "
                             + Distribution.machine()
                             + ": install the package, or build it where gcc is");
-            return WeaveCommand.FAILED;
         }
         CniFiles files = new CniFiles(programFolders(), configurationFolder, hairpin);
         try {
             recordFolders();
             files.installPrograms(program);
-            files.installConfiguration().forEach(this::say);
+            files.installConfiguration().forEach(out()::println);
             files.missingPlugin().ifPresent(weave::complain);
             files.precedingConfiguration().ifPresent(weave::complain);
         } catch (FileSystemException refused) {
-            weave.complain(cannotWrite(refused));
-            return WeaveCommand.FAILED;
+            throw new CommandException(cannotWrite(refused));
         }
         Optional<String> podmanProblem = isForPodman() ? setUpPodman() : Optional.empty();
         podmanProblem.ifPresent(weave::complain);
         if (!isRunning) {
-            say("weaved is not running at " + weave.address() + ": start it before containers");
+            out().printf(
+                            "weaved is not running at %s: start it before containers%n",
+                            weave.address());
         }
         // Otherwise the command may be meant for another runtime, whose set-up has succeeded.
         return podmanProblem.isPresent() && namesPodman() ? WeaveCommand.FAILED : WeaveCommand.OK;
@@ -140,7 +131,7 @@ final class SetupCniCommand implements Callable<Integer> {
                 new PodmanSetup(
                         Objects.requireNonNullElse(podmanPlugins, PodmanSetup.PLUGINS),
                         Optional.ofNullable(podmanNetworks),
-                        this::say);
+                        out()::println);
         try {
             return podman.install(Distribution.program("weave-netavark"));
         } catch (FileSystemException refused) {
@@ -173,10 +164,6 @@ final class SetupCniCommand implements Callable<Integer> {
         }
         Files.createDirectories(FOLDER_LIST.getParent());
         Files.write(FOLDER_LIST, folders);
-    }
-
-    private void say(String line) {
-        spec.commandLine().getOut().println(line);
     }
 
     private List<Path> programFolders() {

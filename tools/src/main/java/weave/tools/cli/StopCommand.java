@@ -1,12 +1,11 @@
 package weave.tools.cli;
 
+import static weave.tools.cli.CommandException.requireSuccess;
+
 import java.io.IOException;
 import java.net.SocketException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ParentCommand;
 import weave.tools.host.WeaveBridge;
-import weave.tools.support.http.BareHttp;
 
 /** {@code weave stop}. */
 @Command(
@@ -18,28 +17,18 @@ import weave.tools.support.http.BareHttp;
                     + " Succeeds if no daemon is running."
         },
         footer = {"", "Examples:", "  weave stop", "  weave --http-addr=/run/weaved.sock stop"})
-final class StopCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-
+final class StopCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
-        BareHttp.Reply reply;
         try {
-            reply = weave.client().stop(false);
+            Daemon.awaitEnd(requireSuccess(weave.client().stop(false)));
         } catch (SocketException nobody) {
-            return WeaveBridge.isAtWork(weave.configuredBridge()) ? refuse(nobody) : alreadyDone();
+            if (WeaveBridge.isAtWork(weave.configuredBridge())) {
+                throw nobody;
+            }
+            // Scripts begin with this command, whether a daemon runs or not.
+            weave.complain("weaved is not running");
         }
-        return reply.isSuccess() ? Daemon.awaitEnd(weave, reply.body()) : weave.print(reply);
-    }
-
-    /** Scripts begin with this command, whether a daemon runs or not. */
-    private int alreadyDone() {
-        weave.complain("weaved is not running");
         return WeaveCommand.OK;
-    }
-
-    private int refuse(SocketException reason) {
-        weave.complain(weave.absence(reason.getMessage()));
-        return WeaveCommand.FAILED;
     }
 }

@@ -5,13 +5,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.cli.top.Answer;
 import weave.tools.cli.top.ContainerTraffic;
 import weave.tools.cli.top.Top;
@@ -28,12 +23,9 @@ import weave.tools.support.http.BareHttp;
             "  weave top -i 5 -c 12",
             "  weave top --containers",
         })
-final class TopCommand implements Callable<Integer> {
+final class TopCommand extends Subcommand {
     private static final double INTERVAL_MAX = 3600;
     private static final double MILLIS = 1000;
-
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
 
     @Option(
             names = {"-i", "--interval"},
@@ -63,30 +55,25 @@ final class TopCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (!(interval > 0 && interval <= INTERVAL_MAX)) {
-            throw new ParameterException(
-                    spec.commandLine(), "--interval: " + interval + ": want 0.1 to 3600 seconds");
-        }
-        if (count < 0) {
-            throw new ParameterException(spec.commandLine(), "--count: want 0 or more");
-        }
+        refuseIf(
+                !(interval > 0 && interval <= INTERVAL_MAX),
+                "--interval: " + interval + ": want 0.1 to 3600 seconds");
+        refuseIf(count < 0, "--count: want 0 or more");
         Duration pause = Duration.ofMillis(Math.max(1, Math.round(interval * MILLIS)));
         String prefix = databasePrefix == null ? weave.configuredDatabasePrefix() : databasePrefix;
         Path counters = Path.of(prefix + "counters");
         boolean clears = count == 0 && System.console() != null && System.console().isTerminal();
         try {
             if (containers) {
-                Top.runContainers(pause, count, clears, this::traffic, spec.commandLine().getOut());
-                return WeaveCommand.OK;
+                Top.runContainers(pause, count, clears, this::traffic, out());
+            } else {
+                Top.run(counters, pause, count, clears, this::daemon, out());
             }
-            Top.run(counters, pause, count, clears, this::daemon, spec.commandLine().getOut());
         } catch (NoSuchFileException e) {
-            weave.complain(
+            throw new CommandException(
                     "no counters at " + counters + ": is weaved running, with this --db-prefix?");
-            return WeaveCommand.FAILED;
         } catch (IOException e) {
-            weave.complain(e.getMessage());
-            return WeaveCommand.FAILED;
+            throw new CommandException(e.getMessage());
         }
         return WeaveCommand.OK;
     }

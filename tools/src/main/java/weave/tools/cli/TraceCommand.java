@@ -1,13 +1,8 @@
 package weave.tools.cli;
 
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code weave trace}. */
 @Command(
@@ -26,10 +21,7 @@ import picocli.CommandLine.Spec;
             "  weave trace host1 0a:58:0a:20:00:05",
             "  weave trace host1 10.32.0.5"
         })
-final class TraceCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
-
+final class TraceCommand extends Subcommand {
     @Parameters(index = "0", paramLabel = "<from>", description = "Source endpoint.")
     private String from;
 
@@ -38,11 +30,9 @@ final class TraceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (from.isBlank() || to.isBlank()) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "trace: want two endpoints, each a peer, container, MAC or IP address");
-        }
+        refuseIf(
+                from.isBlank() || to.isBlank(),
+                "want two endpoints, each a peer, container, MAC or IP address");
         return weave.print(weave.client().trace(from, to));
     }
 }

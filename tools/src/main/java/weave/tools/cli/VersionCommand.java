@@ -2,11 +2,7 @@ package weave.tools.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import weave.tools.support.Version;
 
 /** {@code weave version}: of this command and, if one is running, of the daemon. */
@@ -19,13 +15,10 @@ import weave.tools.support.Version;
             "  weave version",
             "  weave --http-addr=/run/weaved.sock version"
         })
-final class VersionCommand implements Callable<Integer> {
-    @ParentCommand private WeaveCommand weave;
-    @Spec private CommandSpec spec;
-
+final class VersionCommand extends Subcommand {
     @Override
     public Integer call() {
-        print(weave, spec.commandLine().getOut());
+        print(weave, out());
         return WeaveCommand.OK;
     }
 

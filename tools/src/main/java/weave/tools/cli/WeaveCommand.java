@@ -92,10 +92,6 @@ public final class WeaveCommand implements Callable<Integer> {
 
     private static final String HTTP_ADDRESS = "--http-addr";
     private static final int HELP_WIDTH = 100;
-    private static final int BAD_REQUEST = 400;
-
-    /** How the daemon begins when a name is well-formed and unknown to its DNS. */
-    private static final String NOT_RESOLVED = "cannot resolve";
 
     private final Map<String, String> environment;
     private final Installation installation;
@@ -149,7 +145,7 @@ public final class WeaveCommand implements Callable<Integer> {
         }
         line.setOut(out).setErr(err).setUsageHelpWidth(HELP_WIDTH);
         line.setParameterExceptionHandler((e, _) -> refuse(e));
-        line.setExecutionExceptionHandler((e, command, _) -> fail(e, command));
+        line.setExecutionExceptionHandler((e, _, _) -> weave.fail(e));
         int status = line.execute(weave.written.texts().toArray(String[]::new));
         if (out.checkError()) {
             err.println("weave: cannot write to stdout");
@@ -197,6 +193,10 @@ public final class WeaveCommand implements Callable<Integer> {
         return new WeaveClient(address());
     }
 
+    Map<String, String> environment() {
+        return environment;
+    }
+
     /** A variable of the environment; empty if it is not set. */
     String variable(String name) {
         return environment.getOrDefault(name, "");
@@ -222,15 +222,18 @@ public final class WeaveCommand implements Callable<Integer> {
      * @return the exit status
      */
     int print(BareHttp.Reply reply) {
+        if (!reply.isSuccess()) {
+            return complain(new CommandException(reply));
+        }
         String body = reply.body();
         String whole = body.isEmpty() || body.endsWith("\n") ? body : body + "\n";
-        if (reply.isSuccess()) {
-            spec.commandLine().getOut().print(whole);
-            return OK;
-        }
-        complain(whole.isEmpty() ? "the daemon refused the request\n" : whole);
-        boolean isMisuse = reply.status() == BAD_REQUEST && !body.startsWith(NOT_RESOLVED);
-        return isMisuse ? WRONG_USAGE : FAILED;
+        spec.commandLine().getOut().print(whole);
+        return OK;
+    }
+
+    private int complain(CommandException failure) {
+        complain(failure.getMessage());
+        return failure.status;
     }
 
     /** Says lines on stderr. */
@@ -362,22 +365,14 @@ public final class WeaveCommand implements Callable<Integer> {
         return accepted + ": '" + argument + "'";
     }
 
-    private static int fail(Exception e, CommandLine command) throws Exception {
-        if (!(e instanceof IOException)) {
-            throw e;
-        }
-        WeaveCommand weave = root(command);
-        boolean isDenied = e instanceof ControlDeniedException;
-        weave.complain(isDenied ? e.getMessage() : weave.absence(e.getMessage()));
-        return FAILED;
-    }
-
-    private static WeaveCommand root(CommandLine command) {
-        CommandLine root = command;
-        while (root.getParent() != null) {
-            root = root.getParent();
-        }
-        return root.getCommand();
+    private int fail(Exception e) throws Exception {
+        return complain(
+                switch (e) {
+                    case CommandException failure -> failure;
+                    case ControlDeniedException _ -> new CommandException(e.getMessage());
+                    case IOException _ -> new CommandException(absence(e.getMessage()));
+                    default -> throw e;
+                });
     }
 
     private static String oneLine(String text) {

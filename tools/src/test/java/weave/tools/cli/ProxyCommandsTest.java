@@ -10,11 +10,11 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
 
 /** {@code weave env} and {@code weave config} against another HTTP server. */
 class ProxyCommandsTest {
@@ -103,17 +103,9 @@ class ProxyCommandsTest {
     private int run(Map<String, String> environment, String... arguments) {
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
-        Map<String, String> address =
-                Map.of("WEAVE_HTTP_ADDR", "127.0.0.1:" + daemon.getAddress().getPort());
-        CommandLine line = new CommandLine(new WeaveCommand(address));
-        line.getSubcommands().keySet().stream()
-                .filter(name -> name.equals("env") || name.equals("config"))
-                .toList()
-                .forEach(line.getCommandSpec()::removeSubcommand);
-        return line.addSubcommand(new EnvCommand(environment))
-                .addSubcommand(new ConfigCommand(environment))
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(err, true))
-                .execute(arguments);
+        Map<String, String> all = new HashMap<>(environment);
+        all.put("WEAVE_HTTP_ADDR", "127.0.0.1:" + daemon.getAddress().getPort());
+        return WeaveCommand.run(
+                arguments, all, new PrintWriter(out, true), new PrintWriter(err, true));
     }
 }

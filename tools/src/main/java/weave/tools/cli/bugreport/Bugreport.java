@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
+import weave.gossip.mesh.MeshConfig;
 import weave.tools.cli.check.HostCheckup;
 import weave.tools.cli.client.WeaveClient;
+import weave.tools.daemon.config.NodeConfig;
 import weave.tools.support.Version;
 import weave.tools.support.http.BareHttp.Reply;
 import weave.tools.weaved.Installation;
@@ -26,7 +28,6 @@ import weave.tools.weaved.Installation;
 public final class Bugreport {
     private static final String FOLDER = "weave-bugreport/";
     private static final int LOG_LENGTH_MAX = 4 << 20;
-    private static final int PORT_DEFAULT = 6783;
     private static final List<String> PAGES =
             List.of("", "connections", "peers", "targets", "dns", "ipam", "dataplane");
 
@@ -118,8 +119,8 @@ public final class Bugreport {
         StringWriter text = new StringWriter();
         HostCheckup.run(
                 client,
-                HostCheckup.BRIDGE_DEFAULT,
-                PORT_DEFAULT,
+                NodeConfig.BRIDGE_DEFAULT,
+                MeshConfig.PORT_DEFAULT,
                 List.of(),
                 new PrintWriter(text, true));
         return text.toString();

@@ -1,8 +1,11 @@
 package weave.tools.cli.capture;
 
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import weave.core.peer.PeerName;
+import weave.tools.cli.client.WeaveClient;
+import weave.tools.support.http.BareHttp.Reply;
 
 /**
  * A container on this host's switch, as listed by {@code weave ps}.
@@ -11,6 +14,12 @@ import weave.core.peer.PeerName;
  * @param addresses in CIDR notation
  */
 public record AttachedContainer(String ident, long mac, List<String> addresses) {
+    /** All of this host; none if the daemon refuses the request. */
+    public static List<AttachedContainer> all(WeaveClient daemon) throws IOException {
+        Reply reply = daemon.attached(List.of());
+        return reply.isSuccess() ? parse(reply.body()) : List.of();
+    }
+
     /** Parses the output of {@code weave ps}: ID, MAC and addresses, separated by spaces. */
     public static List<AttachedContainer> parse(String list) {
         return list.lines()

@@ -2,13 +2,11 @@ package weave.tools.cli.capture;
 
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import weave.core.peer.PeerName;
 import weave.tools.cli.client.ReportClient;
 import weave.tools.cli.client.WeaveClient;
 import weave.tools.daemon.report.Report;
-import weave.tools.support.http.BareHttp;
 
 /** Queries the local daemon for the owners of MAC addresses. */
 public final class DaemonMacSource implements MacOwnerCache.Source {
@@ -33,11 +31,8 @@ public final class DaemonMacSource implements MacOwnerCache.Source {
                         new MacOwnerCache.Owner(mac.name(), sender(mac)));
             }
         }
-        BareHttp.Reply attached = daemon.attached(List.of());
-        if (attached.isSuccess()) {
-            AttachedContainer.parse(attached.body())
-                    .forEach(one ->
-                            owners.put(one.mac(), new MacOwnerCache.Owner(self, one.sender())));
+        for (AttachedContainer one : AttachedContainer.all(daemon)) {
+            owners.put(one.mac(), new MacOwnerCache.Owner(self, one.sender()));
         }
         return owners;
     }

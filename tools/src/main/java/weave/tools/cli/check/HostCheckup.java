@@ -10,8 +10,6 @@ import weave.tools.host.firewall.ForwardRules;
 
 /** All checks, in the order in which an operator would go through them. */
 public final class HostCheckup {
-    /** The bridge of a daemon that was told of none. */
-    public static final String BRIDGE_DEFAULT = "weave";
 
     private HostCheckup() {}
 

@@ -15,12 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import weave.core.fastdp.FastMtu;
 import weave.core.fastdp.VxlanLayout;
+import weave.gossip.mesh.MeshConfig;
 import weave.kernel.link.Links;
 import weave.kernel.vxlan.VxlanDatapath;
 
 /** Ports, the underlay's MTU, and whether other hosts answer. */
 final class NetworkChecks {
-    private static final int PORT_DEFAULT = 6783;
     private static final int PORT_MAX = 65_535;
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
@@ -132,7 +132,8 @@ final class NetworkChecks {
         String subject = "peer";
         try {
             String host = hasPort ? peer.substring(0, colon) : peer;
-            int port = hasPort ? Integer.parseInt(peer.substring(colon + 1)) : PORT_DEFAULT;
+            int port =
+                    hasPort ? Integer.parseInt(peer.substring(colon + 1)) : MeshConfig.PORT_DEFAULT;
             InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(host), port);
             try (Socket socket = new Socket()) {
                 socket.connect(address, (int) PATIENCE.toMillis());

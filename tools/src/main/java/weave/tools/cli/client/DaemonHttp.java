@@ -27,6 +27,14 @@ final class DaemonHttp {
         this.http = new BareHttp(address, timeout);
     }
 
+    Reply get(String path) throws IOException {
+        return exchange("GET", path, "");
+    }
+
+    Reply post(String path, Form form) throws IOException {
+        return exchange("POST", path, form.body());
+    }
+
     /**
      * @throws ControlDeniedException if the request needs a socket that we cannot use
      */

@@ -1,9 +1,8 @@
 package weave.tools.cli.client;
 
+import static weave.tools.cli.client.Form.encoded;
+
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -13,35 +12,31 @@ import weave.tools.support.http.HttpAddress;
 
 /** Asks a running daemon about names. Throws an {@link IOException} if nobody answers. */
 public final class NameClient {
-    /** The status of what the daemon does not serve: its service is switched off. */
-    public static final int NOT_FOUND = 404;
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final DaemonHttp http;
 
     public NameClient(HttpAddress address) {
-        http = new DaemonHttp(address, TIMEOUT);
+        http = new DaemonHttp(address, WeaveClient.TIMEOUT);
     }
 
     /** Where the daemon answers questions about names: its address alone. */
     public Reply dnsAddress() throws IOException {
-        return http.exchange("GET", "/dns-address", "");
+        return http.get("/dns-address");
     }
 
     /** The same with the port. */
     public Reply dnsAddressAndPort() throws IOException {
-        return http.exchange("GET", "/dns-address-port", "");
+        return http.get("/dns-address-port");
     }
 
     /** The address at which containers reach a DNS server that listens on all addresses. */
     public Reply dnsGateway() throws IOException {
-        return http.exchange("GET", "/dns-gateway", "");
+        return http.get("/dns-gateway");
     }
 
     /** The domain of the daemon's names. */
     public Reply domain() throws IOException {
-        return http.exchange("GET", "/domain", "");
+        return http.get("/domain");
     }
 
     /** Gives an address a name. */
@@ -82,13 +77,13 @@ public final class NameClient {
      * @param container as somebody called it; the answer for whoever the daemon does not know
      */
     public String ident(String container) throws IOException {
-        Reply reply = http.exchange("GET", "/ident/" + encoded(container), "");
+        Reply reply = http.get("/ident/" + encoded(container));
         return reply.isSuccess() ? reply.body().strip() : container;
     }
 
     /** The addresses that a container has on the switch, without their prefixes. */
     public List<String> addressesOf(String container) throws IOException {
-        Reply attached = http.exchange("GET", "/ps?container=" + encoded(container), "");
+        Reply attached = http.get("/ps?container=" + encoded(container));
         if (attached.isSuccess() && !attached.body().isBlank()) {
             // A line for each interface: the container's id, a MAC, and the addresses.
             return attached.body()
@@ -97,7 +92,7 @@ public final class NameClient {
                     .map(NameClient::address)
                     .toList();
         }
-        Reply allocated = http.exchange("GET", "/ip/" + encoded(container), "");
+        Reply allocated = http.get("/ip/" + encoded(container));
         return allocated.isSuccess() && !allocated.body().isBlank()
                 ? Stream.of(allocated.body().strip().split("\\s+"))
                         .map(NameClient::address)
@@ -118,9 +113,5 @@ public final class NameClient {
         hostname.ifPresent(name -> query.add("fqdn=" + encoded(name)));
         record.ifPresent(data -> query.add("record=" + encoded(data)));
         return query.toString();
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 }

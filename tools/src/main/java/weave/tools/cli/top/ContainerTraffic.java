@@ -1,10 +1,12 @@
 package weave.tools.cli.top;
 
+import static weave.tools.cli.top.TopPage.line;
+import static weave.tools.cli.top.TopPage.si;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
@@ -96,8 +98,8 @@ public record ContainerTraffic(
                 line(
                         "%s, out %sbit/s, in %sbit/s%n%n",
                         rates.size() == 1 ? "1 container" : rates.size() + " containers",
-                        TopPage.si(rates.stream().mapToDouble(Rate::bitsOut).sum()),
-                        TopPage.si(rates.stream().mapToDouble(Rate::bitsIn).sum())));
+                        si(rates.stream().mapToDouble(Rate::bitsOut).sum()),
+                        si(rates.stream().mapToDouble(Rate::bitsIn).sum())));
         page.append(line(row, HEAD, "ADDRESS", "OUT bit/s", "packets/s", "IN bit/s", "packets/s"));
         for (Rate rate : rates) {
             page.append(
@@ -105,19 +107,15 @@ public record ContainerTraffic(
                             row,
                             rate.of.container,
                             addresses.getOrDefault(rate.of, ""),
-                            TopPage.si(rate.bitsOut),
-                            TopPage.si(rate.packetsOut),
-                            TopPage.si(rate.bitsIn),
-                            TopPage.si(rate.packetsIn)));
+                            si(rate.bitsOut),
+                            si(rate.packetsOut),
+                            si(rate.bitsIn),
+                            si(rate.packetsIn)));
         }
         return page.toString();
     }
 
     private static int width(List<String> texts, String head) {
         return Math.max(head.length(), texts.stream().mapToInt(String::length).max().orElse(0));
-    }
-
-    private static String line(String format, Object... values) {
-        return String.format(Locale.ROOT, format, values);
     }
 }

@@ -85,7 +85,7 @@ final class TopPage {
         return prefix == 0 ? digits + " " : digits + " " + PREFIXES[prefix];
     }
 
-    private static String line(String format, Object... values) {
+    static String line(String format, Object... values) {
         return String.format(Locale.ROOT, format, values);
     }
 }

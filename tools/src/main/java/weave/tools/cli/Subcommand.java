@@ -1,0 +1,29 @@
+package weave.tools.cli;
+
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** A command of {@code weave}. It returns the exit status, or throws {@link CommandException}. */
+abstract class Subcommand implements Callable<Integer> {
+    @ParentCommand WeaveCommand weave;
+    @Spec CommandSpec spec;
+
+    final PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    /** Reported in one line, after the command's name and with a pointer to its help. */
+    final ParameterException usageError(String reason) {
+        return new ParameterException(spec.commandLine(), reason);
+    }
+
+    final void refuseIf(boolean isWrong, String reason) {
+        if (isWrong) {
+            throw usageError(reason);
+        }
+    }
+}
