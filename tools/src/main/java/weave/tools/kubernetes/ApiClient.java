@@ -92,10 +92,21 @@ public final class ApiClient {
 
     /** Like {@link #get}, but returns empty on status 404. */
     <T> Optional<T> find(String path, BodyReader<T> reader) throws IOException {
+        return emptyOn(ApiException.NOT_FOUND, () -> get(path, reader));
+    }
+
+    /** A request to the API server. */
+    @FunctionalInterface
+    interface Call<T> {
+        T run() throws IOException;
+    }
+
+    /** Runs a request for which one error status is an expected outcome. */
+    static <T> Optional<T> emptyOn(int status, Call<T> call) throws IOException {
         try {
-            return Optional.ofNullable(get(path, reader));
+            return Optional.ofNullable(call.run());
         } catch (ApiException refused) {
-            if (refused.status() == ApiException.NOT_FOUND) {
+            if (refused.status() == status) {
                 return Optional.empty();
             }
             throw refused;

@@ -36,15 +36,6 @@ public record ApiServerConfig(
         return ofPod(environment, SERVICE_ACCOUNT);
     }
 
-    /**
-     * Reads a kubeconfig file.
-     *
-     * @throws IOException if it describes no usable cluster; the message is one line
-     */
-    public static ApiServerConfig ofFile(Path kubeconfig) throws IOException {
-        return Kubeconfig.read(kubeconfig);
-    }
-
     static ApiServerConfig ofPod(Map<String, String> environment, Path serviceAccount)
             throws IOException {
         String host = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "");

@@ -115,13 +115,7 @@ public final class ClusterConfigCheck {
 
     private <T> T readIfPermitted(String path, ApiClient.BodyReader<T> reader, T fallback)
             throws IOException {
-        try {
-            return api.find(path, reader).orElse(fallback);
-        } catch (ApiException refused) {
-            if (refused.status() == FORBIDDEN) {
-                return fallback;
-            }
-            throw refused;
-        }
+        return ApiClient.emptyOn(FORBIDDEN, () -> api.find(path, reader).orElse(fallback))
+                .orElse(fallback);
     }
 }

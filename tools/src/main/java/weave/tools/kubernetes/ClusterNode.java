@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -26,10 +27,14 @@ public record ClusterNode(
         addresses = List.copyOf(addresses);
     }
 
-    /** Parses one Node and keeps its resource version. */
-    static final class Parser {
-        private String name = "";
-        private String version = "";
+    /** Parses the Node at the current token. Its labels are not needed, and are skipped. */
+    static ObjectWatch.Item<ClusterNode> read(JsonParser in) throws IOException {
+        return new Parser(in).item();
+    }
+
+    /** Collects the fields of one Node. */
+    private static final class Parser {
+        private Map<String, String> metadata = Map.of();
         private final List<String> internal = new ArrayList<>();
         private final List<String> external = new ArrayList<>();
         private Instant notReadySince;
@@ -41,7 +46,8 @@ public record ClusterNode(
                     in,
                     field -> {
                         switch (field) {
-                            case "metadata" -> metadata(in);
+                            case "metadata" ->
+                                    metadata = JsonFields.texts(in, "name", "resourceVersion");
                             case "status" -> status(in);
                             default -> {
                                 // Not needed.
@@ -50,36 +56,18 @@ public record ClusterNode(
                     });
         }
 
-        /** Empty if it has no name. */
-        Optional<ClusterNode> node() {
+        ObjectWatch.Item<ClusterNode> item() {
+            String name = metadata.getOrDefault("name", "");
             List<String> addresses = new ArrayList<>(internal);
             addresses.addAll(external);
-            return name.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(
-                            new ClusterNode(
-                                    name,
-                                    addresses,
-                                    Optional.ofNullable(notReadySince),
-                                    isNetworkAvailable));
-        }
-
-        String version() {
-            return version;
-        }
-
-        private void metadata(JsonParser in) throws IOException {
-            JsonFields.forEachField(
-                    in,
-                    field -> {
-                        switch (field) {
-                            case "name" -> name = in.getValueAsString("");
-                            case "resourceVersion" -> version = in.getValueAsString("");
-                            default -> {
-                                // Not needed.
-                            }
-                        }
-                    });
+            ClusterNode node =
+                    new ClusterNode(
+                            name,
+                            addresses,
+                            Optional.ofNullable(notReadySince),
+                            isNetworkAvailable);
+            return new ObjectWatch.Item<>(
+                    "", name, metadata.getOrDefault("resourceVersion", ""), Optional.of(node));
         }
 
         private void status(JsonParser in) throws IOException {
@@ -97,22 +85,12 @@ public record ClusterNode(
         }
 
         private void address(JsonParser in) throws IOException {
-            String[] found = {"", ""};
-            JsonFields.forEachField(
-                    in,
-                    field -> {
-                        switch (field) {
-                            case "type" -> found[0] = in.getValueAsString("");
-                            case "address" -> found[1] = in.getValueAsString("");
-                            default -> {
-                                // Not needed.
-                            }
-                        }
-                    });
-            if (found[1].matches(IPV4)) {
-                switch (found[0]) {
-                    case "InternalIP" -> internal.add(found[1]);
-                    case "ExternalIP" -> external.add(found[1]);
+            Map<String, String> entry = JsonFields.texts(in, "type", "address");
+            String address = entry.getOrDefault("address", "");
+            if (address.matches(IPV4)) {
+                switch (entry.getOrDefault("type", "")) {
+                    case "InternalIP" -> internal.add(address);
+                    case "ExternalIP" -> external.add(address);
                     default -> {
                         // A host name.
                     }
@@ -121,23 +99,14 @@ public record ClusterNode(
         }
 
         private void condition(JsonParser in) throws IOException {
-            String[] found = {"", "", ""};
-            JsonFields.forEachField(
-                    in,
-                    field -> {
-                        switch (field) {
-                            case "type" -> found[0] = in.getValueAsString("");
-                            case "status" -> found[1] = in.getValueAsString("");
-                            case "lastTransitionTime" -> found[2] = in.getValueAsString("");
-                            default -> {
-                                // Not needed.
-                            }
-                        }
-                    });
-            if (found[0].equals("Ready") && !found[1].equals("True")) {
-                notReadySince = instant(found[2]);
-            } else if (found[0].equals("NetworkUnavailable")) {
-                isNetworkAvailable = found[1].equals("False");
+            Map<String, String> condition =
+                    JsonFields.texts(in, "type", "status", "lastTransitionTime");
+            String type = condition.getOrDefault("type", "");
+            String status = condition.getOrDefault("status", "");
+            if (type.equals("Ready") && !status.equals("True")) {
+                notReadySince = instant(condition.getOrDefault("lastTransitionTime", ""));
+            } else if (type.equals("NetworkUnavailable")) {
+                isNetworkAvailable = status.equals("False");
             }
         }
 

@@ -3,6 +3,7 @@ package weave.tools.kubernetes;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,9 +27,9 @@ import weave.tools.policy.PolicySource;
  * cannot be parsed isolates the pods it selects and allows nothing.
  *
  * <pre>
- *   pods ─────────────▶ ObjectWatch ─▶ KnownObjects ─┐
- *   namespaces ───────▶ ObjectWatch ─▶ KnownObjects ─┼─▶ snapshot(), identify()
- *   networkpolicies ──▶ ObjectWatch ─▶ KnownObjects ─┤
+ *   pods ─────────────▶ ObjectWatch ─▶ ObjectCache ──┐
+ *   namespaces ───────▶ ObjectWatch ─▶ ObjectCache ──┼─▶ snapshot(), identify()
+ *   networkpolicies ──▶ ObjectWatch ─▶ ObjectCache ──┤
  *   services, endpoints ──────▶ ClusterServices ─────┘
  * </pre>
  */
@@ -55,7 +56,7 @@ public final class ClusterPolicies implements PolicySource {
             new ObjectCache<>(_ -> true, ClusterPolicies::byName, changes::release);
     private final ObjectCache<ClusterPolicy, PolicyView> policies =
             new ObjectCache<>(_ -> true, PolicyView::of, changes::release);
-    private final List<ObjectWatch<?>> watches;
+    private final List<ObjectWatch<?>> watches = new ArrayList<>();
     private final ClusterServices services;
     private Thread notifier;
 
@@ -72,11 +73,10 @@ public final class ClusterPolicies implements PolicySource {
     ClusterPolicies(ApiClient api, ObjectWatch.Timeouts times) {
         this.api = api;
         this.services = new ClusterServices(api, times, interner, changes::release);
-        this.watches =
-                List.of(
-                        new ObjectWatch<>(api, PodParser.kind(interner), times, pods),
-                        new ObjectWatch<>(api, NamespaceParser.kind(interner), times, namespaces),
-                        new ObjectWatch<>(api, ClusterPolicy.kind(interner), times, policies));
+        watches.add(new ObjectWatch<>(api, PodParser.kind(interner), times, pods));
+        watches.add(new ObjectWatch<>(api, NamespaceParser.kind(interner), times, namespaces));
+        watches.add(new ObjectWatch<>(api, ClusterPolicy.kind(interner), times, policies));
+        watches.addAll(services.watches());
     }
 
     private static Map<String, Map<String, String>> byName(Stream<Map<String, String>> all) {
@@ -112,7 +112,6 @@ public final class ClusterPolicies implements PolicySource {
     public void begin(Runnable changed) {
         notifier = Thread.ofVirtual().name("weaved-policies").start(() -> notifyChanges(changed));
         watches.forEach(ObjectWatch::start);
-        services.start();
     }
 
     private void notifyChanges(Runnable changed) {
@@ -205,14 +204,12 @@ public final class ClusterPolicies implements PolicySource {
         return watches.stream()
                 .flatMap(watch -> watch.trouble().stream())
                 .findFirst()
-                .or(services::trouble)
                 .or(() -> policies.view().trouble());
     }
 
     @Override
     public void close() {
         watches.forEach(ObjectWatch::close);
-        services.close();
         if (notifier != null) {
             notifier.interrupt();
         }

@@ -29,11 +29,9 @@ record ClusterPolicy(NamespacePolicy policy, String parseError) {
 
     /** All policies of the cluster. */
     static ObjectWatch.Kind<ClusterPolicy> kind(Interner interner) {
-        return new ObjectWatch.Kind<>(
+        return ObjectWatch.Kind.paged(
                 "networkpolicies",
                 "/apis/networking.k8s.io/v1/networkpolicies",
-                "",
-                ObjectWatch.Kind.DEFAULT_PAGE_SIZE,
                 POLICIES_MAX,
                 in -> read(in, interner));
     }
@@ -41,27 +39,20 @@ record ClusterPolicy(NamespacePolicy policy, String parseError) {
     /** Parses the object at the current token. */
     static ObjectWatch.Item<ClusterPolicy> read(JsonParser in, Interner interner)
             throws IOException {
-        ObjectMeta[] metadata = {ObjectMeta.NONE};
         JsonNode[] spec = {JsonNodeFactory.instance.objectNode()};
-        JsonFields.forEachField(
-                in,
-                field -> {
-                    switch (field) {
-                        case "metadata" -> metadata[0] = ObjectMeta.read(in, interner);
-                        case "spec" -> spec[0] = JSON.readTree(in);
-                        default -> {
-                            // Not needed.
-                        }
-                    }
-                });
-        String name = metadata[0].name();
-        return new ObjectWatch.Item<>(
-                metadata[0].namespace(),
-                name,
-                metadata[0].version(),
-                name.isEmpty()
+        ObjectMeta metadata =
+                ObjectMeta.ofObject(
+                        in,
+                        interner,
+                        field -> {
+                            if (field.equals("spec")) {
+                                spec[0] = JSON.readTree(in);
+                            }
+                        });
+        return metadata.item(
+                metadata.name().isEmpty()
                         ? Optional.empty()
-                        : Optional.of(of(metadata[0], spec[0]).interned(interner)));
+                        : Optional.of(of(metadata, spec[0]).interned(interner)));
     }
 
     private static ClusterPolicy of(ObjectMeta metadata, JsonNode spec) {

@@ -3,7 +3,6 @@ package weave.tools.kubernetes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
@@ -12,7 +11,7 @@ import weave.core.policy.Service.Backend;
 import weave.core.policy.Workload.NamedPort;
 
 /** Watches the cluster's services and their backends. */
-final class ClusterServices implements AutoCloseable {
+final class ClusterServices {
     private final ObjectCache<ServiceFrontend, List<ServiceFrontend>> frontends;
     private final ObjectCache<EndpointSlice, Map<String, List<EndpointSlice>>> slices;
     private final List<ObjectWatch<?>> watches;
@@ -40,8 +39,9 @@ final class ClusterServices implements AutoCloseable {
                         new ObjectWatch<>(api, EndpointSlice.kind(interner), timeouts, slices));
     }
 
-    void start() {
-        watches.forEach(ObjectWatch::start);
+    /** The caller starts and closes them. */
+    List<ObjectWatch<?>> watches() {
+        return watches;
     }
 
     /** Whether the initial lists have been received. */
@@ -94,15 +94,5 @@ final class ClusterServices implements AutoCloseable {
             }
         }
         return List.copyOf(backends);
-    }
-
-    /** Why the services may be stale, in one line. */
-    Optional<String> trouble() {
-        return watches.stream().flatMap(watch -> watch.trouble().stream()).findFirst();
-    }
-
-    @Override
-    public void close() {
-        watches.forEach(ObjectWatch::close);
     }
 }

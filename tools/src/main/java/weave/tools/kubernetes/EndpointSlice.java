@@ -3,7 +3,9 @@ package weave.tools.kubernetes;
 import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload.NamedPort;
@@ -21,46 +23,39 @@ record EndpointSlice(String service, List<AddressPrefix> addresses, List<NamedPo
 
     /** All slices of the cluster. */
     static ObjectWatch.Kind<EndpointSlice> kind(Interner interner) {
-        return new ObjectWatch.Kind<>(
+        return ObjectWatch.Kind.paged(
                 "endpointslices",
                 "/apis/discovery.k8s.io/v1/endpointslices",
-                "",
-                ObjectWatch.Kind.DEFAULT_PAGE_SIZE,
                 SLICES_MAX,
                 in -> read(in, interner));
     }
 
     private static ObjectWatch.Item<EndpointSlice> read(JsonParser in, Interner interner)
             throws IOException {
-        ObjectMeta[] metadata = {ObjectMeta.NONE};
         List<AddressPrefix> addresses = new ArrayList<>();
         List<NamedPort> ports = new ArrayList<>();
-        JsonFields.forEachField(
-                in,
-                field -> {
-                    switch (field) {
-                        case "metadata" -> metadata[0] = ObjectMeta.read(in, interner);
-                        case "endpoints" ->
-                                JsonFields.forEachElement(in, () -> endpoint(in, addresses));
-                        case "ports" -> ports.addAll(PortParser.all(in, "port", interner));
-                        default -> {
-                            // addressType is evident from the addresses.
-                        }
-                    }
-                });
-        String namespace = metadata[0].namespace();
-        String service = metadata[0].labels().getOrDefault(SERVICE, "");
-        return new ObjectWatch.Item<>(
-                namespace,
-                metadata[0].name(),
-                metadata[0].version(),
-                service.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(
-                                new EndpointSlice(
-                                        namespace + "/" + service,
-                                        List.copyOf(addresses),
-                                        interner.intern(List.copyOf(ports)))));
+        ObjectMeta metadata =
+                ObjectMeta.ofObject(
+                        in,
+                        interner,
+                        field -> {
+                            switch (field) {
+                                case "endpoints" ->
+                                        JsonFields.forEachElement(
+                                                in, () -> endpoint(in, addresses));
+                                case "ports" -> ports.addAll(PortParser.all(in, "port", interner));
+                                default -> {
+                                    // addressType is evident from the addresses.
+                                }
+                            }
+                        });
+        String service = metadata.labels().getOrDefault(SERVICE, "");
+        EndpointSlice slice =
+                new EndpointSlice(
+                        metadata.namespace() + "/" + service,
+                        List.copyOf(addresses),
+                        interner.intern(List.copyOf(ports)));
+        return metadata.item(service.isEmpty() ? Optional.empty() : Optional.of(slice));
     }
 
     /**
@@ -69,26 +64,17 @@ record EndpointSlice(String service, List<AddressPrefix> addresses, List<NamedPo
      */
     private static void endpoint(JsonParser in, List<AddressPrefix> addresses) throws IOException {
         List<String> texts = new ArrayList<>();
-        boolean[] isReady = {true};
-        boolean[] isServing = {false};
+        Map<String, String> conditions = new HashMap<>();
         JsonFields.forEachField(
                 in,
                 field -> {
                     if (field.equals("addresses")) {
                         JsonFields.forEachElement(in, () -> texts.add(in.getValueAsString("")));
                     } else if (field.equals("conditions")) {
-                        JsonFields.forEachField(
-                                in,
-                                condition -> {
-                                    if (condition.equals("ready")) {
-                                        isReady[0] = in.getValueAsBoolean(true);
-                                    } else if (condition.equals("serving")) {
-                                        isServing[0] = in.getValueAsBoolean(false);
-                                    }
-                                });
+                        conditions.putAll(JsonFields.texts(in, "ready", "serving"));
                     }
                 });
-        if (isReady[0] || isServing[0]) {
+        if (!"false".equals(conditions.get("ready")) || "true".equals(conditions.get("serving"))) {
             texts.stream().findFirst().flatMap(AddressPrefix::parse).ifPresent(addresses::add);
         }
     }

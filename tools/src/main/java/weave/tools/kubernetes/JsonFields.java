@@ -3,6 +3,9 @@ package weave.tools.kubernetes;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Streaming JSON helpers: fields that the caller does not read are skipped, never stored. */
@@ -28,7 +31,7 @@ final class JsonFields {
     }
 
     /** Calls {@code reader} for each element of the array at the current token. */
-    static void forEachElement(JsonParser in, ElementReader reader) throws IOException {
+    static void forEachElement(JsonParser in, ValueReader reader) throws IOException {
         if (in.currentToken() == JsonToken.START_ARRAY) {
             while (in.nextToken() != JsonToken.END_ARRAY) {
                 reader.read();
@@ -37,22 +40,40 @@ final class JsonFields {
         }
     }
 
-    /** Reads an element. The parser is at its start, and may be left there or at its end. */
+    /** Reads a value. The parser is at its start, and may be left there or at its end. */
     @FunctionalInterface
-    interface ElementReader {
+    interface ValueReader {
         void read() throws IOException;
     }
 
-    /** The text of one field of the object at the current token. */
-    static Optional<String> text(JsonParser in, String wanted) throws IOException {
-        String[] found = new String[1];
+    /** Calls {@code reader} for the value of one field of the object at the current token. */
+    static void inField(JsonParser in, String wanted, ValueReader reader) throws IOException {
         forEachField(
                 in,
                 name -> {
                     if (name.equals(wanted)) {
-                        found[0] = in.getValueAsString();
+                        reader.read();
                     }
                 });
-        return Optional.ofNullable(found[0]);
+    }
+
+    /** The text of these fields of the object at the current token; omits those without one. */
+    static Map<String, String> texts(JsonParser in, String... wanted) throws IOException {
+        Map<String, String> texts = new HashMap<>();
+        forEachField(
+                in,
+                name -> {
+                    String text =
+                            Arrays.asList(wanted).contains(name) ? in.getValueAsString() : null;
+                    if (text != null) {
+                        texts.put(name, text);
+                    }
+                });
+        return texts;
+    }
+
+    /** The text of one field of the object at the current token. */
+    static Optional<String> text(JsonParser in, String wanted) throws IOException {
+        return Optional.ofNullable(texts(in, wanted).get(wanted));
     }
 }

@@ -1,6 +1,7 @@
 package weave.tools.kubernetes;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,9 +34,9 @@ public final class KubernetesService implements Service {
     private final Optional<ClusterSafeguards> safeguards;
     private final NodeReconciler reconciler;
     private final FindingPoller events;
+    private final ObjectWatch<ClusterNode> watch;
     private volatile Map<String, ClusterNode> nodes = Map.of();
     private volatile Optional<ClusterNode> localNode = Optional.empty();
-    private NodeWatch watch;
 
     /**
      * @param range the allocation range; empty without IPAM
@@ -68,6 +69,7 @@ public final class KubernetesService implements Service {
                                 new DepartedNodeReclaimer(
                                         api, self, addresses, settings.reclaimAfter())),
                         () -> checkSettings(range, enforcesPolicy));
+        this.watch = NodeStore.watch(api, ObjectWatch.Timeouts.DEFAULT, this::changed);
     }
 
     /** Compares the daemon's settings with the cluster's. */
@@ -87,16 +89,14 @@ public final class KubernetesService implements Service {
      */
     public static ApiClient client(KubernetesSettings settings) {
         try {
-            return new ApiClient(access(settings));
+            Optional<Path> file = settings.kubeconfig();
+            return new ApiClient(
+                    file.isPresent()
+                            ? Kubeconfig.read(file.get())
+                            : ApiServerConfig.ofPod(System.getenv()));
         } catch (IOException e) {
             throw new HostException("--kubernetes: " + e.getMessage(), e);
         }
-    }
-
-    private static ApiServerConfig access(KubernetesSettings settings) throws IOException {
-        return settings.kubeconfig().isPresent()
-                ? ApiServerConfig.ofFile(settings.kubeconfig().get())
-                : ApiServerConfig.ofPod(System.getenv());
     }
 
     @Override
@@ -107,7 +107,7 @@ public final class KubernetesService implements Service {
     @Override
     public void begin() {
         peers.resume();
-        watch = NodeWatch.start(api, this::changed);
+        watch.start();
         reconciler.start();
         events.start();
     }
@@ -165,8 +165,6 @@ public final class KubernetesService implements Service {
     public void close() {
         events.close();
         reconciler.close();
-        if (watch != null) {
-            watch.close();
-        }
+        watch.close();
     }
 }

@@ -16,29 +16,15 @@ final class NamespaceParser {
 
     /** All namespaces of the cluster. */
     static ObjectWatch.Kind<Map<String, String>> kind(Interner interner) {
-        return new ObjectWatch.Kind<>(
-                "namespaces",
-                "/api/v1/namespaces",
-                "",
-                ObjectWatch.Kind.DEFAULT_PAGE_SIZE,
-                NAMESPACES_MAX,
-                in -> read(in, interner));
+        return ObjectWatch.Kind.paged(
+                "namespaces", "/api/v1/namespaces", NAMESPACES_MAX, in -> read(in, interner));
     }
 
     private static ObjectWatch.Item<Map<String, String>> read(JsonParser in, Interner interner)
             throws IOException {
-        ObjectMeta[] metadata = {ObjectMeta.NONE};
-        JsonFields.forEachField(
-                in,
-                field -> {
-                    if (field.equals("metadata")) {
-                        metadata[0] = ObjectMeta.read(in, interner);
-                    }
-                });
-        String name = metadata[0].name();
-        Map<String, String> labels = new HashMap<>(metadata[0].labels());
-        labels.put(PolicyControl.NAMESPACE_LABEL, name);
-        return new ObjectWatch.Item<>(
-                "", name, metadata[0].version(), Optional.of(Map.copyOf(labels)));
+        ObjectMeta metadata = ObjectMeta.ofObject(in, interner, _ -> {});
+        Map<String, String> labels = new HashMap<>(metadata.labels());
+        labels.put(PolicyControl.NAMESPACE_LABEL, metadata.name());
+        return metadata.item(Optional.of(Map.copyOf(labels)));
     }
 }

@@ -24,7 +24,7 @@ final class NodeReconciler implements AutoCloseable {
 
     private final NodeReporter reporter;
     private final Optional<DepartedNodeReclaimer> reclaimer;
-    private final ConfigCheck configCheck;
+    private final ApiClient.Call<List<Finding>> configCheck;
     private final Semaphore changes = new Semaphore(0);
     private final Thread thread = Thread.ofVirtual().name("weaved-cluster").unstarted(this::serve);
     private volatile Map<String, ClusterNode> nodes = Map.of();
@@ -35,19 +35,14 @@ final class NodeReconciler implements AutoCloseable {
 
     private volatile List<Finding> findings = List.of();
 
-    /** Finds configuration problems to report to the operator. */
-    @FunctionalInterface
-    interface ConfigCheck {
-        List<Finding> run() throws IOException;
-    }
-
     /**
      * @param reclaimer empty if address allocation is disabled
+     * @param configCheck finds configuration problems to report to the operator
      */
     NodeReconciler(
             NodeReporter reporter,
             Optional<DepartedNodeReclaimer> reclaimer,
-            ConfigCheck configCheck) {
+            ApiClient.Call<List<Finding>> configCheck) {
         this.reporter = reporter;
         this.reclaimer = reclaimer;
         this.configCheck = configCheck;

@@ -84,13 +84,9 @@ public final class NodeReporter {
         event.put("type", "Warning").put("reason", reason).put("message", message);
         event.put("firstTimestamp", now).put("lastTimestamp", now).put("count", 1);
         event.putObject("source").put("component", COMPONENT).put("host", node);
-        try {
-            api.send("POST", EVENTS, JSON, event.toString(), _ -> null);
-        } catch (ApiException refused) {
-            if (refused.status() != ApiException.CONFLICT) {
-                throw refused;
-            }
-        }
+        ApiClient.emptyOn(
+                ApiException.CONFLICT,
+                () -> api.send("POST", EVENTS, JSON, event.toString(), _ -> null));
     }
 
     private static String name(String prefix, String identity) {

@@ -4,13 +4,38 @@ import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** The metadata common to all objects. Missing fields are empty. */
 record ObjectMeta(String namespace, String name, String version, Map<String, String> labels) {
-    static final ObjectMeta NONE = new ObjectMeta("", "", "", Map.of());
+    private static final ObjectMeta NONE = new ObjectMeta("", "", "", Map.of());
 
-    /** Parses the metadata at the current token. */
-    static ObjectMeta read(JsonParser in, Interner interner) throws IOException {
+    /**
+     * Parses the API object at the current token, and returns its metadata.
+     *
+     * @param content reads the object's other fields
+     */
+    static ObjectMeta ofObject(JsonParser in, Interner interner, JsonFields.FieldReader content)
+            throws IOException {
+        ObjectMeta[] metadata = {NONE};
+        JsonFields.forEachField(
+                in,
+                field -> {
+                    if (field.equals("metadata")) {
+                        metadata[0] = read(in, interner);
+                    } else {
+                        content.read(field);
+                    }
+                });
+        return metadata[0];
+    }
+
+    /** The watch item with this identity. */
+    <T> ObjectWatch.Item<T> item(Optional<T> object) {
+        return new ObjectWatch.Item<>(namespace, name, version, object);
+    }
+
+    private static ObjectMeta read(JsonParser in, Interner interner) throws IOException {
         String[] texts = {"", "", ""};
         Map<String, String> labels = new HashMap<>();
         JsonFields.forEachField(

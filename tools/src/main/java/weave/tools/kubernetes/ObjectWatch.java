@@ -9,7 +9,9 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -60,6 +62,11 @@ final class ObjectWatch<T> implements AutoCloseable {
             Parser<T> parser) {
         /** For large objects. */
         static final int DEFAULT_PAGE_SIZE = 500;
+
+        /** All objects at a path, listed in pages. */
+        static <T> Kind<T> paged(String plural, String path, int countMax, Parser<T> parser) {
+            return new Kind<>(plural, path, "", DEFAULT_PAGE_SIZE, countMax, parser);
+        }
     }
 
     /** Parses the object at the current token. */
@@ -220,40 +227,24 @@ final class ObjectWatch<T> implements AutoCloseable {
     private record Page(String version, String continueToken) {}
 
     private Page page(String paging, List<Item<T>> listed) throws IOException {
-        String[] found = {"", ""};
-        api.get(
-                kind.path() + "?" + kind.query() + paging,
-                in -> {
-                    in.nextToken();
-                    JsonFields.forEachField(
-                            in,
-                            field -> {
-                                switch (field) {
-                                    case "metadata" -> pageMetadata(in, found);
-                                    case "items" ->
-                                            JsonFields.forEachElement(in, () -> add(listed, in));
-                                    default -> {
-                                        // Not needed.
-                                    }
-                                }
-                            });
-                    return null;
-                });
-        return new Page(found[0], found[1]);
+        return api.get(kind.path() + "?" + kind.query() + paging, in -> readPage(in, listed));
     }
 
-    private static void pageMetadata(JsonParser in, String[] found) throws IOException {
+    private Page readPage(JsonParser in, List<Item<T>> listed) throws IOException {
+        Map<String, String> metadata = new HashMap<>();
+        in.nextToken();
         JsonFields.forEachField(
                 in,
                 field -> {
-                    switch (field) {
-                        case "resourceVersion" -> found[0] = in.getValueAsString("");
-                        case "continue" -> found[1] = in.getValueAsString("");
-                        default -> {
-                            // Not needed.
-                        }
+                    if (field.equals("metadata")) {
+                        metadata.putAll(JsonFields.texts(in, "resourceVersion", "continue"));
+                    } else if (field.equals("items")) {
+                        JsonFields.forEachElement(in, () -> add(listed, in));
                     }
                 });
+        return new Page(
+                metadata.getOrDefault("resourceVersion", ""),
+                metadata.getOrDefault("continue", ""));
     }
 
     private void add(List<Item<T>> listed, JsonParser in) throws IOException {
@@ -318,13 +309,7 @@ final class ObjectWatch<T> implements AutoCloseable {
                     if (field.equals("type")) {
                         type[0] = in.getValueAsString("");
                     } else if (field.equals("object") && type[0].equals("ERROR")) {
-                        JsonFields.forEachField(
-                                in,
-                                each -> {
-                                    if (each.equals("code")) {
-                                        code[0] = in.getValueAsInt();
-                                    }
-                                });
+                        JsonFields.inField(in, "code", () -> code[0] = in.getValueAsInt());
                     } else if (field.equals("object")) {
                         read.add(kind.parser().read(in));
                     }

@@ -27,7 +27,6 @@ final class PodParser {
     private final Interner interner;
     private final List<Workload.NamedPort> ports = new ArrayList<>();
     private final List<AddressPrefix> addresses = new ArrayList<>();
-    private ObjectMeta metadata = ObjectMeta.NONE;
     private boolean isHostNetwork;
     private boolean isTerminated;
 
@@ -49,35 +48,33 @@ final class PodParser {
     /** Parses the pod at the current token. */
     static ObjectWatch.Item<Workload> read(JsonParser in, Interner interner) throws IOException {
         PodParser pod = new PodParser(interner);
-        JsonFields.forEachField(
-                in,
-                field -> {
-                    switch (field) {
-                        case "metadata" -> pod.metadata = ObjectMeta.read(in, interner);
-                        case "spec" -> pod.spec(in);
-                        case "status" -> pod.status(in);
-                        default -> {
-                            // Not needed.
-                        }
-                    }
-                });
-        return pod.item();
+        ObjectMeta metadata =
+                ObjectMeta.ofObject(
+                        in,
+                        interner,
+                        field -> {
+                            switch (field) {
+                                case "spec" -> pod.spec(in);
+                                case "status" -> pod.status(in);
+                                default -> {
+                                    // Not needed.
+                                }
+                            }
+                        });
+        return metadata.item(pod.workload(metadata));
     }
 
-    private ObjectWatch.Item<Workload> item() {
-        return new ObjectWatch.Item<>(
-                metadata.namespace(),
-                metadata.name(),
-                metadata.version(),
-                isHostNetwork || isTerminated || metadata.name().isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(
-                                new Workload(
-                                        metadata.namespace(),
-                                        metadata.name(),
-                                        metadata.labels(),
-                                        List.copyOf(addresses),
-                                        interner.intern(List.copyOf(ports)))));
+    private Optional<Workload> workload(ObjectMeta metadata) {
+        if (isHostNetwork || isTerminated || metadata.name().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Workload(
+                        metadata.namespace(),
+                        metadata.name(),
+                        metadata.labels(),
+                        List.copyOf(addresses),
+                        interner.intern(List.copyOf(ports))));
     }
 
     private void spec(JsonParser in) throws IOException {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import weave.core.policy.AddressPrefix;
@@ -17,44 +18,35 @@ record ServiceFrontend(String fullName, List<AddressPrefix> addresses, List<Name
 
     /** All services of the cluster. */
     static ObjectWatch.Kind<ServiceFrontend> kind(Interner interner) {
-        return new ObjectWatch.Kind<>(
-                "services",
-                "/api/v1/services",
-                "",
-                ObjectWatch.Kind.DEFAULT_PAGE_SIZE,
-                SERVICES_MAX,
-                in -> read(in, interner));
+        return ObjectWatch.Kind.paged(
+                "services", "/api/v1/services", SERVICES_MAX, in -> read(in, interner));
     }
 
     private static ObjectWatch.Item<ServiceFrontend> read(JsonParser in, Interner interner)
             throws IOException {
-        ObjectMeta[] metadata = {ObjectMeta.NONE};
         Set<AddressPrefix> addresses = new LinkedHashSet<>();
         List<NamedPort> ports = new ArrayList<>();
-        JsonFields.forEachField(
-                in,
-                field -> {
-                    switch (field) {
-                        case "metadata" -> metadata[0] = ObjectMeta.read(in, interner);
-                        case "spec" -> spec(in, interner, addresses, ports);
-                        case "status" -> status(in, addresses);
-                        default -> {
-                            // Not needed.
-                        }
-                    }
-                });
-        String namespace = metadata[0].namespace();
-        String name = metadata[0].name();
+        ObjectMeta metadata =
+                ObjectMeta.ofObject(
+                        in,
+                        interner,
+                        field -> {
+                            switch (field) {
+                                case "spec" -> spec(in, interner, addresses, ports);
+                                case "status" ->
+                                        JsonFields.inField(
+                                                in, "loadBalancer", () -> balancers(in, addresses));
+                                default -> {
+                                    // Not needed.
+                                }
+                            }
+                        });
         ServiceFrontend frontend =
                 new ServiceFrontend(
-                        namespace + "/" + name,
+                        metadata.namespace() + "/" + metadata.name(),
                         List.copyOf(addresses),
                         interner.intern(List.copyOf(ports)));
-        return new ObjectWatch.Item<>(
-                namespace,
-                name,
-                metadata[0].version(),
-                addresses.isEmpty() ? Optional.empty() : Optional.of(frontend));
+        return metadata.item(addresses.isEmpty() ? Optional.empty() : Optional.of(frontend));
     }
 
     private static void spec(
@@ -76,37 +68,16 @@ record ServiceFrontend(String fullName, List<AddressPrefix> addresses, List<Name
                 });
     }
 
-    private static void status(JsonParser in, Set<AddressPrefix> addresses) throws IOException {
-        JsonFields.forEachField(
-                in,
-                field -> {
-                    if (field.equals("loadBalancer")) {
-                        JsonFields.forEachField(
-                                in,
-                                each -> {
-                                    if (each.equals("ingress")) {
-                                        JsonFields.forEachElement(
-                                                in, () -> balancer(in, addresses));
-                                    }
-                                });
-                    }
-                });
+    private static void balancers(JsonParser in, Set<AddressPrefix> addresses) throws IOException {
+        JsonFields.inField(
+                in, "ingress", () -> JsonFields.forEachElement(in, () -> balancer(in, addresses)));
     }
 
     /** Skips {@code ipMode: Proxy}, whose packets reach the load balancer untranslated. */
     private static void balancer(JsonParser in, Set<AddressPrefix> addresses) throws IOException {
-        String[] found = {"", "VIP"};
-        JsonFields.forEachField(
-                in,
-                field -> {
-                    if (field.equals("ip")) {
-                        found[0] = in.getValueAsString("");
-                    } else if (field.equals("ipMode")) {
-                        found[1] = in.getValueAsString("VIP");
-                    }
-                });
-        if (found[1].equals("VIP")) {
-            add(found[0], addresses);
+        Map<String, String> balancer = JsonFields.texts(in, "ip", "ipMode");
+        if (balancer.getOrDefault("ipMode", "VIP").equals("VIP")) {
+            add(balancer.getOrDefault("ip", ""), addresses);
         }
     }
 

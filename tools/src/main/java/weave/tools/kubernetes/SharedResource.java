@@ -46,19 +46,18 @@ final class SharedResource {
 
     /** Like {@link #read()}; a newly created object gets these annotations. */
     JsonNode read(Map<String, String> annotations) throws IOException {
-        Optional<JsonNode> present = api.find(collectionPath + "/" + NAME, JSON::readTree);
+        Optional<JsonNode> present = api.find(objectPath(), JSON::readTree);
         if (present.isPresent()) {
             return present.get();
         }
-        try {
-            return create(annotations);
-        } catch (ApiException refused) {
-            // Another daemon may have created it concurrently.
-            if (refused.status() != ApiException.CONFLICT) {
-                throw refused;
-            }
-            return api.get(collectionPath + "/" + NAME, JSON::readTree);
-        }
+        // Another daemon may have created it concurrently.
+        Optional<JsonNode> created =
+                ApiClient.emptyOn(ApiException.CONFLICT, () -> create(annotations));
+        return created.isPresent() ? created.get() : api.get(objectPath(), JSON::readTree);
+    }
+
+    private String objectPath() {
+        return collectionPath + "/" + NAME;
     }
 
     private JsonNode create(Map<String, String> annotations) throws IOException {
@@ -79,19 +78,8 @@ final class SharedResource {
      * @return the updated object; empty on a conflict with another writer
      */
     Optional<JsonNode> patch(ObjectNode patch) throws IOException {
-        try {
-            return Optional.of(
-                    api.send(
-                            "PATCH",
-                            collectionPath + "/" + NAME,
-                            MERGE,
-                            patch.toString(),
-                            JSON::readTree));
-        } catch (ApiException refused) {
-            if (refused.status() == ApiException.CONFLICT) {
-                return Optional.empty();
-            }
-            throw refused;
-        }
+        return ApiClient.emptyOn(
+                ApiException.CONFLICT,
+                () -> api.send("PATCH", objectPath(), MERGE, patch.toString(), JSON::readTree));
     }
 }

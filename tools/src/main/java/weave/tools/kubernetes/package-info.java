@@ -4,7 +4,7 @@
  * parsed as they stream in, and only the required fields are kept.
  *
  * <pre>
- *   ApiServerConfig ─▶ ApiClient ─▶ ObjectWatch ─▶ NodeWatch, ClusterPolicies ─▶ listeners
+ *   ApiServerConfig ─▶ ApiClient ─▶ ObjectWatch ─▶ NodeStore, ClusterPolicies ─▶ listeners
  *   address, login     a request    list and watch of one kind
  * </pre>
  */

@@ -51,7 +51,7 @@ class KubeconfigTest {
     private ApiServerConfig read(String text) throws IOException {
         Path file = folder.resolve("config");
         Files.writeString(file, text);
-        return ApiServerConfig.ofFile(file);
+        return Kubeconfig.read(file);
     }
 
     private static String text(CredentialSource material) throws IOException {
@@ -95,7 +95,7 @@ class KubeconfigTest {
             Files.writeString(
                     file, "\uFEFF" + text.replace("\n", "\r\n"), Charset.forName(charset));
 
-            assertEquals("abc", text(ApiServerConfig.ofFile(file).token().orElseThrow()));
+            assertEquals("abc", text(Kubeconfig.read(file).token().orElseThrow()));
         }
     }
 

@@ -61,8 +61,9 @@ class NodeWatchTest {
         return nodes;
     }
 
-    private NodeWatch watch(FakeApiServer api) throws IOException {
-        NodeWatch watch = new NodeWatch(new ApiClient(api.access()), TIMES, heard::add);
+    private ObjectWatch<ClusterNode> watch(FakeApiServer api) throws IOException {
+        ObjectWatch<ClusterNode> watch =
+                NodeStore.watch(new ApiClient(api.access()), TIMES, heard::add);
         watch.start();
         return watch;
     }
@@ -89,7 +90,7 @@ class NodeWatchTest {
                                     .chunk(event("DELETED", node("a", 9, "10.0.0.1")));
                             hold(answer);
                         });
-                NodeWatch watch = watch(api)) {
+                ObjectWatch<ClusterNode> watch = watch(api)) {
             assertEquals(Set.of("a"), next().keySet());
             assertEquals(List.of("10.0.0.2", "192.0.2.1"), next().get("b").addresses());
             assertEquals(List.of("10.0.0.3", "192.0.2.1"), next().get("b").addresses());
@@ -112,7 +113,7 @@ class NodeWatchTest {
                                 hold(answer);
                             }
                         });
-                NodeWatch _ = watch(api)) {
+                ObjectWatch<ClusterNode> _ = watch(api)) {
             assertEquals(Set.of(), next().keySet());
             assertEquals(Set.of("b"), next().keySet());
             assertTrue(api.requests().get(2).path().endsWith("resourceVersion=42"));
@@ -139,7 +140,7 @@ class NodeWatchTest {
                                     answer.whole(410, "{\"message\":\"too old resource version\"}");
                                 }
                             });
-                    NodeWatch _ = watch(api)) {
+                    ObjectWatch<ClusterNode> _ = watch(api)) {
                 assertEquals(Set.of("a"), next().keySet());
                 assertEquals(Set.of("b"), next().keySet());
             }
@@ -165,7 +166,7 @@ class NodeWatchTest {
                     answer.whole(200, list(5, node("a", 1, "10.0.0.1")));
                 };
         FakeApiServer first = FakeApiServer.start(player);
-        try (NodeWatch watch = watch(first)) {
+        try (ObjectWatch<ClusterNode> watch = watch(first)) {
             assertEquals(Set.of("a"), next().keySet());
             first.close();
             until(() ->
@@ -190,7 +191,7 @@ class NodeWatchTest {
                                 ApiClientTest.sleep(Duration.ofSeconds(10));
                             }
                         });
-                NodeWatch _ = watch(api)) {
+                ObjectWatch<ClusterNode> _ = watch(api)) {
             until(() -> api.requests().stream().filter(FakeApiServer.Request::isWatch).count() > 1);
         }
     }

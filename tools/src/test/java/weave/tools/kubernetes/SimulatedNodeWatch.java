@@ -20,7 +20,7 @@ final class SimulatedNodeWatch implements AutoCloseable {
                     Duration.ofMillis(5));
 
     private final FakeCluster cluster;
-    private final NodeWatch watch;
+    private final ObjectWatch<ClusterNode> watch;
     private final BlockingQueue<Map<String, ClusterNode>> updates = new LinkedBlockingQueue<>();
     private final BlockingQueue<FakeApiServer.Response> opened = new LinkedBlockingQueue<>();
     private final Deque<String> queuedEvents = new ArrayDeque<>();
@@ -31,7 +31,7 @@ final class SimulatedNodeWatch implements AutoCloseable {
 
     SimulatedNodeWatch(FakeCluster cluster, ApiClient api) {
         this.cluster = cluster;
-        this.watch = new NodeWatch(api, TIMEOUTS, updates::add);
+        this.watch = NodeStore.watch(api, TIMEOUTS, updates::add);
     }
 
     void start() {
