@@ -9,7 +9,6 @@ import weave.core.policy.Judgement;
 import weave.core.policy.PortSet;
 import weave.core.policy.Protocol;
 import weave.core.policy.Remote;
-import weave.core.policy.Side;
 import weave.core.policy.Workload;
 
 /** {@code weave policy explain}: whether a connection is allowed, and which policies decide. */
@@ -93,10 +92,7 @@ public final class ConnectionExplainer {
     private Optional<Judgement> evaluate(
             Remote subject, Direction direction, Remote other, PortSet port) {
         return subject.workload()
-                .map(one -> {
-                    Side side = state.policies().side(one, direction);
-                    return side.judge(other, port);
-                });
+                .map(one -> state.policies().side(one, direction).judge(other, port));
     }
 
     private static String verdict(Optional<Judgement> judgement, String subject) {

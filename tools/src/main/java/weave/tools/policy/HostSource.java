@@ -73,12 +73,4 @@ final class HostSource implements PolicySource {
         return Optional.of(
                 new Workload(endpoint.namespace(), name, labels, endpoint.addresses(), List.of()));
     }
-
-    @Override
-    public Optional<String> trouble() {
-        return Optional.empty();
-    }
-
-    @Override
-    public void close() {}
 }

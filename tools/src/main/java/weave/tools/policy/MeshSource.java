@@ -102,12 +102,4 @@ final class MeshSource implements PolicySource {
         }
         return new Snapshot(List.of(), Map.of(), known);
     }
-
-    @Override
-    public Optional<String> trouble() {
-        return Optional.empty();
-    }
-
-    @Override
-    public void close() {}
 }

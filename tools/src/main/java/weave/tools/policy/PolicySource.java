@@ -79,7 +79,9 @@ public interface PolicySource extends AutoCloseable {
     }
 
     /** The source's current error in one line; empty if there is none. */
-    Optional<String> trouble();
+    default Optional<String> trouble() {
+        return Optional.empty();
+    }
 
     /** Problems with individual policies; does not block. */
     default List<Finding> findings() {
@@ -87,5 +89,5 @@ public interface PolicySource extends AutoCloseable {
     }
 
     @Override
-    void close();
+    default void close() {}
 }
