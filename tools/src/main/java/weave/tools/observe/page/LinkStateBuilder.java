@@ -1,38 +1,54 @@
 package weave.tools.observe.page;
 
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import weave.core.peer.PeerName;
+import weave.gossip.links.Link;
+import weave.gossip.links.LinkExchange;
 import weave.gossip.mesh.MeshStatus;
 
-/** Builds each host's {@code links/} value (abnormal connections) and {@code rates/} value. */
+/**
+ * Builds each host's {@code links/} value (abnormal connections) and {@code rates/} value. Not
+ * thread-safe.
+ */
 final class LinkStateBuilder {
     static final String SLEEVE = "sleeve";
 
-    private final MeshStatus own;
-    private final Map<PeerName, LinkReportCache.Summary> summaries;
-    private final HostTable hosts;
-    private final LinkTable links;
+    /** Packet loss is not measured. */
+    private static final long LOSS_UNKNOWN = -1;
+
+    private final MeshHistory history;
+
+    /** By host. Each report is converted only once, because 300 hosts report 90,000 links. */
+    private Map<PeerName, Summary> summaries = Map.of();
 
     /**
-     * @param summaries by host
+     * One host's links, by host ID.
+     *
+     * @param report the report that this summarises
+     * @param rates round-trip time in microseconds, bytes per second received and sent, and loss
      */
-    LinkStateBuilder(
-            DaemonSnapshot snapshot,
-            MeshHistory history,
-            Map<PeerName, LinkReportCache.Summary> summaries) {
-        this.own = snapshot.own();
-        this.summaries = summaries;
-        this.hosts = history.hosts();
-        this.links = history.links();
+    private record Summary(
+            LinkExchange.Heard report,
+            List<Integer> sleeve,
+            List<Integer> clear,
+            Map<String, String> why,
+            Map<String, List<Long>> rates) {}
+
+    LinkStateBuilder(MeshHistory history) {
+        this.history = history;
     }
 
-    void addTo(Map<String, Object> state) {
-        for (HostTable.HostEntry host : hosts.all()) {
+    void addTo(Map<String, Object> state, DaemonSnapshot snapshot) {
+        updateSummaries(snapshot);
+        for (HostTable.HostEntry host : history.hosts().all()) {
             if (host.isPresent()) {
-                LinkReportCache.Summary summary = summaries.get(host.name());
-                state.put("links/" + host.name(), value(host.id(), summary));
+                Summary summary = summaries.get(host.name());
+                state.put("links/" + host.name(), value(snapshot.own(), host.id(), summary));
                 if (summary != null && summary.report().hasFigures()) {
                     state.put("rates/" + host.name(), summary.rates());
                 }
@@ -43,7 +59,8 @@ final class LinkStateBuilder {
     /**
      * @param summary of the host's link report; {@code null} if none was received
      */
-    private PageJson.Links value(int host, LinkReportCache.Summary summary) {
+    private PageJson.Links value(MeshStatus own, int host, Summary summary) {
+        LinkTable links = history.links();
         BitSet missing = links.missing(host);
         boolean isSparse = missing.cardinality() > links.present().cardinality() / 2;
         return new PageJson.Links(
@@ -64,6 +81,56 @@ final class LinkStateBuilder {
     static boolean isLimited(MeshStatus own, LinkTable links, int host) {
         int limit = own.connectionLimit();
         return !own.discovery() || limit > 0 && links.reported(host).cardinality() >= limit;
+    }
+
+    private void updateSummaries(DaemonSnapshot snapshot) {
+        Map<PeerName, Summary> now = new HashMap<>();
+        snapshot.links()
+                .forEach((host, report) -> {
+                    Summary before = summaries.get(host);
+                    boolean isSame = before != null && before.report() == report;
+                    now.put(host, isSame ? before : summarise(report));
+                });
+        summaries = now;
+    }
+
+    private Summary summarise(LinkExchange.Heard report) {
+        Summary summary =
+                new Summary(
+                        report,
+                        new ArrayList<>(),
+                        new ArrayList<>(),
+                        new TreeMap<>(),
+                        new TreeMap<>());
+        for (Link link : report.links()) {
+            int id = history.hosts().id(link.neighbour());
+            if (id != 0) {
+                add(summary, id, link);
+            }
+        }
+        return summary;
+    }
+
+    private static void add(Summary summary, int id, Link link) {
+        if (link.way() == Link.Way.USER_SPACE) {
+            summary.sleeve().add(id);
+        }
+        if (link.isClear()) {
+            summary.clear().add(id);
+        }
+        if (!link.why().isEmpty()) {
+            summary.why().put(Integer.toString(id), link.why());
+        }
+        if (link.roundTripMicros() != 0 || link.received() != 0 || link.sent() != 0) {
+            summary.rates()
+                    .put(
+                            Integer.toString(id),
+                            List.of(
+                                    link.roundTripMicros(),
+                                    link.received(),
+                                    link.sent(),
+                                    LOSS_UNKNOWN));
+        }
     }
 
     private static List<Integer> list(BitSet ids) {

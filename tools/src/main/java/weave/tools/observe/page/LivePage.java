@@ -97,15 +97,8 @@ public final class LivePage implements AutoCloseable {
 
     /** Adds the routes for the page at {@code /}, its static files and its event stream. */
     public void addTo(Routes routes) {
-        routes.add("GET", "/", LivePage::document).add("GET", "/page/events", this::events);
+        routes.add("GET", "/page/events", this::events);
         PageFiles.addTo(routes);
-    }
-
-    private static CompletionStage<Response> document(Request request) {
-        return CompletableFuture.completedStage(
-                PageFiles.acceptsHtml(request)
-                        ? PageFiles.document(request)
-                        : Response.refusal(Response.NOT_FOUND, "404 page not found"));
     }
 
     private CompletionStage<Response> events(Request request) {

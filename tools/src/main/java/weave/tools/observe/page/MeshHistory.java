@@ -19,17 +19,12 @@ final class MeshHistory {
 
     private final HostTable hosts = new HostTable();
     private final EventLog events = new EventLog();
-    private final AddressShares shares = new AddressShares();
     private LinkTable links = LinkTable.NONE;
 
     /** Neighbours reached over the kernel datapath; {@link #slowed} fell back from it to sleeve. */
     private final Set<Integer> fast = new HashSet<>();
 
     private final Set<Integer> slowed = new HashSet<>();
-
-    AddressShares shares() {
-        return shares;
-    }
 
     HostTable hosts() {
         return hosts;
@@ -52,7 +47,6 @@ final class MeshHistory {
         log(now, EventLog.OK, change.joined(), " has joined", " have joined");
         log(now, EventLog.OK, change.returned(), " is back", " are back");
         log(now, EventLog.FAIL, change.lost(), " is not reachable", " are not reachable");
-        shares.update(snapshot);
         LinkTable before = links;
         links = links.followedBy(snapshot.hosts(), hosts);
         if (links != before) {

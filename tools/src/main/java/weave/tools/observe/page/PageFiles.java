@@ -139,8 +139,9 @@ public final class PageFiles {
         return Files.ID;
     }
 
-    /** Adds {@code /page/<file>}. */
+    /** Adds {@code /} and {@code /page/<file>}. */
     public static void addTo(Routes routes) {
+        routes.add("GET", "/", request -> done(document(request)));
         routes.add(
                 "GET",
                 "/page/{file}",
@@ -150,20 +151,20 @@ public final class PageFiles {
                 });
     }
 
-    /** Whether the client is a browser. Other clients get the released 404 at {@code /}. */
-    public static boolean acceptsHtml(Request request) {
-        return request.header("accept").orElse("").contains("text/html");
+    /** Only browsers get the document. Other clients get the released 404. */
+    private static Response document(Request request) {
+        boolean isBrowser = request.header("accept").orElse("").contains("text/html");
+        return isBrowser ? file(request, DOCUMENT) : notFound();
     }
 
-    /** The response for {@code /}. */
-    public static Response document(Request request) {
-        return file(request, DOCUMENT);
+    private static Response notFound() {
+        return Response.refusal(Response.NOT_FOUND, "404 page not found");
     }
 
     private static Response file(Request request, String name) {
         byte[] content = Files.ALL.get(name);
         if (content == null) {
-            return Response.refusal(Response.NOT_FOUND, "404 page not found");
+            return notFound();
         }
         String tag = '"' + build() + '"';
         boolean isCached = request.header("if-none-match").orElse("").contains(tag);

@@ -1,7 +1,10 @@
 package weave.tools.observe.page;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import weave.core.peer.PeerName;
+import weave.gossip.ipam.IpamStatus;
 
 /** Builds the page's state, a flat map from keys to small values. Not thread-safe. */
 final class PageState {
@@ -10,7 +13,7 @@ final class PageState {
 
     private final DaemonInfo info;
     private final MeshHistory history = new MeshHistory();
-    private final LinkReportCache links = new LinkReportCache(history.hosts());
+    private final LinkStateBuilder links = new LinkStateBuilder(history);
     private final FindingBuilder findings = new FindingBuilder(history);
 
     PageState(DaemonInfo info) {
@@ -33,10 +36,11 @@ final class PageState {
         history.update(snapshot);
         Map<String, Object> state = new LinkedHashMap<>();
         state.put("self", self(snapshot));
+        Map<PeerName, Double> shares = snapshot.addresses().map(PageState::shares).orElse(Map.of());
         for (HostTable.HostEntry host : history.hosts().all()) {
-            state.put("host/" + host.name(), host(host));
+            state.put("host/" + host.name(), host(host, shares.getOrDefault(host.name(), 0.0)));
         }
-        new LinkStateBuilder(snapshot, history, links.update(snapshot)).addTo(state);
+        links.addTo(state, snapshot);
         ContainerStateBuilder.addTo(state, snapshot);
         findings.update(snapshot).forEach((key, finding) -> state.put("finding/" + key, finding));
         history.events().addTo(state);
@@ -55,14 +59,22 @@ final class PageState {
                 info.sinceMillis());
     }
 
-    private PageJson.Host host(HostTable.HostEntry host) {
-        double percent = history.shares().of(host.name()) * PERCENT;
+    /** Each host's share of the allocation range, from 0 to 1. */
+    private static Map<PeerName, Double> shares(IpamStatus ring) {
+        Map<PeerName, Double> shares = new HashMap<>();
+        for (IpamStatus.Entry entry : ring.entries()) {
+            shares.merge(entry.peer(), (double) entry.size() / ring.universe().size(), Double::sum);
+        }
+        return shares;
+    }
+
+    private static PageJson.Host host(HostTable.HostEntry host, double share) {
         return new PageJson.Host(
                 host.id(),
                 host.nickName(),
                 host.weaved(),
                 host.since(),
                 host.gone(),
-                Math.round(percent * TENTHS) / TENTHS);
+                Math.round(share * PERCENT * TENTHS) / TENTHS);
     }
 }

@@ -1,7 +1,6 @@
 package weave.tools.observe.trace;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import weave.core.overlay.OverlayStatus;
@@ -47,19 +46,16 @@ final class EchoRoutes {
     private CompletionStage<Response> probe(
             MeshStatus status, Routes ways, PeerName peer, int size, int timeoutMillis) {
         if (peer.equals(status.name())) {
-            return notFound("that is this peer itself, or a container on it; specify a remote one");
+            throw Places.notFound(
+                    "that is this peer itself, or a container on it; specify a remote one");
         }
         List<PeerName> path = ways.path(status.name(), peer);
         if (path.isEmpty()) {
-            return notFound(
+            throw Places.notFound(
                     "no path to " + new Trace(status).label(peer) + "; weave trace shows why");
         }
         return echoes.probe(peer, size, TimeUnit.MILLISECONDS.toNanos(timeoutMillis))
                 .thenApply(outcome -> answer(status, path, outcome));
-    }
-
-    private static CompletionStage<Response> notFound(String message) {
-        return CompletableFuture.completedStage(Response.refusal(Response.NOT_FOUND, message));
     }
 
     private static Response answer(MeshStatus status, List<PeerName> path, EchoOutcome outcome) {

@@ -1,8 +1,9 @@
 package weave.tools.observe.trace;
 
-import java.util.ArrayList;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -15,6 +16,10 @@ import weave.gossip.dns.NameEntry;
 import weave.gossip.dns.Nameserver;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.mesh.MeshStatus;
+import weave.kernel.link.Link;
+import weave.kernel.link.Links;
+import weave.kernel.link.Neighbours;
+import weave.linux.LinuxException;
 import weave.tools.support.http.Response;
 import weave.tools.workload.WorkloadRegistry;
 
@@ -45,36 +50,32 @@ public record PlaceResolver(
         String domain = dns.map(Nameserver::domain).orElse("");
         Optional<IpamStatus> addresses = ring.map(Supplier::get);
         List<DataplaneStatus.MacEntry> macs = dataplane.status().macs();
-        Supplier<Places> places =
-                () ->
-                        new Places(
-                                mesh,
-                                new ContainerLocator(
-                                        registry.snapshot().all(),
-                                        names,
-                                        domain,
-                                        new PodLocator(addresses)),
-                                macs,
-                                isHere,
-                                address -> BridgeNeighbours.macOf(bridge, address));
-        return CompletableFuture.supplyAsync(
-                        () -> respond(places.get(), arguments, handler), Thread::startVirtualThread)
+        Supplier<CompletionStage<Response>> search =
+                () -> {
+                    ContainerLocator containers =
+                            new ContainerLocator(
+                                    registry.snapshot().all(),
+                                    names,
+                                    domain,
+                                    new PodLocator(addresses));
+                    Places places = new Places(mesh, containers, macs, isHere, this::neighbourMac);
+                    return handler.apply(arguments.stream().map(places::find).toList());
+                };
+        return CompletableFuture.supplyAsync(search, Thread::startVirtualThread)
                 .thenCompose(Function.identity());
     }
 
-    private static CompletionStage<Response> respond(
-            Places places,
-            List<String> arguments,
-            Function<List<PeerName>, CompletionStage<Response>> handler) {
-        List<PeerName> peers = new ArrayList<>();
-        try {
-            for (String argument : arguments) {
-                peers.add(places.find(argument));
-            }
-        } catch (UnknownPlaceException e) {
-            return CompletableFuture.completedStage(
-                    Response.refusal(Response.NOT_FOUND, e.getMessage()));
+    /**
+     * Searches the bridge's ARP and neighbour cache, which has the addresses that this host itself
+     * has contacted. Empty if the address is not cached or the lookup fails.
+     */
+    private OptionalLong neighbourMac(InetAddress address) {
+        try (Links links = new Links();
+                Neighbours neighbours = new Neighbours()) {
+            Optional<Link> link = links.byName(bridge);
+            return link.isEmpty() ? OptionalLong.empty() : neighbours.macOf(link.get(), address);
+        } catch (LinuxException refused) {
+            return OptionalLong.empty();
         }
-        return handler.apply(peers);
     }
 }

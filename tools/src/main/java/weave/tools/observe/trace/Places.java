@@ -16,6 +16,8 @@ import weave.core.peer.PeerName;
 import weave.gossip.mesh.MeshStatus;
 import weave.gossip.text.PlainText;
 import weave.tools.observe.trace.ContainerLocator.Match;
+import weave.tools.support.http.RefusalException;
+import weave.tools.support.http.Response;
 
 /**
  * Resolves an argument of {@code weave trace} or {@code weave ping} to a peer.
@@ -42,13 +44,14 @@ record Places(
      * The peer with this name, nickname or connection address; otherwise the host of the container
      * or pod with this name, ID, DNS name, IP address or MAC address.
      *
-     * @throws UnknownPlaceException if nothing matches, or the matches are on different hosts
+     * @throws RefusalException with status 404 if nothing matches, or the matches are on different
+     *     hosts
      */
-    PeerName find(String place) throws UnknownPlaceException {
-        Optional<PeerName> peer = peer(place);
-        if (peer.isPresent()) {
-            return peer.get();
-        }
+    PeerName find(String place) {
+        return peer(place).orElseGet(() -> ofContainer(place));
+    }
+
+    private PeerName ofContainer(String place) {
         if (PlainText.isMac(place)) {
             return ofMac(PlainText.peerName(place).value(), place);
         }
@@ -58,7 +61,7 @@ record Places(
         return host(containers.byName(place), place)
                 .or(() -> here(place))
                 .orElseThrow(() ->
-                        new UnknownPlaceException(
+                        notFound(
                                 "no peer, container or DNS name matches "
                                         + quoted(place)
                                         + "; see weave status peers, weave status dns, and weave ps"
@@ -70,8 +73,7 @@ record Places(
     }
 
     /** Several matches on one host are not ambiguous: their frames take the same path. */
-    private Optional<PeerName> host(List<Match> matches, String place)
-            throws UnknownPlaceException {
+    private Optional<PeerName> host(List<Match> matches, String place) {
         if (matches.stream().map(Match::host).distinct().count() <= 1) {
             return matches.stream().findFirst().map(Match::host);
         }
@@ -83,7 +85,7 @@ record Places(
                         .map(match -> printable(match.label()) + " on " + trace.label(match.host()))
                         .collect(Collectors.joining(", "));
         int more = matches.size() - LISTED_MAX;
-        throw new UnknownPlaceException(
+        throw notFound(
                 quoted(place)
                         + " is ambiguous: it matches "
                         + listed
@@ -91,7 +93,7 @@ record Places(
                         + "; specify a unique address, a container ID or the peer");
     }
 
-    private Optional<PeerName> peer(String text) throws UnknownPlaceException {
+    private Optional<PeerName> peer(String text) {
         Set<PeerName> found = new TreeSet<>();
         for (MeshStatus.Peer peer : mesh.peers()) {
             if (peer.name().toString().equalsIgnoreCase(text) || peer.nickName().equals(text)) {
@@ -109,7 +111,7 @@ record Places(
             }
         }
         if (found.size() > 1) {
-            throw new UnknownPlaceException(
+            throw notFound(
                     quoted(text)
                             + " is ambiguous: it matches the peers "
                             + found
@@ -123,7 +125,7 @@ record Places(
         return address.equals(text) || PORT.matcher(address).replaceFirst("").equals(text);
     }
 
-    private PeerName ofMac(long mac, String place) throws UnknownPlaceException {
+    private PeerName ofMac(long mac, String place) {
         return host(containers.byMac(mac), place)
                 .or(() ->
                         macs.stream()
@@ -132,19 +134,19 @@ record Places(
                                 .findFirst())
                 .or(() -> here(place))
                 .orElseThrow(() ->
-                        new UnknownPlaceException(
+                        notFound(
                                 "no known container has the MAC address "
                                         + quoted(place)
                                         + ", and this host has seen no recent frame from it;"
                                         + " send a ping from that container"));
     }
 
-    private PeerName ofAddress(String place) throws UnknownPlaceException {
+    private PeerName ofAddress(String place) {
         InetAddress address;
         try {
             address = InetAddress.ofLiteral(place);
         } catch (IllegalArgumentException _) {
-            throw new UnknownPlaceException(quoted(place) + " is not a valid IP or MAC address");
+            throw notFound(quoted(place) + " is not a valid IP or MAC address");
         }
         Optional<PeerName> host = host(containers.byAddress(address), place).or(() -> here(place));
         if (host.isPresent()) {
@@ -152,12 +154,16 @@ record Places(
         }
         OptionalLong mac = neighbours.apply(address);
         if (mac.isEmpty()) {
-            throw new UnknownPlaceException(
+            throw notFound(
                     "no known container has the address "
                             + quoted(place)
                             + "; specify its MAC address or its peer");
         }
         return ofMac(mac.getAsLong(), PeerName.format(mac.getAsLong()));
+    }
+
+    static RefusalException notFound(String message) {
+        return new RefusalException(Response.NOT_FOUND, message);
     }
 
     private static String quoted(String text) {

@@ -103,6 +103,7 @@ class PageFilesTest {
 
     private HttpResponse<String> get(String path, String... headers) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(server.address() + path));
+        request.header("Accept", "text/html, */*");
         if (headers.length > 0) {
             request.headers(headers);
         }

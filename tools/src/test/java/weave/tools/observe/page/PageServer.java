@@ -87,7 +87,6 @@ final class PageServer implements AutoCloseable {
         events = new EventStream();
         Routes routes =
                 new Routes()
-                        .add("GET", "/", request -> done(PageFiles.document(request)))
                         .add("GET", "/page/events", this::events)
                         .add("GET", "/page/trace", this::trace);
         PageFiles.addTo(routes);

@@ -20,6 +20,7 @@ import weave.gossip.dns.Nameserver;
 import weave.gossip.dns.RecordData;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.mesh.MeshStatus;
+import weave.tools.support.http.RefusalException;
 import weave.tools.workload.Workload;
 
 /** Seen from one, who is connected to two, who says that it is connected to three. */
@@ -74,7 +75,7 @@ class TraceTest {
     }
 
     @Test
-    void shouldFindPeersByWhatOperatorsCallThem() throws UnknownPlaceException {
+    void shouldFindPeersByWhatOperatorsCallThem() {
         Places places = places();
         assertEquals(TWO, places.find("02:00:5e:00:53:02"));
         assertEquals(TWO, places.find("02:00:5E:00:53:02"));
@@ -85,7 +86,7 @@ class TraceTest {
     }
 
     @Test
-    void shouldFindTheContainersOfThisHost() throws UnknownPlaceException {
+    void shouldFindTheContainersOfThisHost() {
         Places places = places();
         assertEquals(ONE, places.find("web"));
         assertEquals(ONE, places.find("10.32.0.7"));
@@ -106,12 +107,12 @@ class TraceTest {
     }
 
     @Test
-    void shouldUseTheNeighbourCacheWhenNoWorkloadHasAnAddress() throws UnknownPlaceException {
+    void shouldUseTheNeighbourCacheWhenNoWorkloadHasAnAddress() {
         assertEquals(THREE, places().find("fd00::5"));
     }
 
     @Test
-    void shouldFindAWorkloadByAnyOfItsNames() throws UnknownPlaceException {
+    void shouldFindAWorkloadByAnyOfItsNames() {
         workload(TWO, ID, "", "api", "10.32.0.2");
         workload(THREE, "cni:box:eth0", "shop", "cart", "10.32.0.3");
         name(TWO, ID, "www", "10.32.0.2");
@@ -137,7 +138,7 @@ class TraceTest {
     }
 
     @Test
-    void shouldPreferNamesToDnsNamesAndThoseToIdPrefixes() throws UnknownPlaceException {
+    void shouldPreferNamesToDnsNamesAndThoseToIdPrefixes() {
         workload(TWO, ID, "", "api", "10.32.0.2");
         name(THREE, "c3", "cafe", "10.32.0.3");
         assertEquals(THREE, places().find("cafe"));
@@ -146,7 +147,7 @@ class TraceTest {
     }
 
     @Test
-    void shouldFindAContainerInDnsWhenItsHostAnnouncesNone() throws UnknownPlaceException {
+    void shouldFindAContainerInDnsWhenItsHostAnnouncesNone() {
         name(THREE, "c3", "old", "10.32.0.3");
         name(THREE, Nameserver.EXTERNAL, "outside", "198.51.100.1");
         assertEquals(THREE, places().find("old"));
@@ -157,7 +158,7 @@ class TraceTest {
     }
 
     @Test
-    void shouldListTheMatchesWhenTheyAreOnSeveralHosts() throws UnknownPlaceException {
+    void shouldListTheMatchesWhenTheyAreOnSeveralHosts() {
         workload(TWO, "c1", "a", "db", "10.32.0.1");
         workload(TWO, "c2", "b", "db", "10.32.0.2");
         assertEquals(TWO, places().find("db"));
@@ -191,8 +192,7 @@ class TraceTest {
     }
 
     private static void assertRefusal(String start, Places places, String place) {
-        String line =
-                assertThrows(UnknownPlaceException.class, () -> places.find(place)).getMessage();
+        String line = assertThrows(RefusalException.class, () -> places.find(place)).getMessage();
         assertTrue(line.startsWith(start), line);
         assertEquals(1, line.lines().count());
     }
