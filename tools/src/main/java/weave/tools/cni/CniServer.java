@@ -1,10 +1,16 @@
 package weave.tools.cni;
 
+import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import weave.tools.host.InterfaceSettings;
 import weave.tools.host.firewall.PublishedPorts;
@@ -102,6 +108,24 @@ final class CniServer implements AutoCloseable {
             return last.isEmpty() || last.equals(bridge);
         } catch (IOException _) {
             return false;
+        }
+    }
+
+    /**
+     * Blocks until a condition holds, which is checked whenever a file appears in or disappears
+     * from the plugins' folder. Returns early if the folder cannot be watched.
+     */
+    static void watchFolderUntil(BooleanSupplier condition) throws InterruptedException {
+        if (!Files.isDirectory(FOLDER)) {
+            return;
+        }
+        try (WatchService watcher = FOLDER.getFileSystem().newWatchService()) {
+            WatchKey key = FOLDER.register(watcher, ENTRY_CREATE, ENTRY_DELETE);
+            while (key.reset() && !condition.getAsBoolean()) {
+                watcher.take().pollEvents();
+            }
+        } catch (IOException _) {
+            // The host has no inotify instance left, for example.
         }
     }
 

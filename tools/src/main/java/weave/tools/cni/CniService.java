@@ -45,6 +45,8 @@ public final class CniService implements Service {
     private final WorkloadRegistry registry;
     private final Supplier<Optional<DnsListener>> dns;
     private final AnnotationCheck annotations;
+    private final Thread starter =
+            Thread.ofVirtual().name("weaved-cni-start").unstarted(this::startWhenWanted);
     private volatile Optional<CniServer> server = Optional.empty();
     private volatile boolean isClosed;
     private volatile String trouble;
@@ -112,28 +114,39 @@ public final class CniService implements Service {
     @Override
     public void begin() {
         if (!startIfWanted()) {
-            Thread.ofVirtual().name("weaved-cni-start").start(this::pollUntilStarted);
+            starter.start();
         }
     }
 
-    /** Waits for the first plugin, and retries failures such as a folder that is not writable. */
-    private void pollUntilStarted() {
+    /**
+     * Waits for the first plugin, and retries failures such as a folder that is not writable. It
+     * polls only then, or if the plugins' folder cannot be watched.
+     */
+    private void startWhenWanted() {
+        long beginNanos = System.nanoTime();
+        long intervalNanos = POLL_INTERVAL.toNanos();
         try {
             do {
-                Thread.sleep(POLL_INTERVAL);
-            } while (!isClosed && !startIfWanted());
+                CniServer.watchFolderUntil(this::isWanted);
+                // All daemons of a host wake together; each has its own phase, so one is first.
+                long phaseNanos = (System.nanoTime() - beginNanos) % intervalNanos;
+                Thread.sleep(Duration.ofNanos(intervalNanos - phaseNanos));
+            } while (!startIfWanted());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
+    /** Synchronized, so that it sees the server whose socket has just appeared. */
+    private synchronized boolean isWanted() {
+        return server.isPresent()
+                || store.get(KEY).isPresent()
+                || CniServer.isRequested(target.bridge());
+    }
+
     /** Returns whether the service is running and enabled in the state. */
     private boolean startIfWanted() {
-        boolean isWanted =
-                server.isPresent()
-                        || store.get(KEY).isPresent()
-                        || CniServer.isRequested(target.bridge());
-        if (!isWanted) {
+        if (!isWanted()) {
             return false;
         }
         try {
@@ -225,6 +238,7 @@ public final class CniService implements Service {
     @Override
     public synchronized void close() {
         isClosed = true;
+        starter.interrupt();
         server.ifPresent(CniServer::close);
     }
 }
