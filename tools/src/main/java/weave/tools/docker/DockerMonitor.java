@@ -66,7 +66,6 @@ public final class DockerMonitor implements ContainerRuntime, Service {
     private final Thread comparisons =
             Thread.ofVirtual().name("weaved-docker-compare").unstarted(this::compareRepeatedly);
     private final Semaphore comparisonRequests = new Semaphore(0);
-    private final AtomicBoolean haveNetworksChanged = new AtomicBoolean();
     private volatile boolean isConnected;
     private volatile boolean isClosed;
     private volatile String outage;
@@ -201,7 +200,6 @@ public final class DockerMonitor implements ContainerRuntime, Service {
 
         @Override
         public void networksChanged() {
-            haveNetworksChanged.set(true);
             comparisonRequests.release();
         }
     }
@@ -227,9 +225,6 @@ public final class DockerMonitor implements ContainerRuntime, Service {
         List<Listener> all = List.copyOf(listeners);
         List<Listener> fresh = all.stream().filter(unsynchronized::remove).toList();
         try {
-            if (haveNetworksChanged.getAndSet(false)) {
-                publish(all, Listener::networksChanged);
-            }
             boolean isComplete = compare(fresh);
             if (isConnected) {
                 outage = null;

@@ -80,11 +80,6 @@ class DockerMonitorTest {
         public void reconciled(boolean isFull) {
             reported.add(isFull ? "full" : "periodic");
         }
-
-        @Override
-        public void networksChanged() {
-            reported.add("networks");
-        }
     }
 
     @BeforeEach
@@ -139,7 +134,7 @@ class DockerMonitorTest {
         containers.put("a", new State("red", PID));
         event("network", "connect", "n", "a");
         event("network", "destroy", "n", "");
-        await("updated red", "networks", "periodic");
+        await("updated red", "periodic");
         assertFalse(reported.contains("destroyed n"), reported.toString());
     }
 
