@@ -87,6 +87,11 @@ final class DockerNetworks {
         return containers("{\"status\":[\"exited\",\"created\"]}").reversed();
     }
 
+    /** The containers, running or not, whose names match a regular expression. */
+    List<JsonNode> containersNamed(String expression) throws IOException {
+        return containers("{\"name\":[\"" + expression + "\"]}");
+    }
+
     private List<JsonNode> containers(String filter) throws IOException {
         String encoded = URLEncoder.encode(filter, StandardCharsets.UTF_8);
         return docker.ask("GET", "/containers/json?all=true&filters=" + encoded, null)

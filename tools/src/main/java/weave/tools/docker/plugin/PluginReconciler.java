@@ -25,6 +25,7 @@ import weave.tools.workload.ContainerRuntime;
 final class PluginReconciler implements ContainerRuntime.Listener, AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved.plugin");
     private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final DockerNetworks networks;
     private final AddressPool pool;
@@ -74,11 +75,6 @@ final class PluginReconciler implements ContainerRuntime.Listener, AutoCloseable
     @Override
     public void reconciled(boolean isFull) {
         isRestartDue.compareAndSet(false, isFull);
-        wakeUps.release();
-    }
-
-    @Override
-    public void networksChanged() {
         wakeUps.release();
     }
 
@@ -184,7 +180,7 @@ final class PluginReconciler implements ContainerRuntime.Listener, AutoCloseable
 
     /** Stops reconciling, and removes the default network if it is unused. */
     void retire() throws IOException, InterruptedException {
-        close();
+        thread.interrupt();
         if (mesh.isEmpty() || thread.isAlive() && !thread.join(RETRY)) {
             return;
         }
@@ -196,8 +192,16 @@ final class PluginReconciler implements ContainerRuntime.Listener, AutoCloseable
         }
     }
 
+    /** Waits briefly, so that a container that is being repaired gets its name back. */
     @Override
     public void close() {
         thread.interrupt();
+        try {
+            if (thread.isAlive() && !thread.join(STOP_TIMEOUT)) {
+                LOG.log(Level.DEBUG, "reconciliation with Docker is still running");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

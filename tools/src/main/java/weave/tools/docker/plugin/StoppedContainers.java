@@ -20,6 +20,9 @@ final class StoppedContainers {
     /** How the IPAM driver's refusal begins while allocation is on hold. */
     private static final String NO_ADDRESS = "no address yet: weaved";
 
+    /** Ends a container's name while its stale endpoint is being removed. */
+    private static final String REPAIR_SUFFIX = ".weaved-repair";
+
     private final DockerClient docker;
     private final DockerNetworks networks;
     private final String driver;
@@ -67,7 +70,8 @@ final class StoppedContainers {
      */
     boolean restart() throws IOException {
         List<String> causes = new ArrayList<>(List.of(driver, NO_ADDRESS));
-        causes.addAll(removeStaleEndpoints());
+        removeStaleEndpoints().forEach(name -> causes.add("endpoint with name " + name + " "));
+        restoreNames().forEach(name -> causes.add("endpoint with name " + name + " "));
         boolean isIncomplete = false;
         for (JsonNode listed : networks.stoppedContainers()) {
             String id = listed.path("Id").asText();
@@ -90,19 +94,19 @@ final class StoppedContainers {
      * Removes the endpoints that Docker has kept because their containers ended before it had
      * loaded the driver. They keep any container with the same name from starting.
      *
-     * @return how Docker's errors for such starts begin
+     * @return their names
      */
     private List<String> removeStaleEndpoints() throws IOException {
-        List<String> errors = new ArrayList<>();
+        List<String> names = new ArrayList<>();
         for (DockerNetwork network : networks.list()) {
             if (network.driver().equals(driver)) {
                 for (String name : networks.endpointsWithoutContainer(network)) {
                     removeStaleEndpoint(network, name);
-                    errors.add("endpoint with name " + name + " ");
+                    names.add(name);
                 }
             }
         }
-        return errors;
+        return names;
     }
 
     /**
@@ -116,23 +120,57 @@ final class StoppedContainers {
                         || !container.get().path("Name").asText().equals("/" + name))) {
             return;
         }
-        Optional<String> rename =
-                container.map(one -> "/containers/" + one.path("Id").asText() + "/rename?name=");
+        Optional<String> id = container.map(one -> one.path("Id").asText());
         try {
-            if (rename.isPresent()) {
-                docker.ask("POST", rename.get() + name + ".weaved-repair", null);
+            if (id.isPresent()) {
+                rename(id.get(), name + REPAIR_SUFFIX);
             }
-            try {
-                networks.removeEndpoint(network, name);
-                LOG.log(Level.INFO, "removed the stale endpoint {0} of {1}", name, network.name());
-            } finally {
-                if (rename.isPresent()) {
-                    docker.ask("POST", rename.get() + name, null);
-                }
-            }
+            networks.removeEndpoint(network, name);
+            LOG.log(Level.INFO, "removed the stale endpoint {0} of {1}", name, network.name());
         } catch (IOException refused) {
             LOG.log(Level.WARNING, "stale endpoint {0}: {1}", name, refused.getMessage());
+        } finally {
+            id.ifPresent(renamed -> restoreName(renamed, name));
         }
+    }
+
+    /**
+     * Renames containers back if an earlier daemon, or Docker, ended between the two renames.
+     *
+     * @return their own names
+     */
+    private List<String> restoreNames() throws IOException {
+        List<String> names = new ArrayList<>();
+        for (JsonNode listed : networks.containersNamed(REPAIR_SUFFIX + "$")) {
+            for (JsonNode entry : listed.path("Names")) {
+                String current = entry.asText();
+                // Names with a second slash are those of links.
+                if (current.endsWith(REPAIR_SUFFIX) && current.lastIndexOf('/') == 0) {
+                    String name = current.substring(1, current.length() - REPAIR_SUFFIX.length());
+                    restoreName(listed.path("Id").asText(), name);
+                    names.add(name);
+                }
+            }
+        }
+        return names;
+    }
+
+    /** Also while the daemon is stopping: an interrupted thread could not send the request. */
+    private void restoreName(String id, String name) {
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            rename(id, name);
+        } catch (IOException refused) {
+            LOG.log(Level.WARNING, "cannot restore the name {0}: {1}", name, refused.getMessage());
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void rename(String id, String name) throws IOException {
+        docker.ask("POST", "/containers/" + id + "/rename?name=" + name, null);
     }
 
     private static boolean hasFailedFor(List<String> causes, JsonNode container) {
