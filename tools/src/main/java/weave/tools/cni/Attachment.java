@@ -88,12 +88,6 @@ record Attachment(String containerId, String interfaceName, boolean hasPort, Str
         return mac ^ PEER_MAC_BIT;
     }
 
-    /** The container id distinguishes nearly all attachments. */
-    @Override
-    public int hashCode() {
-        return containerId.hashCode();
-    }
-
     /** The key of its addresses in the pool, and its id in the workload registry. */
     String ident() {
         return ident(containerId, interfaceName, hasPort);

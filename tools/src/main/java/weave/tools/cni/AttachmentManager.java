@@ -20,7 +20,9 @@ import weave.kernel.link.Namespace;
 import weave.kernel.link.VethEnd;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
+import weave.tools.host.LocalSwitch;
 import weave.tools.host.firewall.PublishedPorts;
+import weave.tools.support.KeyedSequencer;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.AttachException;
 import weave.tools.workload.Cable;
@@ -40,13 +42,13 @@ final class AttachmentManager {
 
     private static final Logger LOG = System.getLogger("weaved.cni");
 
-    private final CniServer.Bridge bridge;
+    private final LocalSwitch target;
     private final HostEnds host;
     private final AddressPool pool;
     private final AddressPool poolWithTimeout;
     private final WorkloadRegistry registry;
     private final PublishedPorts publishedPorts;
-    private final AttachmentLocks locks = new AttachmentLocks();
+    private final KeyedSequencer calls = new KeyedSequencer();
 
     /**
      * A container's routes.
@@ -63,12 +65,12 @@ final class AttachmentManager {
     record Attached(Cable veth, List<Cidr> addresses, Routing routing) {}
 
     AttachmentManager(
-            CniServer.Bridge bridge,
+            LocalSwitch target,
             AddressPool pool,
             WorkloadRegistry registry,
             PublishedPorts publishedPorts) {
-        this.bridge = bridge;
-        this.host = bridge.ports();
+        this.target = target;
+        this.host = new HostEnds(target.bridge(), target.ports());
         this.pool = pool;
         this.poolWithTimeout = pool.within(ALLOCATION_TIMEOUT);
         this.registry = registry;
@@ -143,9 +145,8 @@ final class AttachmentManager {
     }
 
     private void locked(Attachment attachment, Runnable operation) {
-        locks.lock(attachment);
         try {
-            operation.run();
+            calls.run(attachment.ident(), operation);
         } catch (LinuxException refused) {
             throw new CniException(
                     CniException.IO_FAILURE, "cannot attach: " + refused.getMessage(), refused);
@@ -155,8 +156,6 @@ final class AttachmentManager {
                             ? CniException.TRY_AGAIN_LATER
                             : CniException.TAKEN;
             throw new CniException(code, refused.getMessage(), refused);
-        } finally {
-            locks.unlock(attachment);
         }
     }
 
@@ -238,7 +237,7 @@ final class AttachmentManager {
         return new Cable(
                 new VethEnd(spec.attachment().port()).withMac(Attachment.peerMac(inside.mac())),
                 inside,
-                spec.mtu().orElse(bridge.mtu()),
+                spec.mtu().orElse(target.mtu()),
                 spec.hairpin());
     }
 
@@ -280,21 +279,19 @@ final class AttachmentManager {
     /**
      * The same, if the port no longer exists and no other call is working on the attachment.
      *
-     * @return whether it was deleted
+     * @param deleted run if it was deleted
      */
-    boolean deleteIfPortIsGone(Attachment attachment) {
-        if (!locks.tryLock(attachment)) {
-            return false;
-        }
-        try {
-            boolean isGone =
-                    !pool.all(attachment.ident()).isEmpty() && !Links.isThere(attachment.port());
-            if (isGone) {
-                remove(attachment);
-            }
-            return isGone;
-        } finally {
-            locks.unlock(attachment);
+    void deleteIfPortIsGone(Attachment attachment, Runnable deleted) {
+        String ident = attachment.ident();
+        if (!calls.isBusy(ident)) {
+            calls.run(
+                    ident,
+                    () -> {
+                        if (!pool.all(ident).isEmpty() && !Links.isThere(attachment.port())) {
+                            remove(attachment);
+                            deleted.run();
+                        }
+                    });
         }
     }
 
@@ -326,25 +323,27 @@ final class AttachmentManager {
      * @param routes that it must have
      */
     void check(Attachment attachment, Supplier<Namespace> namespace, List<ContainerRoute> routes) {
-        locks.lock(attachment);
         try {
-            List<Cidr> addresses = pool.all(attachment.ident());
-            if (addresses.isEmpty()) {
-                throw broken("no address is allocated to it");
-            }
-            if (attachment.hasPort()) {
-                try (Namespace opened = namespace.get()) {
-                    check(attachment, opened, addresses, routes);
-                }
-            }
+            calls.run(attachment.ident(), () -> checkAll(attachment, namespace, routes));
         } catch (LinuxException refused) {
             throw new CniException(CniException.IO_FAILURE, refused.getMessage(), refused);
-        } finally {
-            locks.unlock(attachment);
         }
     }
 
-    private void check(
+    private void checkAll(
+            Attachment attachment, Supplier<Namespace> namespace, List<ContainerRoute> routes) {
+        List<Cidr> addresses = pool.all(attachment.ident());
+        if (addresses.isEmpty()) {
+            throw broken("no address is allocated to it");
+        }
+        if (attachment.hasPort()) {
+            try (Namespace opened = namespace.get()) {
+                checkInterface(attachment, opened, addresses, routes);
+            }
+        }
+    }
+
+    private void checkInterface(
             Attachment attachment,
             Namespace namespace,
             List<Cidr> addresses,
@@ -366,7 +365,7 @@ final class AttachmentManager {
             }
         }
         if (!Links.isThere(attachment.port())) {
-            throw broken(name + " is not attached to " + bridge.name());
+            throw broken(name + " is not attached to " + target.bridge());
         }
     }
 

@@ -69,9 +69,8 @@ final class AttachmentReconciler {
             Link port = links.get(attachment.port());
             if (port == null) {
                 String name = displayName.apply(attachment.ident());
-                if (attachments.deleteIfPortIsGone(attachment)) {
-                    LOG.log(Level.INFO, name + " is gone");
-                }
+                attachments.deleteIfPortIsGone(
+                        attachment, () -> LOG.log(Level.INFO, name + " is gone"));
             } else if (!hasAdopted) {
                 attachments.adopt(attachment, port);
             }

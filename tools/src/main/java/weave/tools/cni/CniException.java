@@ -22,32 +22,23 @@ final class CniException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final int code;
-    private final boolean isForNetavark;
 
     CniException(int code, String message) {
         this(code, message, null);
     }
 
     CniException(int code, String message, Throwable cause) {
-        this(code, message, cause, false);
-    }
-
-    private CniException(int code, String message, Throwable cause, boolean isForNetavark) {
         super(message, cause);
         this.code = code;
-        this.isForNetavark = isForNetavark;
     }
 
-    /** The same failure in netavark's format, which has no codes. */
-    CniException forNetavark() {
-        return new CniException(code, getMessage(), getCause(), true);
+    /** The error object in netavark's format, which has no codes. */
+    String netavarkJson() {
+        return JsonNodeFactory.instance.objectNode().put("error", getMessage()).toString();
     }
 
-    /** The error object that the plugin prints. */
+    /** The error object that the CNI plugin prints. */
     String json() {
-        if (isForNetavark) {
-            return JsonNodeFactory.instance.objectNode().put("error", getMessage()).toString();
-        }
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("cniVersion", SpecVersion.V1_0_0.text())

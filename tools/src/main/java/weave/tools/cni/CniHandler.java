@@ -11,14 +11,11 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Namespace;
-import weave.kernel.link.VethEnd;
 import weave.tools.cni.AttachmentManager.Attached;
 import weave.tools.cni.AttachmentManager.Routing;
 import weave.tools.workload.AddressPool;
-import weave.tools.workload.Cable;
 import weave.tools.workload.ContainerRoute;
 import weave.tools.workload.Exposures;
 
@@ -106,28 +103,17 @@ record CniHandler(
     }
 
     private static CniResult ipamResult(CniConfig config, List<Cidr> addresses) {
-        return new CniResult(
-                List.of(),
-                addresses,
-                config.gateway().orElse(null),
-                config.routes().orElse(List.of()),
-                config.dns());
+        Routing routing = new Routing(config.gateway(), config.routes().orElse(List.of()));
+        return new CniResult(Optional.empty(), "", addresses, routing, config.dns());
     }
 
     private static CniResult result(CniRequest request, CniConfig config, Attached attached) {
-        Cable veth = attached.veth();
         return new CniResult(
-                List.of(
-                        describe(veth.port(), veth.mtu(), ""),
-                        describe(veth.member(), veth.mtu(), request.namespace())),
+                Optional.of(attached.veth()),
+                request.namespace(),
                 attached.addresses(),
-                attached.routing().gateway().orElse(null),
-                attached.routing().routes(),
+                attached.routing(),
                 config.dns());
-    }
-
-    private static CniResult.Interface describe(VethEnd end, int mtu, String sandbox) {
-        return new CniResult.Interface(end.name(), PeerName.format(end.mac()), mtu, sandbox);
     }
 
     /** The routes that the last plugin of the chain reported, in the main table like ours. */

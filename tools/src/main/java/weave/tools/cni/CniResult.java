@@ -5,46 +5,38 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.Inet4Address;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
+import weave.kernel.link.VethEnd;
+import weave.tools.cni.AttachmentManager.Routing;
+import weave.tools.workload.Cable;
 import weave.tools.workload.ContainerRoute;
 
 /**
  * The result of a CNI ADD.
  *
- * @param interfaces those that were created; empty for {@code weave-ipam}
- * @param gateway {@code null} if there is none
+ * @param veth the pair that was created; empty for {@code weave-ipam}
+ * @param sandbox the runtime's path of the container's namespace
  * @param dns copied from the configuration
  */
 record CniResult(
-        List<Interface> interfaces,
-        List<Cidr> addresses,
-        InetAddress gateway,
-        List<ContainerRoute> routes,
-        JsonNode dns) {
+        Optional<Cable> veth, String sandbox, List<Cidr> addresses, Routing routing, JsonNode dns) {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-
-    /**
-     * One end of the veth pair.
-     *
-     * @param sandbox the runtime's path of the container's namespace; empty for the host's end
-     */
-    record Interface(String name, String mac, int mtu, String sandbox) {}
 
     /** In the format of the given version of the specification. */
     String json(SpecVersion version) {
         ObjectNode result = JSON.objectNode();
         result.put("cniVersion", version.text());
         if (version.isAtLeast(SpecVersion.V0_3_0)) {
-            if (!interfaces.isEmpty()) {
-                interfaces.forEach(one -> add(result.withArray("interfaces"), one, version));
-            }
+            veth.ifPresent(pair -> {
+                ArrayNode interfaces = result.putArray("interfaces");
+                add(interfaces, pair.port(), pair.mtu(), version);
+                add(interfaces, pair.member(), pair.mtu(), version).put("sandbox", sandbox);
+            });
             addresses.forEach(cidr -> add(result.withArray("ips"), cidr, version));
-            if (!routes.isEmpty()) {
-                routes.forEach(route -> add(result.withArray("routes"), route));
-            }
+            routing.routes().forEach(route -> add(result.withArray("routes"), route));
         } else {
             family(true).ifPresent(ip -> result.set("ip4", ip));
             family(false).ifPresent(ip -> result.set("ip6", ip));
@@ -53,14 +45,10 @@ record CniResult(
         return result.toString();
     }
 
-    private static void add(ArrayNode all, Interface one, SpecVersion version) {
-        ObjectNode node = all.addObject().put("name", one.name).put("mac", one.mac);
-        if (version.isAtLeast(SpecVersion.V1_1_0)) {
-            node.put("mtu", one.mtu);
-        }
-        if (!one.sandbox.isEmpty()) {
-            node.put("sandbox", one.sandbox);
-        }
+    private static ObjectNode add(ArrayNode all, VethEnd end, int mtu, SpecVersion version) {
+        ObjectNode node = all.addObject().put("name", end.name());
+        node.put("mac", PeerName.format(end.mac()));
+        return version.isAtLeast(SpecVersion.V1_1_0) ? node.put("mtu", mtu) : node;
     }
 
     private void add(ArrayNode all, Cidr cidr, SpecVersion version) {
@@ -69,12 +57,10 @@ record CniResult(
             node.put("version", cidr.isIpv4() ? "4" : "6");
         }
         node.put("address", cidr.toString());
-        if (hasGateway(cidr.isIpv4())) {
-            node.put("gateway", Cidr.text(gateway));
-        }
-        if (!interfaces.isEmpty()) {
-            // The container's end is the last.
-            node.put("interface", interfaces.size() - 1);
+        addGateway(node, cidr.isIpv4());
+        if (veth.isPresent()) {
+            // The container's end is the second.
+            node.put("interface", 1);
         }
     }
 
@@ -92,17 +78,17 @@ record CniResult(
                 .findFirst()
                 .map(cidr -> {
                     ObjectNode node = JSON.objectNode().put("ip", cidr.toString());
-                    if (hasGateway(isIpv4)) {
-                        node.put("gateway", Cidr.text(gateway));
-                    }
-                    routes.stream()
+                    addGateway(node, isIpv4);
+                    routing.routes().stream()
                             .filter(route -> route.destination().isIpv4() == isIpv4)
                             .forEach(route -> add(node.withArray("routes"), route));
                     return node;
                 });
     }
 
-    private boolean hasGateway(boolean isIpv4) {
-        return gateway != null && gateway instanceof Inet4Address == isIpv4;
+    private void addGateway(ObjectNode node, boolean isIpv4) {
+        routing.gateway()
+                .filter(gateway -> gateway instanceof Inet4Address == isIpv4)
+                .ifPresent(gateway -> node.put("gateway", Cidr.text(gateway)));
     }
 }

@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import weave.tools.host.InterfaceSettings;
+import weave.tools.host.LocalSwitch;
 import weave.tools.host.firewall.PublishedPorts;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.Exposures;
-import weave.tools.workload.HostEnds;
 import weave.tools.workload.WorkloadRegistry;
 
 /**
@@ -49,47 +49,33 @@ final class CniServer implements AutoCloseable {
     private final Thread maintenance;
 
     /**
-     * The bridge that containers are attached to.
-     *
-     * @param ports creates its ports
-     * @param mtu the default for these, in bytes
-     */
-    record Bridge(String name, HostEnds ports, int mtu) {}
-
-    /**
      * Catches up with what happened while no daemon was running, then listens.
      *
      * @param dns empty while our DNS server is not listening
      * @throws IOException if the socket cannot be opened; the message is one line
      */
     CniServer(
-            Bridge bridge,
+            LocalSwitch target,
             AddressPool pool,
             WorkloadRegistry registry,
             Exposures exposures,
             AnnotationCheck annotations,
             Supplier<Optional<DnsListener>> dns)
             throws IOException {
-        this.bridge = bridge.name;
+        bridge = target.bridge();
         InterfaceSettings.withForwarding();
-        publishedPorts = new PublishedPorts(bridge.name);
+        publishedPorts = new PublishedPorts(bridge);
         AttachmentManager attachments =
-                new AttachmentManager(bridge, pool, registry, publishedPorts);
+                new AttachmentManager(target, pool, registry, publishedPorts);
         deletions = new DeferredDeletions(DELETIONS, attachments);
         reconciler = new AttachmentReconciler(attachments, pool, CniService.displayNames(registry));
         reconcile();
         CniHandler cni =
                 new CniHandler(
-                        bridge.name,
-                        attachments,
-                        deletions,
-                        reconciler,
-                        pool,
-                        exposures,
-                        annotations);
+                        bridge, attachments, deletions, reconciler, pool, exposures, annotations);
         NetavarkHandler netavark =
                 new NetavarkHandler(
-                        bridge.name, attachments, deletions, pool, exposures, publishedPorts, dns);
+                        bridge, attachments, deletions, pool, exposures, publishedPorts, dns);
         socket = PluginSocket.listen(SOCKET, new PluginDispatcher(cni, netavark));
         heartbeat();
         maintenance = Thread.ofVirtual().name("weaved-cni").start(this::maintain);

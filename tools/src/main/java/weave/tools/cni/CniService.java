@@ -22,7 +22,6 @@ import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.Exposures;
-import weave.tools.workload.HostEnds;
 import weave.tools.workload.HostReport;
 import weave.tools.workload.Workload;
 import weave.tools.workload.WorkloadRegistry;
@@ -186,10 +185,8 @@ public final class CniService implements Service {
             return;
         }
         if (server.isEmpty()) {
-            HostEnds ports = new HostEnds(target.bridge(), target.ports());
-            CniServer.Bridge bridge = new CniServer.Bridge(target.bridge(), ports, target.mtu());
             server =
-                    Optional.of(new CniServer(bridge, pool, registry, exposures, annotations, dns));
+                    Optional.of(new CniServer(target, pool, registry, exposures, annotations, dns));
             LOG.log(Level.INFO, "Listening for CNI and netavark plugins at " + CniServer.SOCKET);
         }
         if (store.get(KEY).isEmpty()) {

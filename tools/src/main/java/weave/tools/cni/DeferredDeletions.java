@@ -8,7 +8,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Map;
 import weave.tools.support.http.RefusalException;
 import weave.tools.support.http.Request;
 
@@ -60,12 +59,6 @@ final class DeferredDeletions {
         Request head = PluginCall.asked(text.lines().findFirst().orElse(""));
         int end = text.indexOf(HEAD_END);
         int start = end < 0 ? saved.length : end + HEAD_END.length();
-        return new Request(
-                head.method(),
-                head.path(),
-                head.parameters(),
-                Map.of(),
-                head.headers(),
-                Arrays.copyOfRange(saved, start, saved.length));
+        return head.withBody(Arrays.copyOfRange(saved, start, saved.length));
     }
 }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
 import weave.tools.support.http.InvalidMessageException;
 import weave.tools.support.http.MessageHead;
 import weave.tools.support.http.MessageReader;
@@ -51,14 +50,7 @@ final class PluginCall implements AutoCloseable {
                 throw malformed("the body is longer than its Content-Length");
             }
             hasRequest = true;
-            Request request = request(head.requestLine());
-            return new Request(
-                    request.method(),
-                    request.path(),
-                    request.parameters(),
-                    Map.of(),
-                    request.headers(),
-                    configuration);
+            return request(head.requestLine()).withBody(configuration);
         } catch (InvalidMessageException e) {
             throw malformed(e.getMessage());
         }
@@ -99,8 +91,8 @@ final class PluginCall implements AutoCloseable {
     }
 
     /** Sends an error response. */
-    void refuse(CniException reason) {
-        answer(Response.BAD_REQUEST, reason.json() + "\n");
+    void refuse(String json) {
+        answer(Response.BAD_REQUEST, json + "\n");
     }
 
     private boolean answer(int status, String json) {

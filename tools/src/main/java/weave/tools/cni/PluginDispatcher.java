@@ -48,6 +48,6 @@ final class PluginDispatcher implements Consumer<PluginCall> {
             LOG.log(Level.ERROR, "a call of a container runtime failed", bug);
             failure = new CniException(CniException.INTERNAL, "internal error; see weaved's log");
         }
-        call.refuse(isNetavark ? failure.forNetavark() : failure);
+        call.refuse(isNetavark ? failure.netavarkJson() : failure.json());
     }
 }

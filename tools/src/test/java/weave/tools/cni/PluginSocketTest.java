@@ -59,7 +59,7 @@ class PluginSocketTest {
                             + " "
                             + asked.body().length);
         } catch (CniException malformed) {
-            call.refuse(malformed);
+            call.refuse(malformed.json());
         } catch (IOException gone) {
             call.close();
         }

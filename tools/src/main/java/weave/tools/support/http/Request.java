@@ -70,6 +70,11 @@ public record Request(
         return new Request(method, path, parameters, decoded, headers, body);
     }
 
+    /** The same with another body. */
+    public Request withBody(byte[] content) {
+        return new Request(method, path, parameters, parts, headers, content);
+    }
+
     /** The value of a header; the first one, if there are several. */
     public Optional<String> header(String name) {
         return Optional.ofNullable(headers.get(name));
