@@ -114,14 +114,8 @@ public final class DockerClient {
     }
 
     private Optional<JsonNode> find(String path) throws IOException {
-        BareHttp.Reply reply = get(path);
-        if (reply.status() == NOT_FOUND) {
-            return Optional.empty();
-        }
-        if (!reply.isSuccess()) {
-            throw new IOException("Docker: " + message(reply.body()));
-        }
-        return Optional.of(parsed(reply.body()));
+        BareHttp.Reply reply = http.exchange("GET", versioned(path), "");
+        return reply.status() == NOT_FOUND ? Optional.empty() : Optional.of(parsed(reply));
     }
 
     /**
@@ -158,10 +152,6 @@ public final class DockerClient {
         return all;
     }
 
-    private BareHttp.Reply get(String path) throws IOException {
-        return http.exchange("GET", versioned(path), "");
-    }
-
     /**
      * Asks anything.
      *
@@ -171,11 +161,7 @@ public final class DockerClient {
      */
     public JsonNode ask(String method, String path, JsonNode body) throws IOException {
         byte[] bytes = body == null ? new byte[0] : json.writeValueAsBytes(body);
-        BareHttp.Reply reply = http.exchange(method, versioned(path), JSON, bytes);
-        if (!reply.isSuccess()) {
-            throw new IOException("Docker: " + message(reply.body()));
-        }
-        return parsed(reply.body());
+        return parsed(http.exchange(method, versioned(path), JSON, bytes));
     }
 
     private String versioned(String path) throws IOException {
@@ -247,9 +233,12 @@ public final class DockerClient {
         }
     }
 
-    private JsonNode parsed(String body) throws IOException {
+    private JsonNode parsed(BareHttp.Reply reply) throws IOException {
+        if (!reply.isSuccess()) {
+            throw new IOException("Docker: " + message(reply.body()));
+        }
         try {
-            return json.readTree(body);
+            return json.readTree(reply.body());
         } catch (JsonProcessingException e) {
             throw new IOException("what answers at " + address + " is not Docker", e);
         }

@@ -18,6 +18,11 @@ public final class KeyedSequencer {
         var _ = submit(key, task, Runnable::run);
     }
 
+    /** Whether a task with this key is running or waiting. */
+    public boolean isBusy(String key) {
+        return last.containsKey(key);
+    }
+
     /**
      * Queues a task at once, and runs it on an executor whose threads may block.
      *

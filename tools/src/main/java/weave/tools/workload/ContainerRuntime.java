@@ -42,10 +42,7 @@ public interface ContainerRuntime {
          */
         default void listed(Map<String, Boolean> running) {}
 
-        /** A full or a periodic comparison has ended. */
+        /** A comparison has ended. One also follows the creation or removal of a network. */
         default void reconciled(boolean isFull) {}
-
-        /** A network was created or removed. A comparison follows. */
-        default void networksChanged() {}
     }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.tools.docker.proxy.Admission;
 import weave.tools.docker.proxy.DockerProxy;
 import weave.tools.docker.proxy.Interceptor;
 import weave.tools.support.http.HttpAddress;
@@ -339,7 +340,7 @@ class DockerProxyIT {
         return DockerProxy.listen(
                 List.of(new HttpAddress.Unix(socket)),
                 HttpAddress.parseEndpoint(docker.endpoint()),
-                Optional.empty(),
+                Admission.fixed(Optional.empty()),
                 new Nothing());
     }
 }

@@ -24,7 +24,7 @@ public record Admission(Optional<ClientTls> tls, BooleanSupplier isCurrent) {
     }
 
     /** Terms that the operator has chosen, and that do not depend on Docker. */
-    public static Admission fixed(Optional<ClientTls> tls) {
-        return new Admission(tls, () -> true);
+    public static Source fixed(Optional<ClientTls> tls) {
+        return () -> new Admission(tls, () -> true);
     }
 }

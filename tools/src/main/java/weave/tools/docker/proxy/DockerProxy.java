@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import weave.tools.support.http.HttpAddress;
+import weave.tools.support.http.Response;
 
 /**
  * The Docker API proxy. It forwards requests and responses byte for byte, except for the calls that
@@ -23,8 +25,7 @@ public final class DockerProxy implements AutoCloseable {
     static final int CLIENTS_MAX = 1_000;
 
     private static final Logger LOG = System.getLogger("weaved");
-    private static final int SERVICE_UNAVAILABLE = 503;
-    private static final long PAUSE_MILLIS = 100;
+    private static final Duration ACCEPT_RETRY_DELAY = Duration.ofMillis(100);
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(5);
     private static final Duration UNSETTLED_INTERVAL = Duration.ofSeconds(1);
     private static final int DRAIN_MILLIS = 1_000;
@@ -49,19 +50,9 @@ public final class DockerProxy implements AutoCloseable {
      * Listens on all addresses until closed.
      *
      * @param docker where Docker listens; it need not be running
-     * @param tls for TCP clients; empty for plain TCP
+     * @param tcp decides the terms for each TCP client
      * @throws IOException if an address cannot be bound; the message is one line that names it
      */
-    public static DockerProxy listen(
-            List<HttpAddress> addresses,
-            HttpAddress docker,
-            Optional<ClientTls> tls,
-            Interceptor interceptor)
-            throws IOException {
-        return listen(addresses, docker, () -> Admission.fixed(tls), interceptor);
-    }
-
-    /** The same, with terms that are decided for each TCP client. */
     public static DockerProxy listen(
             List<HttpAddress> addresses,
             HttpAddress docker,
@@ -127,29 +118,27 @@ public final class DockerProxy implements AutoCloseable {
                         listener.isTcp()
                                 ? Optional.empty()
                                 : Optional.of(listener.admission(docker));
-                boolean hasSlot = slots.tryAcquire();
-                Thread.ofVirtual()
-                        .name("weave-proxy")
-                        .start(() -> {
-                            if (hasSlot) {
-                                try {
-                                    local.or(this::tcpAdmission)
-                                            .ifPresentOrElse(
-                                                    terms -> serve(client, terms),
-                                                    () -> refuse(client));
-                                } finally {
-                                    slots.release();
-                                }
-                            } else {
-                                rejectOverLimit(client);
-                            }
-                        });
+                Runnable work =
+                        slots.tryAcquire()
+                                ? () -> admit(client, local)
+                                : () -> rejectOverLimit(client);
+                Thread.ofVirtual().name("weave-proxy").start(work);
             } catch (IOException e) {
                 if (listener.isOpen()) {
                     LOG.log(Level.WARNING, "proxy: cannot accept a client: " + e.getMessage());
-                    pause();
+                    LockSupport.parkNanos(ACCEPT_RETRY_DELAY.toNanos());
                 }
             }
+        }
+    }
+
+    /** Releases the client's slot when it is done. */
+    private void admit(SocketChannel client, Optional<Admission> local) {
+        try {
+            local.or(this::tcpAdmission)
+                    .ifPresentOrElse(terms -> serve(client, terms), () -> refuse(client));
+        } finally {
+            slots.release();
         }
     }
 
@@ -205,16 +194,8 @@ public final class DockerProxy implements AutoCloseable {
     }
 
     private static void sendUnavailable(SocketChannel client, String reason) throws IOException {
-        byte[] response = ErrorResponse.of(SERVICE_UNAVAILABLE, reason, false);
+        byte[] response = ErrorResponse.of(Response.SERVICE_UNAVAILABLE, reason, false);
         new SocketStream(client).write(response, 0, response.length);
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Stops listening and disconnects all clients. */

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.UnaryOperator;
 import weave.tools.support.http.InvalidMessageException;
+import weave.tools.support.http.Response;
 
 /** Edits JSON bodies. Unknown fields and numbers of any precision are preserved. */
 final class JsonBodies {
@@ -22,8 +23,6 @@ final class JsonBodies {
 
     /** Limits memory: a parsed tree can be a hundred times larger than its text. */
     private static final int VALUES_MAX = 400_000;
-
-    private static final int BAD_REQUEST = 400;
 
     private static final JsonMapper MAPPER =
             JsonMapper.builder(
@@ -57,7 +56,7 @@ final class JsonBodies {
             return text;
         }
         if (!(read instanceof ObjectNode object)) {
-            throw new InvalidMessageException(BAD_REQUEST, "expected a JSON object");
+            throw new InvalidMessageException(Response.BAD_REQUEST, "expected a JSON object");
         }
         ObjectNode changed = change.apply(object.deepCopy());
         return changed.equals(object) ? text : write(changed);
@@ -92,11 +91,11 @@ final class JsonBodies {
         try (JsonParser parser = MAPPER.createParser(text)) {
             JsonNode value = MAPPER.readTree(parser);
             if (value != null && parser.nextToken() != null) {
-                throw new InvalidMessageException(BAD_REQUEST, "more than one JSON value");
+                throw new InvalidMessageException(Response.BAD_REQUEST, "more than one JSON value");
             }
             return value;
         } catch (JsonProcessingException | NumberFormatException e) {
-            throw new InvalidMessageException(BAD_REQUEST, "malformed JSON");
+            throw new InvalidMessageException(Response.BAD_REQUEST, "malformed JSON");
         } catch (InvalidMessageException e) {
             throw e;
         } catch (IOException e) {

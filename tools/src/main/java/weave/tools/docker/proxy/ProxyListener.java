@@ -8,13 +8,11 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import weave.tools.support.FileTrouble;
@@ -35,7 +33,9 @@ final class ProxyListener implements AutoCloseable {
 
     private final HttpAddress address;
     private final ServerSocketChannel listener;
-    private final Object fileKey;
+
+    /** Empty for TCP. */
+    private final Optional<SocketFile> file;
 
     /** The group and mode of the socket file; empty for TCP. */
     private volatile Optional<Permissions> permissions;
@@ -68,10 +68,11 @@ final class ProxyListener implements AutoCloseable {
         }
     }
 
-    private ProxyListener(HttpAddress address, ServerSocketChannel listener, Object fileKey) {
+    private ProxyListener(
+            HttpAddress address, ServerSocketChannel listener, Optional<SocketFile> file) {
         this.address = address;
         this.listener = listener;
-        this.fileKey = fileKey;
+        this.file = file;
         this.permissions = Permissions.of(address);
     }
 
@@ -96,7 +97,7 @@ final class ProxyListener implements AutoCloseable {
                     yield new ProxyListener(
                             new HttpAddress.Tcp((InetSocketAddress) listener.getLocalAddress()),
                             listener,
-                            null);
+                            Optional.empty());
                 }
                 case HttpAddress.Off _ -> throw new IllegalArgumentException("no address");
             };
@@ -127,7 +128,7 @@ final class ProxyListener implements AutoCloseable {
             listener.bind(UnixDomainSocketAddress.of(made), BACKLOG);
             copyPermissions(made, docker);
             Files.move(made, path, StandardCopyOption.ATOMIC_MOVE);
-            return new ProxyListener(address, listener, key(path));
+            return new ProxyListener(address, listener, Optional.of(SocketFile.at(path)));
         } catch (IOException e) {
             listener.close();
             throw e;
@@ -151,8 +152,7 @@ final class ProxyListener implements AutoCloseable {
     private static void copyPermissions(Path made, HttpAddress docker) throws IOException {
         if (docker instanceof HttpAddress.Unix(Path socket)) {
             try {
-                Map<String, Object> file = Files.readAttributes(socket, "unix:gid,permissions");
-                Files.setAttribute(made, GROUP, file.get("gid"));
+                Files.setAttribute(made, GROUP, Files.getAttribute(socket, GROUP));
                 Files.setPosixFilePermissions(made, Files.getPosixFilePermissions(socket));
                 return;
             } catch (FileSystemException _) {
@@ -186,7 +186,7 @@ final class ProxyListener implements AutoCloseable {
             if (address instanceof HttpAddress.Unix(Path path)
                     && wanted.isPresent()
                     && !wanted.equals(permissions)
-                    && key(path).equals(fileKey)) {
+                    && file.orElseThrow().isCurrent()) {
                 Files.setPosixFilePermissions(path, OWNER_ONLY);
                 copyPermissions(path, docker);
                 permissions = Permissions.of(address);
@@ -207,10 +207,6 @@ final class ProxyListener implements AutoCloseable {
                         Permissions.of(docker)
                                 .flatMap(now -> granted.map(now::include))
                                 .orElse(true));
-    }
-
-    private static Object key(Path path) throws IOException {
-        return Files.readAttributes(path, "unix:ino,dev", LinkOption.NOFOLLOW_LINKS);
     }
 
     /** Waits for a client. */
@@ -243,13 +239,7 @@ final class ProxyListener implements AutoCloseable {
     /** Removes the socket file, unless it has been replaced. */
     @Override
     public void close() {
-        try {
-            if (address instanceof HttpAddress.Unix(Path path) && key(path).equals(fileKey)) {
-                Files.delete(path);
-            }
-        } catch (IOException _) {
-            // Already removed, or the next start replaces it.
-        }
+        file.ifPresent(SocketFile::remove);
         try {
             listener.close();
         } catch (IOException _) {

@@ -7,11 +7,16 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
 import weave.tools.support.HostException;
 import weave.tools.support.http.HttpAddress;
+import weave.tools.support.http.Request;
+import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 
 /** Runs the Docker API proxy. */
@@ -64,11 +69,8 @@ public final class ProxyService implements Service {
     @Override
     public void begin() {
         try {
-            proxy =
-                    dockerd.isPresent()
-                            ? DockerProxy.listen(
-                                    settings.addresses(), docker, dockerd.get(), interceptor)
-                            : DockerProxy.listen(settings.addresses(), docker, tls(), interceptor);
+            Admission.Source terms = dockerd.isPresent() ? dockerd.get() : Admission.fixed(tls());
+            proxy = DockerProxy.listen(settings.addresses(), docker, terms, interceptor);
         } catch (IOException refused) {
             if (!settings.listensByDefault()) {
                 throw new HostException("--proxy: " + refused.getMessage(), refused);
@@ -125,7 +127,14 @@ public final class ProxyService implements Service {
 
     @Override
     public void addRoutes(Routes routes) {
-        ProxyRoutes.addTo(routes, this::addresses);
+        routes.add("GET", "/proxyaddrs", this::listAddresses);
+    }
+
+    /** For {@code weave env}, in the format of {@code DOCKER_HOST}. */
+    private CompletionStage<Response> listAddresses(Request request) {
+        request.expect();
+        String lines = addresses().stream().map(one -> one + "\n").collect(Collectors.joining());
+        return CompletableFuture.completedStage(Response.text(Response.OK, lines));
     }
 
     @Override

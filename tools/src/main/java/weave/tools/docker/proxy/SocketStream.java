@@ -1,11 +1,11 @@
 package weave.tools.docker.proxy;
 
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import java.time.Duration;
 import weave.tools.support.http.HttpAddress;
 
@@ -17,16 +17,8 @@ record SocketStream(SocketChannel channel) implements DuplexStream {
     /** Connects to {@code address}. */
     static SocketStream to(HttpAddress address) throws IOException {
         return switch (address) {
-            case HttpAddress.Unix unix -> {
-                SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-                try {
-                    channel.connect(UnixDomainSocketAddress.of(unix.path()));
-                } catch (IOException e) {
-                    channel.close();
-                    throw e;
-                }
-                yield new SocketStream(channel);
-            }
+            case HttpAddress.Unix(Path path) ->
+                    new SocketStream(SocketChannel.open(UnixDomainSocketAddress.of(path)));
             case HttpAddress.Tcp tcp -> {
                 SocketChannel channel = SocketChannel.open();
                 try {

@@ -5,33 +5,24 @@ import java.util.Locale;
 /**
  * What a route takes behind the head of a request.
  *
+ * @param isForm whether it holds parameters; any bytes otherwise
  * @param lengthMax in bytes; each client can make us keep that much
  */
-public record Body(Kind kind, int lengthMax) {
+public record Body(boolean isForm, int lengthMax) {
+    private static final String FORM_TYPE = "application/x-www-form-urlencoded";
+
     /** A thousand peers of 60 characters each. */
     private static final int FORM_LENGTH_MAX = 65_536;
 
     /** The parameters of a form, read together with those of the query. */
-    public static final Body FORM = new Body(Kind.FORM, FORM_LENGTH_MAX);
+    public static final Body FORM = new Body(true, FORM_LENGTH_MAX);
 
     /** What comes with a request that is refused anyway. */
-    static final Body UNREAD = new Body(Kind.BYTES, FORM_LENGTH_MAX);
-
-    /** How it is written. */
-    enum Kind {
-        FORM("application/x-www-form-urlencoded"),
-        BYTES("application/octet-stream");
-
-        private final String type;
-
-        Kind(String type) {
-            this.type = type;
-        }
-    }
+    static final Body UNREAD = bytes(FORM_LENGTH_MAX);
 
     /** Whatever it is, for {@link Request#body} or {@link Request#json}. */
     public static Body bytes(int lengthMax) {
-        return new Body(Kind.BYTES, lengthMax);
+        return new Body(false, lengthMax);
     }
 
     /**
@@ -43,10 +34,10 @@ public record Body(Kind kind, int lengthMax) {
      */
     void require(String named) {
         String type = named.strip().toLowerCase(Locale.ROOT);
-        if (kind == Kind.FORM && !type.isEmpty() && !type.startsWith(kind.type)) {
+        if (isForm && !type.isEmpty() && !type.startsWith(FORM_TYPE)) {
             throw new RefusalException(
                     Response.UNSUPPORTED_MEDIA_TYPE,
-                    "the body is " + named + ": want " + kind.type);
+                    "the body is " + named + ": want " + FORM_TYPE);
         }
     }
 }

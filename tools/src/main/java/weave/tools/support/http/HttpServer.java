@@ -60,12 +60,6 @@ public final class HttpServer implements AutoCloseable {
     }
 
     static HttpServer listen(
-            EventLoopGroup loop, HttpAddress address, Routes routes, long requestDeadlineNanos)
-            throws IOException {
-        return listen(loop, address, Access.OWNER, routes, requestDeadlineNanos);
-    }
-
-    private static HttpServer listen(
             EventLoopGroup loop,
             HttpAddress address,
             Access access,
@@ -87,11 +81,11 @@ public final class HttpServer implements AutoCloseable {
                 yield new HttpServer(address, listener, Optional.empty(), clients);
             }
             case HttpAddress.Unix unix -> {
-                SocketFile file = SocketFile.listen(unix.path(), access);
+                SocketFile.Listening socket = SocketFile.listen(unix.path(), access);
                 bootstrap.channelFactory(
-                        () -> new EpollServerDomainSocketChannel(file.descriptor(), true));
+                        () -> new EpollServerDomainSocketChannel(socket.descriptor(), true));
                 Channel listener = started(bootstrap.register(), address);
-                yield new HttpServer(address, listener, Optional.of(file), clients);
+                yield new HttpServer(address, listener, Optional.of(socket.file()), clients);
             }
             case HttpAddress.Off _ -> throw new IllegalArgumentException("nothing to listen at");
         };

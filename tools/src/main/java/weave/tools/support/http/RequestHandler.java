@@ -119,13 +119,12 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             wanted.require(http.headers().get(HttpHeaderNames.CONTENT_TYPE, ""));
         }
         byte[] body = ByteBufUtil.getBytes(http.content());
-        boolean isForm = wanted.kind() == Body.Kind.FORM;
         return Request.of(
                 http.method().name(),
                 http.uri(),
-                isForm ? new String(body, StandardCharsets.UTF_8) : "",
+                wanted.isForm() ? new String(body, StandardCharsets.UTF_8) : "",
                 http.headers(),
-                isForm ? new byte[0] : body);
+                wanted.isForm() ? new byte[0] : body);
     }
 
     private static Response failed(Asked asked, Throwable failure) {

@@ -16,18 +16,22 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.Optional;
 import weave.gossip.mesh.NettyTrouble;
 import weave.tools.support.FileTrouble;
 
-/** A unix socket that listens, and its file. */
-public final class SocketFile {
-    private final Path path;
-    private final Socket socket;
-    private Object key;
+/**
+ * The file of a unix socket that this daemon has bound.
+ *
+ * @param key distinguishes it from a later file at that path
+ */
+public record SocketFile(Path path, Object key) {
+    /** A socket that listens, by its file descriptor. */
+    record Listening(SocketFile file, int descriptor) {}
 
-    private SocketFile(Path path, Socket socket) {
-        this.path = path;
-        this.socket = socket;
+    /** The file that is at this path now. */
+    public static SocketFile at(Path path) throws IOException {
+        return new SocketFile(path, attributes(path).fileKey());
     }
 
     /**
@@ -35,12 +39,10 @@ public final class SocketFile {
      *
      * @throws IOException if it is somebody else's, or impossible; the message is one line
      */
-    static SocketFile listen(Path path, Access access) throws IOException {
+    static Listening listen(Path path, Access access) throws IOException {
         try {
             makeRoom(path, access);
-            SocketFile file = new SocketFile(path, Socket.newSocketDomain());
-            file.open(access);
-            return file;
+            return open(path, access);
         } catch (UserPrincipalNotFoundException e) {
             throw refused(path, "there is no group " + access.group().orElse(""), e);
         } catch (NativeIoException e) {
@@ -69,10 +71,12 @@ public final class SocketFile {
     }
 
     /** Nobody can connect before the file is only for those who may. */
-    private void open(Access access) throws IOException {
+    private static Listening open(Path path, Access access) throws IOException {
+        Socket socket = Socket.newSocketDomain();
+        Optional<SocketFile> bound = Optional.empty();
         try {
             socket.bind(new DomainSocketAddress(path.toString()));
-            key = key(path);
+            bound = Optional.of(at(path));
             PosixFileAttributeView file =
                     Files.getFileAttributeView(path, PosixFileAttributeView.class);
             if (access.group().isPresent()) {
@@ -83,21 +87,23 @@ public final class SocketFile {
             }
             file.setPermissions(PosixFilePermissions.fromString(access.mode()));
             socket.listen(NetUtil.SOMAXCONN);
+            return new Listening(bound.get(), socket.intValue());
         } catch (IOException e) {
             socket.close();
-            remove();
+            bound.ifPresent(SocketFile::remove);
             throw e;
         }
     }
 
-    int descriptor() {
-        return socket.intValue();
+    /** Whether no other file has taken its place. */
+    public boolean isCurrent() throws IOException {
+        return equals(at(path));
     }
 
     /** Unless another one has taken its place. */
-    void remove() {
+    public void remove() {
         try {
-            if (key(path).equals(key)) {
+            if (isCurrent()) {
                 Files.delete(path);
             }
         } catch (IOException _) {
@@ -107,10 +113,7 @@ public final class SocketFile {
 
     /** A socket file outlives a daemon that was killed; one that still answers is another's. */
     private static void requireStale(Path path) throws IOException {
-        boolean isSocket =
-                Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                        .isOther();
-        if (!isSocket) {
+        if (!attributes(path).isOther()) {
             throw new IOException("a file that is no socket");
         }
         if (isInUse(path)) {
@@ -132,9 +135,8 @@ public final class SocketFile {
         }
     }
 
-    private static Object key(Path path) throws IOException {
-        return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                .fileKey();
+    private static BasicFileAttributes attributes(Path path) throws IOException {
+        return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     }
 
     private static IOException refused(Path path, String reason, IOException cause) {

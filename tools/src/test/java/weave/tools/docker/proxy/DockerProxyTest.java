@@ -123,7 +123,7 @@ class DockerProxyTest {
                         DockerProxy.listen(
                                 List.of(LOOPBACK),
                                 docker.address(),
-                                Optional.of(tls),
+                                Admission.fixed(Optional.of(tls)),
                                 new RecordingInterceptor(false))) {
             HttpAddress address =
                     HttpAddress.parse(proxy.addresses().getFirst().substring("tcp://".length()));
@@ -221,7 +221,7 @@ class DockerProxyTest {
         return DockerProxy.listen(
                 List.of(addresses),
                 docker.address(),
-                Optional.empty(),
+                Admission.fixed(Optional.empty()),
                 new RecordingInterceptor(false));
     }
 

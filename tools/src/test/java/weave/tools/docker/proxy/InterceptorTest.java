@@ -227,7 +227,7 @@ class InterceptorTest {
                 DockerProxy.listen(
                         List.of(address),
                         new HttpAddress.Unix(socket),
-                        Optional.empty(),
+                        Admission.fixed(Optional.empty()),
                         changes)) {
             try (Talk client = new Talk(SocketStream.to(address))) {
                 client.send("GET /_ping HTTP/1.1\r\n\r\n");
@@ -254,7 +254,10 @@ class InterceptorTest {
                                 });
                 DockerProxy _ =
                         DockerProxy.listen(
-                                List.of(address), docker.address(), Optional.empty(), changes)) {
+                                List.of(address),
+                                docker.address(),
+                                Admission.fixed(Optional.empty()),
+                                changes)) {
             try (Talk client = new Talk(SocketStream.to(address))) {
                 client.send("GET /events HTTP/1.1\r\n\r\n");
             }
@@ -273,7 +276,10 @@ class InterceptorTest {
         try (FakeDocker docker = new FakeDocker(folder.resolve("docker.sock"), this::serve);
                 DockerProxy _ =
                         DockerProxy.listen(
-                                List.of(address), docker.address(), Optional.empty(), chosen);
+                                List.of(address),
+                                docker.address(),
+                                Admission.fixed(Optional.empty()),
+                                chosen);
                 Talk talk = new Talk(SocketStream.to(address))) {
             client.talk(talk);
         }

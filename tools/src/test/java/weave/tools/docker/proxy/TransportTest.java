@@ -271,7 +271,7 @@ class TransportTest {
                         new HttpAddress.Tcp(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))),
                 docker.address(),
-                tls,
+                Admission.fixed(tls),
                 new RecordingInterceptor(false));
     }
 

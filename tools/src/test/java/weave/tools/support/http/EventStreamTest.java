@@ -103,7 +103,8 @@ class EventStreamTest {
     @Test
     void shouldShowThatItLives() throws IOException {
         server.close();
-        server = HttpServer.listen(loop, HttpAddress.parse("127.0.0.1:0"), routes, SHORT_NANOS);
+        HttpAddress address = HttpAddress.parse("127.0.0.1:0");
+        server = HttpServer.listen(loop, address, Access.OWNER, routes, SHORT_NANOS);
         try (RawClient client = new RawClient(server)) {
             client.get("/beating").until(BEGINNING);
             // Longer than a client may take for a request.

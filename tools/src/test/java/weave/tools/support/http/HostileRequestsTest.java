@@ -58,6 +58,7 @@ class HostileRequestsTest {
                 HttpServer.listen(
                         loop,
                         HttpAddress.parse("127.0.0.1:0"),
+                        Access.OWNER,
                         routes(),
                         TimeUnit.SECONDS.toNanos(20));
     }

@@ -341,7 +341,8 @@ class HttpServerTest {
     }
 
     private HttpServer listen(long deadlineNanos) throws IOException {
-        return HttpServer.listen(loop, HttpAddress.parse("127.0.0.1:0"), routes(), deadlineNanos);
+        HttpAddress address = HttpAddress.parse("127.0.0.1:0");
+        return HttpServer.listen(loop, address, Access.OWNER, routes(), deadlineNanos);
     }
 
     private Socket connect() throws IOException {
