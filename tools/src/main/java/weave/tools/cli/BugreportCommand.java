@@ -60,7 +60,7 @@ final class BugreportCommand extends Subcommand {
                         log,
                         line -> spec.commandLine().getErr().println(line));
         try {
-            report.write(into);
+            report.write(into, weave.configuredBridge(), weave.configuredPort());
         } catch (IOException e) {
             throw new CommandException("cannot write " + into + ": " + FileTrouble.reason(e));
         }

@@ -6,7 +6,6 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import weave.gossip.mesh.MeshConfig;
 import weave.tools.cli.check.HostCheckup;
 
 /** {@code weave check}. */
@@ -46,11 +45,7 @@ final class CheckCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         if (port == null) {
-            port =
-                    weave.configured("--port", "-port")
-                            .filter(text -> text.matches("[0-9]{1,5}"))
-                            .map(Integer::valueOf)
-                            .orElse(MeshConfig.PORT_DEFAULT);
+            port = weave.configuredPort();
         }
         if (bridge == null) {
             bridge = weave.configuredBridge();

@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
+import weave.gossip.mesh.MeshConfig;
 import weave.gossip.text.PlainText;
 import weave.tools.cli.client.ControlDeniedException;
 import weave.tools.cli.client.NameClient;
@@ -272,6 +273,14 @@ public final class WeaveCommand implements Callable<Integer> {
     /** The bridge of the addressed daemon, for commands that work while it is stopped. */
     String configuredBridge() {
         return configured("--interface", "--weave-bridge").orElse(NodeConfig.BRIDGE_DEFAULT);
+    }
+
+    /** The addressed daemon's mesh port. */
+    int configuredPort() {
+        return configured("--port", "-port")
+                .filter(text -> text.matches("[0-9]{1,5}"))
+                .map(Integer::valueOf)
+                .orElse(MeshConfig.PORT_DEFAULT);
     }
 
     /** The addressed daemon's {@code --db-prefix}. */

@@ -76,6 +76,17 @@ class InstalledConfigurationIT {
     }
 
     @Test
+    void shouldCheckTheConfiguredPortWhenCollectingABugreport() {
+        accounts.shell("echo --port=7100 >>/etc/weave/weaved.conf");
+        Path archive = host.folder().resolve("bug.tar.gz");
+
+        accounts.weave(ROOT, "bugreport", "-o", archive.toString());
+
+        String check = accounts.shell("tar -xOzf " + archive + " weave-bugreport/check");
+        assertTrue(check.contains("port 7100") && !check.contains("6783"), check);
+    }
+
+    @Test
     void shouldRefuseToLaunchWhenADropInHasThePassword() {
         accounts.shell(
                 """

@@ -16,10 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
-import weave.gossip.mesh.MeshConfig;
 import weave.tools.cli.check.HostCheckup;
 import weave.tools.cli.client.WeaveClient;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.support.Version;
 import weave.tools.support.http.BareHttp.Reply;
 import weave.tools.weaved.Installation;
@@ -58,14 +56,16 @@ public final class Bugreport {
     /**
      * Writes all of it. The file is readable for its owner only.
      *
+     * @param bridge the daemon's, for the checks
+     * @param port its mesh port
      * @throws FileSystemException if the file cannot be written
      */
-    public void write(Path file) throws IOException {
+    public void write(Path file, String bridge, int port) throws IOException {
         try (TarWriter tar = open(file)) {
             add(tar, "version", "weave " + Version.current() + "\n");
             addDaemon(tar);
             progress.accept("checking this host");
-            add(tar, "check", checkup());
+            add(tar, "check", checkup(bridge, port));
             progress.accept("collecting kernel and network state");
             HostFacts.collect((name, text) -> add(tar, name, text));
         }
@@ -115,14 +115,9 @@ public final class Bugreport {
         add(tar, name, text);
     }
 
-    private String checkup() throws IOException {
+    private String checkup(String bridge, int port) throws IOException {
         StringWriter text = new StringWriter();
-        HostCheckup.run(
-                client,
-                NodeConfig.BRIDGE_DEFAULT,
-                MeshConfig.PORT_DEFAULT,
-                List.of(),
-                new PrintWriter(text, true));
+        HostCheckup.run(client, bridge, port, List.of(), new PrintWriter(text, true));
         return text.toString();
     }
 

@@ -33,7 +33,7 @@ public final class HostCheckup {
         all.addAll(NetworkChecks.mtus(used));
         all.addAll(NetworkChecks.ports(port, daemon.answers()));
         all.addAll(daemon.lines());
-        peers.forEach(peer -> all.add(NetworkChecks.peer(peer)));
+        peers.forEach(peer -> all.add(NetworkChecks.peer(peer, port)));
         all.addAll(daemon.advisories());
         all.forEach(finding -> out.println(finding.line()));
         return all.stream().noneMatch(finding -> finding.level() == CheckLine.Level.FAIL);

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import weave.core.fastdp.FastMtu;
 import weave.core.fastdp.VxlanLayout;
-import weave.gossip.mesh.MeshConfig;
 import weave.kernel.link.Links;
 import weave.kernel.vxlan.VxlanDatapath;
 
@@ -125,15 +124,15 @@ final class NetworkChecks {
      * Whether something answers where a peer should be; it is not told who we are.
      *
      * @param peer {@code host[:port]}
+     * @param meshPort this host's, which the daemon dials if a peer is given without a port
      */
-    static CheckLine peer(String peer) {
+    static CheckLine peer(String peer, int meshPort) {
         int colon = peer.lastIndexOf(':');
         boolean hasPort = colon > 0 && peer.indexOf(':') == colon;
         String subject = "peer";
         try {
             String host = hasPort ? peer.substring(0, colon) : peer;
-            int port =
-                    hasPort ? Integer.parseInt(peer.substring(colon + 1)) : MeshConfig.PORT_DEFAULT;
+            int port = hasPort ? Integer.parseInt(peer.substring(colon + 1)) : meshPort;
             InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(host), port);
             try (Socket socket = new Socket()) {
                 socket.connect(address, (int) PATIENCE.toMillis());

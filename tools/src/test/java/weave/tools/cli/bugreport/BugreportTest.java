@@ -45,7 +45,7 @@ class BugreportTest {
         Files.writeString(folder.resolve("weaved.log"), line.repeat(300_000));
         try {
             Bugreport report = report(daemon.getAddress().getPort());
-            report.write(file);
+            report.write(file, "weave", 6783);
             assertTrue(report.daemonFailure().isEmpty());
         } finally {
             daemon.stop(0);
@@ -74,7 +74,7 @@ class BugreportTest {
     void shouldPackWhatThereIsWithoutADaemon() throws Exception {
         Path file = folder.resolve("report.tar.gz");
         Bugreport report = report(1);
-        report.write(file);
+        report.write(file, "weave", 6783);
         assertTrue(report.daemonFailure().isPresent());
         Path unpacked = unpack(file);
         assertTrue(text(unpacked, "daemon/report.json").startsWith("no answer: "));

@@ -123,15 +123,16 @@ class ChecksTest {
         try (ServerSocket mesh = new ServerSocket(0)) {
             int port = mesh.getLocalPort();
             String peer = "127.0.0.1:" + port;
-            CheckLine deaf = NetworkChecks.peer(peer);
+            CheckLine deaf = NetworkChecks.peer(peer, 6783);
             assertEquals(Level.FAIL, deaf.level());
             assertTrue(deaf.text().endsWith("refuses UDP " + port), deaf.text());
             try (DatagramSocket _ = new DatagramSocket(port)) {
-                CheckLine slow = NetworkChecks.peer(peer);
+                CheckLine slow = NetworkChecks.peer(peer, 6783);
                 assertEquals(Level.WARN, slow.level());
                 assertTrue(slow.text().contains("UDP " + (port + 1)), slow.text());
                 try (DatagramSocket _ = new DatagramSocket(port + 1)) {
-                    assertEquals(Level.OK, NetworkChecks.peer(peer).level());
+                    assertEquals(Level.OK, NetworkChecks.peer(peer, 6783).level());
+                    assertEquals(Level.OK, NetworkChecks.peer("127.0.0.1", port).level());
                 }
             }
         }
@@ -143,15 +144,15 @@ class ChecksTest {
         try (ServerSocket socket = new ServerSocket(0)) {
             free = socket.getLocalPort();
         }
-        CheckLine silent = NetworkChecks.peer("127.0.0.1:" + free);
+        CheckLine silent = NetworkChecks.peer("127.0.0.1:" + free, 6783);
         assertEquals(Level.FAIL, silent.level());
         assertTrue(silent.line().contains("does not answer"), silent.line());
-        assertTrue(NetworkChecks.peer("127.0.0.1:x").line().contains("is not a valid host[:port]"));
+        assertTrue(NetworkChecks.peer("127.0.0.1:x", 6783).line().contains("is not a valid host[:port]"));
         assertTrue(
-                NetworkChecks.peer("127.0.0.1:99999")
+                NetworkChecks.peer("127.0.0.1:99999", 6783)
                         .line()
                         .contains("is not a valid host[:port]"));
-        assertTrue(NetworkChecks.peer("nobody.invalid").line().contains("does not resolve"));
+        assertTrue(NetworkChecks.peer("nobody.invalid", 6783).line().contains("does not resolve"));
     }
 
     @Test
