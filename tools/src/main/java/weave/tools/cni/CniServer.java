@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import weave.tools.host.InterfaceSettings;
 import weave.tools.host.LocalSwitch;
 import weave.tools.host.firewall.PublishedPorts;
+import weave.tools.support.PeriodicTask;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.Exposures;
 import weave.tools.workload.WorkloadRegistry;
@@ -46,7 +47,7 @@ final class CniServer implements AutoCloseable {
     private final DeferredDeletions deletions;
     private final AttachmentReconciler reconciler;
     private final PluginSocket socket;
-    private final Thread maintenance;
+    private final PeriodicTask maintenance = new PeriodicTask("weaved-cni", INTERVAL, this::maintain);
 
     /**
      * Catches up with what happened while no daemon was running, then listens.
@@ -78,7 +79,7 @@ final class CniServer implements AutoCloseable {
                         bridge, attachments, deletions, pool, exposures, publishedPorts, dns);
         socket = PluginSocket.listen(SOCKET, new PluginDispatcher(cni, netavark));
         heartbeat();
-        maintenance = Thread.ofVirtual().name("weaved-cni").start(this::maintain);
+        maintenance.start();
     }
 
     /**
@@ -121,16 +122,9 @@ final class CniServer implements AutoCloseable {
     }
 
     private void maintain() {
-        try {
-            while (true) {
-                Thread.sleep(INTERVAL);
-                heartbeat();
-                socket.closeIdleCalls();
-                reconcile();
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        heartbeat();
+        socket.closeIdleCalls();
+        reconcile();
     }
 
     private void reconcile() {
@@ -152,6 +146,6 @@ final class CniServer implements AutoCloseable {
     @Override
     public void close() {
         socket.close();
-        maintenance.interrupt();
+        maintenance.close();
     }
 }

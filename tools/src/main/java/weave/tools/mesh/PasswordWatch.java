@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import weave.gossip.crypto.Password;
 import weave.gossip.text.PlainText;
+import weave.tools.support.PeriodicTask;
 
 /**
  * Polls {@code --password-file}. A change counts when two polls in a row read the same, because a
@@ -21,7 +22,7 @@ public final class PasswordWatch implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Path path;
-    private final Thread thread = Thread.ofVirtual().name("weaved-passwords").unstarted(this::run);
+    private final PeriodicTask polls = new PeriodicTask("weaved-passwords", INTERVAL, this::poll);
     private Consumer<List<Password>> listener = _ -> {};
     private volatile PasswordFile current;
     private volatile String failure;
@@ -48,7 +49,7 @@ public final class PasswordWatch implements AutoCloseable {
 
     /** Starts polling. */
     public void start() {
-        thread.start();
+        polls.start();
     }
 
     public Path path() {
@@ -63,17 +64,6 @@ public final class PasswordWatch implements AutoCloseable {
     /** Why the file is unusable at present. */
     public Optional<String> failure() {
         return Optional.ofNullable(failure);
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(INTERVAL);
-                poll();
-            }
-        } catch (InterruptedException _) {
-            // The daemon stops.
-        }
     }
 
     void poll() {
@@ -122,6 +112,6 @@ public final class PasswordWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        polls.close();
     }
 }

@@ -8,6 +8,7 @@ import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.policy.PolicyEnforcer;
 import weave.linux.LinuxException;
+import weave.tools.support.PeriodicTask;
 
 /** Attaches the host's policy program to the bridge, and again if the bridge is recreated. */
 final class BridgeGuard implements AutoCloseable {
@@ -16,8 +17,7 @@ final class BridgeGuard implements AutoCloseable {
 
     private final String bridge;
     private final PolicyEnforcer enforcer;
-    private final Thread thread =
-            Thread.ofVirtual().name("weaved-policy-bridge").unstarted(this::run);
+    private final PeriodicTask checks = new PeriodicTask("weaved-policy-bridge", INTERVAL, this::recheck);
 
     /** The index of the guarded bridge; 0 before the first. */
     private int guardedIndex;
@@ -32,21 +32,14 @@ final class BridgeGuard implements AutoCloseable {
      */
     void begin() {
         check();
-        thread.start();
+        checks.start();
     }
 
-    private void run() {
+    private void recheck() {
         try {
-            while (true) {
-                Thread.sleep(INTERVAL);
-                try {
-                    check();
-                } catch (LinuxException e) {
-                    LOG.log(Level.DEBUG, "cannot guard the bridge, retrying: {0}", e.getMessage());
-                }
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+            check();
+        } catch (LinuxException e) {
+            LOG.log(Level.DEBUG, "cannot guard the bridge, retrying: {0}", e.getMessage());
         }
     }
 
@@ -62,6 +55,6 @@ final class BridgeGuard implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        checks.close();
     }
 }

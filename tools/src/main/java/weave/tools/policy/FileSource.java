@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import weave.core.policy.NamespacePolicy;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.support.PeriodicTask;
 
 /**
  * Policies from a file, which is reloaded when it changes, however an editor saves it. If it is
@@ -29,8 +30,8 @@ public final class FileSource implements PolicySource {
     private final Path path;
 
     /** A platform thread: parsing a long file would block a carrier of virtual threads. */
-    private final Thread watch =
-            Thread.ofPlatform().daemon().name("weaved-policy-file").unstarted(this::run);
+    private final PeriodicTask watch =
+            new PeriodicTask(Thread.ofPlatform().daemon().name("weaved-policy-file"), INTERVAL, this::poll);
 
     private Runnable changed = () -> {};
     private volatile List<NamespacePolicy> policies = List.of();
@@ -97,17 +98,6 @@ public final class FileSource implements PolicySource {
     public void begin(Runnable listener) {
         changed = listener;
         watch.start();
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(INTERVAL);
-                poll();
-            }
-        } catch (InterruptedException end) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Checks the file once. */
@@ -187,6 +177,6 @@ public final class FileSource implements PolicySource {
 
     @Override
     public void close() {
-        watch.interrupt();
+        watch.close();
     }
 }

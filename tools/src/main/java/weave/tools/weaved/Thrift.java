@@ -2,6 +2,7 @@ package weave.tools.weaved;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import weave.tools.support.PeriodicTask;
 
 /**
  * Has the heap shrink again. The JVM collects old objects only when the heap has reached its limit,
@@ -28,23 +29,12 @@ final class Thrift {
     /** Looks after the heap of this process from now on. */
     static void begin() {
         Thrift thrift = new Thrift(Runtime.getRuntime()::totalMemory, Thrift::tidyUp);
-        Thread.ofVirtual().name("weaved-thrift").start(thrift::keep);
+        new PeriodicTask("weaved-thrift", PAUSE, thrift::look).start();
     }
 
     private static void tidyUp() {
         System.gc();
         FilePages.release();
-    }
-
-    private void keep() {
-        try {
-            while (true) {
-                Thread.sleep(PAUSE);
-                look();
-            }
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     void look() {
