@@ -47,7 +47,8 @@ final class CniServer implements AutoCloseable {
     private final DeferredDeletions deletions;
     private final AttachmentReconciler reconciler;
     private final PluginSocket socket;
-    private final PeriodicTask maintenance = new PeriodicTask("weaved-cni", INTERVAL, this::maintain);
+    private final PeriodicTask maintenance =
+            new PeriodicTask("weaved-cni", INTERVAL, this::maintain);
 
     /**
      * Catches up with what happened while no daemon was running, then listens.

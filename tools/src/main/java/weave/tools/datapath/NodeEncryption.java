@@ -15,7 +15,6 @@ import weave.linux.LinuxException;
 import weave.tools.daemon.config.CipherChoice;
 import weave.tools.host.firewall.EspFirewall;
 import weave.tools.host.firewall.FirewallException;
-import weave.tools.support.HostException;
 
 /** What of the kernel encrypts the fast datapath's frames. */
 public final class NodeEncryption {

@@ -158,7 +158,8 @@ public final class DnsService implements Service {
                 DockerBridge.address(bridge).map(InetAddress::ofLiteral).ifPresent(addresses::add);
             }
         } catch (SocketException e) {
-            throw new UncheckedIOException("cannot read the host's addresses: " + e.getMessage(), e);
+            throw new UncheckedIOException(
+                    "cannot read the host's addresses: " + e.getMessage(), e);
         }
         return addresses;
     }

@@ -17,7 +17,8 @@ final class BridgeGuard implements AutoCloseable {
 
     private final String bridge;
     private final PolicyEnforcer enforcer;
-    private final PeriodicTask checks = new PeriodicTask("weaved-policy-bridge", INTERVAL, this::recheck);
+    private final PeriodicTask checks =
+            new PeriodicTask("weaved-policy-bridge", INTERVAL, this::recheck);
 
     /** The index of the guarded bridge; 0 before the first. */
     private int guardedIndex;

@@ -31,7 +31,8 @@ public final class FileSource implements PolicySource {
 
     /** A platform thread: parsing a long file would block a carrier of virtual threads. */
     private final PeriodicTask watch =
-            new PeriodicTask(Thread.ofPlatform().daemon().name("weaved-policy-file"), INTERVAL, this::poll);
+            new PeriodicTask(
+                    Thread.ofPlatform().daemon().name("weaved-policy-file"), INTERVAL, this::poll);
 
     private Runnable changed = () -> {};
     private volatile List<NamespacePolicy> policies = List.of();

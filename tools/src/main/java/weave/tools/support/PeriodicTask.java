@@ -34,7 +34,10 @@ public final class PeriodicTask implements AutoCloseable {
                 return;
             } catch (RuntimeException bug) {
                 if (!isFailing) {
-                    LOG.log(Level.ERROR, Thread.currentThread().getName() + " failed; retrying", bug);
+                    LOG.log(
+                            Level.ERROR,
+                            Thread.currentThread().getName() + " failed; retrying",
+                            bug);
                 }
                 isFailing = true;
             }

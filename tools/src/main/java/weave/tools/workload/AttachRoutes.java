@@ -31,7 +31,8 @@ public final class AttachRoutes {
     }
 
     /** Adds what attaches containers and the host itself, and who is attached. */
-    static void addTo(Routes routes, Attacher attacher, LocalInterfaces interfaces, Exposures exposures) {
+    static void addTo(
+            Routes routes, Attacher attacher, LocalInterfaces interfaces, Exposures exposures) {
         AttachRoutes attaching = new AttachRoutes(attacher, interfaces, exposures);
         routes.add("POST", "/attach", attaching::attach)
                 .add("POST", "/detach", attaching::detach)

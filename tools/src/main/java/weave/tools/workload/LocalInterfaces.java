@@ -69,9 +69,10 @@ public record LocalInterfaces(String bridge, WorkloadRegistry registry, Containe
             for (Workload one : registry.snapshot().local()) {
                 one.interfaces().forEach(own -> names.put(own.port(), cniName(one, own.source())));
             }
-            return new AttachedContainers(bridge).list().stream()
-                    .map(found -> entry(names.getOrDefault(found.port(), ""), found))
-                    .toList();
+            return new AttachedContainers(bridge)
+                    .list().stream()
+                            .map(found -> entry(names.getOrDefault(found.port(), ""), found))
+                            .toList();
         } catch (LinuxException refused) {
             throw failed(refused);
         }
@@ -120,7 +121,8 @@ public record LocalInterfaces(String bridge, WorkloadRegistry registry, Containe
             List<Cidr> own = ContainerInterface.of(bridge);
             return links.byName(bridge)
                     .map(link ->
-                            new Entry(AddressPool.EXPOSE, 0, bridge, link.mac(), own, Traffic.NONE));
+                            new Entry(
+                                    AddressPool.EXPOSE, 0, bridge, link.mac(), own, Traffic.NONE));
         } catch (LinuxException refused) {
             throw failed(refused);
         }

@@ -89,7 +89,9 @@ class LocalInterfacesTest {
 
     private List<String> listed(NetworkNamespace host, String... wanted) throws Exception {
         return host.call(() -> interfaces.list(List.of(wanted))).stream()
-                .map(one -> "%s %s %x %s".formatted(one.owner(), one.name(), one.mac(), one.addresses()))
+                .map(one ->
+                        "%s %s %x %s"
+                                .formatted(one.owner(), one.name(), one.mac(), one.addresses()))
                 .toList();
     }
 }

@@ -147,7 +147,10 @@ class ChecksTest {
         CheckLine silent = NetworkChecks.peer("127.0.0.1:" + free, 6783);
         assertEquals(Level.FAIL, silent.level());
         assertTrue(silent.line().contains("does not answer"), silent.line());
-        assertTrue(NetworkChecks.peer("127.0.0.1:x", 6783).line().contains("is not a valid host[:port]"));
+        assertTrue(
+                NetworkChecks.peer("127.0.0.1:x", 6783)
+                        .line()
+                        .contains("is not a valid host[:port]"));
         assertTrue(
                 NetworkChecks.peer("127.0.0.1:99999", 6783)
                         .line()
