@@ -24,6 +24,9 @@ public final class OwnLinks {
     /** How they begin for networks of Docker's. */
     public static final String DOCKER_PORT_PREFIX = "vethwl";
 
+    /** The prefix of the other end of such a port, while it is in the host's namespace. */
+    public static final String DOCKER_PEER_PREFIX = "vethwg";
+
     /** How much of a Docker endpoint's id is in the names of its veth pair, as in Weave Net. */
     public static final int ENDPOINT_ID_LENGTH = 9;
 
@@ -82,7 +85,7 @@ public final class OwnLinks {
 
     /** The name of the other end of that port, while it is in the host's namespace. */
     public static String dockerPortPeer(String endpointId) {
-        return "vethwg" + shortEndpointId(endpointId);
+        return DOCKER_PEER_PREFIX + shortEndpointId(endpointId);
     }
 
     private static String shortEndpointId(String id) {

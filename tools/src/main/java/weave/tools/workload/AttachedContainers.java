@@ -63,7 +63,12 @@ final class AttachedContainers {
      *
      * @param controlGroup what the kernel tells of that of a process; {@code null} for a name
      */
-    record Entrance(Path path, Path controlGroup) {}
+    record Entrance(Path path, Path controlGroup) {
+        /** The process; 0 for a name. */
+        int pid() {
+            return controlGroup == null ? 0 : Integer.parseInt(path.getName(1).toString());
+        }
+    }
 
     /** All of them. */
     List<Attached> list() {

@@ -241,7 +241,8 @@ public final class Attacher {
 
     /** After a start: puts those back whose bridge was deleted while no daemon ran. */
     public void restore() {
-        Set<String> recorded = tracker.recorded();
+        repairDisplaced();
+        Set<String> recorded = tracker.record().idents();
         List<Integer> loosePorts =
                 recorded.isEmpty()
                         ? List.of()
@@ -284,9 +285,24 @@ public final class Attacher {
     /** Looks who has ended, and puts those back on the bridge whose bridge was deleted. */
     public void look() {
         tracker.look();
+        repairDisplaced();
         Stream<Integer> others =
                 registry.snapshot().localInterfaces().stream().map(Interface::port);
         plugInAgain(Stream.concat(tracker.ports().stream(), others).distinct().toList());
+    }
+
+    private void repairDisplaced() {
+        if (tracker.record().idents().isEmpty()) {
+            return;
+        }
+        plumbing.lock();
+        try {
+            new DisplacedInterfaces(host, mtu, tracker, registry).repair();
+        } catch (LinuxException refused) {
+            LOG.log(Level.WARNING, refused.getMessage());
+        } finally {
+            plumbing.unlock();
+        }
     }
 
     private void plugInAgain(List<Integer> indexes) {

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
@@ -157,9 +158,15 @@ final class AttachmentTracker {
         }
     }
 
-    /** Who was attached when the last run ended. */
-    synchronized Set<String> recorded() {
-        return AttachmentRecord.read(store).idents();
+    /** The stored attachments: until {@link #begin}, those of the last run. */
+    synchronized AttachmentRecord record() {
+        return AttachmentRecord.read(store);
+    }
+
+    /** The inode of the namespace behind a port, if it is known. */
+    synchronized OptionalLong namespace(int port) {
+        PluggedNamespace known = namespaces.get(port);
+        return known == null ? OptionalLong.empty() : OptionalLong.of(known.inode());
     }
 
     /**

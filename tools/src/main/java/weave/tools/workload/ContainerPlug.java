@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
+import weave.kernel.link.Links;
 import weave.kernel.link.VethEnd;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
@@ -68,6 +69,17 @@ final class ContainerPlug {
             }
             throw refused;
         }
+    }
+
+    /** Renames and configures the interface after it was moved back into the container. */
+    void reattach(String currentName, List<Cidr> addresses) {
+        container.namespace().call(() -> {
+            try (Links links = new Links()) {
+                links.byName(currentName).ifPresent(link -> links.setName(link, NAME));
+            }
+            return null;
+        });
+        attach(addresses, true);
     }
 
     /** Has programs begin that wait in the container for all that belongs to its plug. */

@@ -19,10 +19,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import weave.testkit.Privileged;
 import weave.testkit.Seed;
 import weave.testkit.Soak;
 import weave.tools.hosts.DockerHistory.Outage;
+import weave.tools.hosts.DockerHistory.Step;
 
 /** Names, addresses and veth pairs converge to what Docker lists, whatever happened before. */
 @Privileged
@@ -43,6 +46,31 @@ class DockerHistoryIT {
             history.run(1, Outage.WEAVED, RENAME, RUN_WITH_LABEL);
             history.run(1, Outage.DOCKER, RENAME, REMOVE);
             history.end();
+        }
+    }
+
+    @Test
+    void shouldKeepAnAttachmentWhenItsContainerLeavesANetworkAfterALiveRestore()
+            throws IOException {
+        try (DockerHistory history = new DockerHistory(lab, Seed.next(DockerHistoryIT.class))) {
+            history.begin();
+            history.run(1, Outage.NONE, RUN_WITH_LABEL);
+            history.run(1, Outage.NONE, CONNECT);
+            history.run(1, Outage.DOCKER, DISCONNECT);
+        }
+    }
+
+    /** Without the driver, Docker takes a minute to remove the endpoint. */
+    @ParameterizedTest
+    @EnumSource(names = {"DISCONNECT", "STOP"})
+    @Soak
+    void shouldConvergeWhenAnAttachedContainerLeavesANetworkWhileWeavedIsDown(Step leaving)
+            throws IOException {
+        try (DockerHistory history = new DockerHistory(lab, Seed.next(DockerHistoryIT.class))) {
+            history.begin();
+            history.run(1, Outage.NONE, ATTACH, CONNECT);
+            history.run(1, Outage.DOCKER);
+            history.run(1, Outage.WEAVED, leaving);
         }
     }
 
