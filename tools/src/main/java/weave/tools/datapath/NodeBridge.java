@@ -3,6 +3,7 @@ package weave.tools.datapath;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
+import java.util.function.Predicate;
 import weave.core.peer.PeerName;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
@@ -85,19 +86,17 @@ public final class NodeBridge {
     /**
      * Removes a datapath in a bridge's place, with the host's ends of containers' interfaces.
      *
-     * @param portPrefix what those are called
+     * @param isPort selects those
      * @throws LinuxException if the kernel refuses
      */
-    public static void removeDatapath(DatapathConfig config, String portPrefix) {
+    public static void removeDatapath(DatapathConfig config, Predicate<Link> isPort) {
         try (Links links = new Links()) {
             if (!WeaveDatapath.isThere(config.bridge())) {
                 return;
             }
             int index = links.byName(config.bridge()).map(Link::index).orElse(-1);
             for (Link link : links.all()) {
-                if (link.masterIndex() == index
-                        && link.name().startsWith(portPrefix)
-                        && link.kind().equals("veth")) {
+                if (link.masterIndex() == index && isPort.test(link)) {
                     links.delete(link);
                 }
             }

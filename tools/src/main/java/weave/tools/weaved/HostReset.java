@@ -19,6 +19,7 @@ import weave.tools.datapath.NodeDatapath;
 import weave.tools.datapath.NodeEncryption;
 import weave.tools.docker.plugin.DiscoveryFile;
 import weave.tools.host.FallbackFile;
+import weave.tools.host.OwnLinks;
 import weave.tools.host.WeaveBridge;
 import weave.tools.host.firewall.FirewallException;
 import weave.tools.kubernetes.ClusterSafeguardsCache;
@@ -34,7 +35,7 @@ import weave.tools.workload.AttachService;
 public final class HostReset {
     private static final Logger LOG = System.getLogger("weaved");
 
-    /** What the host's ends of containers' interfaces are called, by any of the ways to attach. */
+    /** The prefix of Weave Net's ports, and of ours except those of Docker networks. */
     private static final String PORT_PREFIX = "vethwe";
 
     /** What a reset could not remove, a line each; only there if there is anything. */
@@ -137,11 +138,16 @@ public final class HostReset {
     private static List<String> removeFastDatapath(DaemonConfig config) {
         try {
             NodeDatapath.remove(config.datapath());
-            NodeBridge.removeDatapath(config.datapath(), PORT_PREFIX);
+            NodeBridge.removeDatapath(config.datapath(), HostReset::isContainerPort);
             return List.of();
         } catch (LinuxException | HostException refused) {
             return List.of("fast datapath: " + refused.getMessage());
         }
+    }
+
+    private static boolean isContainerPort(Link link) {
+        return link.kind().equals("veth")
+                && (link.name().startsWith(PORT_PREFIX) || OwnLinks.isPort(link));
     }
 
     /** Ports of other bridges are another daemon's. */
@@ -149,10 +155,7 @@ public final class HostReset {
         try (Links links = new Links()) {
             int index = links.byName(bridge).map(Link::index).orElse(-1);
             for (Link link : links.all()) {
-                boolean isPort =
-                        link.masterIndex() == index
-                                && link.name().startsWith(PORT_PREFIX)
-                                && link.kind().equals("veth");
+                boolean isPort = link.masterIndex() == index && isContainerPort(link);
                 boolean isTap = link.name().equals(WeaveBridge.tapName(bridge));
                 boolean isBridge = link.name().equals(bridge) && link.kind().equals("bridge");
                 // The other end of a pair may have gone with the first.

@@ -1,6 +1,7 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -71,6 +72,24 @@ class DockerPluginIT {
             assertEquals(one.path("status").asInt(), answer.status(), asked + answer.body());
             assertEquals(
                     comparable(one.path("response").asText()), comparable(answer.body()), asked);
+        }
+    }
+
+    @Test
+    void shouldDetachANetworksContainersWhenTheHostIsReset() throws Exception {
+        Host host = lab.host("one").keepMounts();
+        try (Docker docker = Docker.installed(host)) {
+            host.start("--plugin", "--docker-api=" + docker.endpoint());
+            awaitNetwork(docker);
+            String id = docker.sleeper("web", WEAVE, QUICK);
+
+            host.weave("reset").orFail();
+
+            String links = docker.docker("exec", id, "busybox", "ip", "link").orFail();
+            assertFalse(links.contains("ethwe"), links);
+            // Docker would wait a minute for the driver to stop the container.
+            host.start("--plugin", "--docker-api=" + docker.endpoint());
+            docker.docker("rm", "-f", id).orFail();
         }
     }
 
