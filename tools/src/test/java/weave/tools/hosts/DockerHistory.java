@@ -79,13 +79,17 @@ final class DockerHistory implements AutoCloseable {
         converge(false);
     }
 
+    /**
+     * No other test uses these subnets: a daemon keeps an address while any network namespace of
+     * the machine has it, and tests run in parallel.
+     */
     private void launch(Host host) {
         host.launch(
                 "--name=" + host.peerName(),
                 "--plugin",
                 "--attach=label",
                 "--docker-api=unix:///run/docker.sock",
-                "--ipalloc-default-subnet=10.32.0.0/16",
+                "--ipalloc-default-subnet=10.38.0.0/16",
                 "--peers=" + hosts.get(1 - hosts.indexOf(host)).address());
     }
 
@@ -231,8 +235,8 @@ final class DockerHistory implements AutoCloseable {
         if (!has(docker, "shop")) {
             String create =
                     "network create --driver=weavemesh --ipam-driver=weavemesh"
-                            + " --subnet=10.33.1.0/24 --gateway=10.33.1.1"
-                            + " --aux-address=printer=10.33.1.3 shop";
+                            + " --subnet=10.39.201.0/24 --gateway=10.39.201.1"
+                            + " --aux-address=printer=10.39.201.3 shop";
             docker(docker, create.split(" "));
         }
         return "shop";
