@@ -73,12 +73,14 @@ final class ContainerPlug {
 
     /** Renames and configures the interface after it was moved back into the container. */
     void reattach(String currentName, List<Cidr> addresses) {
-        container.namespace().call(() -> {
-            try (Links links = new Links()) {
-                links.byName(currentName).ifPresent(link -> links.setName(link, NAME));
-            }
-            return null;
-        });
+        container
+                .namespace()
+                .call(() -> {
+                    try (Links links = new Links()) {
+                        links.byName(currentName).ifPresent(link -> links.setName(link, NAME));
+                    }
+                    return null;
+                });
         attach(addresses, true);
     }
 
