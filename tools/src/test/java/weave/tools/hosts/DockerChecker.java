@@ -69,10 +69,14 @@ final class DockerChecker {
             Host host, Docker docker, Set<String> mustRun, Set<String> attached, boolean settled) {
         Set<String> addresses = new TreeSet<>();
         Set<String> ports = new TreeSet<>();
+        Set<String> kept = new TreeSet<>();
         for (JsonNode container : containers(docker)) {
             String id = container.path("Id").asText();
             if (container.path("State").path("Pid").asInt() != 0) {
                 addresses.addAll(running(host, container, attached.contains(id), ports));
+                if (awaitsAttach(container) && !attached.contains(id)) {
+                    kept.addAll(addresses(host.get("/ip/" + id)));
+                }
             } else if (mustRun.contains(id)) {
                 differences.add(container.path("Name") + " is down: " + container.path("State"));
             }
@@ -104,10 +108,19 @@ final class DockerChecker {
             }
         }
         Set<String> allocated = addresses(host.get("/ip"));
+        kept.removeAll(addresses);
+        allocated.removeAll(kept);
         if (!settled) {
             allocated.retainAll(addresses);
         }
         expect(host.nickname() + " addresses", addresses, allocated);
+    }
+
+    /** A container that was attached by command keeps its address if it restarts within 30 s. */
+    private static boolean awaitsAttach(JsonNode container) {
+        JsonNode config = container.path("Config");
+        return config.path("Hostname").asText().endsWith(".weave.local")
+                && !config.path("Labels").has("WEAVE_CIDR");
     }
 
     /** Adds a running container's names and ports, and returns its addresses. */

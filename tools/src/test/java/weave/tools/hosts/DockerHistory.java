@@ -89,7 +89,7 @@ final class DockerHistory implements AutoCloseable {
                 "--plugin",
                 "--attach=label",
                 "--docker-api=unix:///run/docker.sock",
-                "--ipalloc-default-subnet=10.38.0.0/16",
+                "--ipalloc-default-subnet=10.37.0.0/16",
                 "--peers=" + hosts.get(1 - hosts.indexOf(host)).address());
     }
 
@@ -235,8 +235,8 @@ final class DockerHistory implements AutoCloseable {
         if (!has(docker, "shop")) {
             String create =
                     "network create --driver=weavemesh --ipam-driver=weavemesh"
-                            + " --subnet=10.39.201.0/24 --gateway=10.39.201.1"
-                            + " --aux-address=printer=10.39.201.3 shop";
+                            + " --subnet=10.41.201.0/24 --gateway=10.41.201.1"
+                            + " --aux-address=printer=10.41.201.3 shop";
             docker(docker, create.split(" "));
         }
         return "shop";
