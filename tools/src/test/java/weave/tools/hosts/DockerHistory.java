@@ -89,7 +89,7 @@ final class DockerHistory implements AutoCloseable {
                 "--plugin",
                 "--attach=label",
                 "--docker-api=unix:///run/docker.sock",
-                "--ipalloc-default-subnet=10.37.0.0/16",
+                "--ipalloc-default-subnet=10.37.64.0/18",
                 "--peers=" + hosts.get(1 - hosts.indexOf(host)).address());
     }
 
