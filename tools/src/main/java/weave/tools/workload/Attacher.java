@@ -241,16 +241,16 @@ public final class Attacher {
 
     /** After a start: puts those back whose bridge was deleted while no daemon ran. */
     public void restore() {
-        repairDisplaced();
         Set<String> recorded = tracker.record().idents();
-        List<Integer> loosePorts =
-                recorded.isEmpty()
-                        ? List.of()
-                        : AttachedContainers.loose().stream()
-                                .filter(loose -> recorded.contains(loose.ident()))
-                                .map(Attached::port)
-                                .toList();
-        plugInAgain(loosePorts);
+        if (recorded.isEmpty()) {
+            return;
+        }
+        repairDisplaced();
+        plugInAgain(
+                AttachedContainers.loose().stream()
+                        .filter(loose -> recorded.contains(loose.ident()))
+                        .map(Attached::port)
+                        .toList());
     }
 
     /** Takes note, after a start, of who is there, of their addresses, and of their names. */
@@ -285,16 +285,16 @@ public final class Attacher {
     /** Looks who has ended, and puts those back on the bridge whose bridge was deleted. */
     public void look() {
         tracker.look();
-        repairDisplaced();
+        List<Integer> attached = tracker.ports();
+        if (!attached.isEmpty()) {
+            repairDisplaced();
+        }
         Stream<Integer> others =
                 registry.snapshot().localInterfaces().stream().map(Interface::port);
-        plugInAgain(Stream.concat(tracker.ports().stream(), others).distinct().toList());
+        plugInAgain(Stream.concat(attached.stream(), others).distinct().toList());
     }
 
     private void repairDisplaced() {
-        if (tracker.record().idents().isEmpty()) {
-            return;
-        }
         plumbing.lock();
         try {
             new DisplacedInterfaces(host, mtu, tracker, registry).repair();
