@@ -34,7 +34,7 @@ final class DnsArgsCommand extends Subcommand {
         Reply address = weave.names().dnsAddress();
         Reply domain = weave.names().domain();
         if (address.status() == Response.NOT_FOUND) {
-            // Nothing is the right answer if nobody wants names; else somebody would miss them.
+            // With --no-dns there is no domain either, and empty output is correct.
             if (!domain.isSuccess()) {
                 return WeaveCommand.OK;
             }

@@ -22,9 +22,9 @@ final class StopCommand extends Subcommand {
     public Integer call() throws IOException {
         try {
             Daemon.awaitEnd(requireSuccess(weave.client().stop(false)));
-        } catch (SocketException nobody) {
+        } catch (SocketException unreachable) {
             if (WeaveBridge.isAtWork(weave.configuredBridge())) {
-                throw nobody;
+                throw unreachable;
             }
             // Scripts begin with this command, whether a daemon runs or not.
             weave.complain("weaved is not running");

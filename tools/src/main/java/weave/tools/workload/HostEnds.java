@@ -45,8 +45,8 @@ public final class HostEnds {
     }
 
     /**
-     * The same for somebody with a name, which is noted at the port for {@code ip link} and the
-     * next daemon.
+     * Like {@link #plugIn(Cable)}, and sets the workload's name as the port's alias, for {@code ip
+     * link} and the next daemon.
      */
     public Link plugIn(Cable cable, String who) {
         try (Links links = new Links()) {
