@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import weave.core.policy.NamespacePolicy;
+import weave.core.policy.Node;
 import weave.core.policy.Service;
 import weave.core.policy.Workload;
 import weave.tools.daemon.findings.Finding;
@@ -22,12 +23,23 @@ public interface PolicySource extends AutoCloseable {
      * @param namespaces the labels of each namespace
      * @param workloads all workloads that have addresses, on any host
      * @param services the services whose addresses hosts translate
+     * @param nodes the hosts of the network, including this one
      */
     record Snapshot(
             List<NamespacePolicy> policies,
             Map<String, Map<String, String>> namespaces,
             Collection<Workload> workloads,
-            Collection<Service> services) {
+            Collection<Service> services,
+            List<Node> nodes) {
+        /** Without nodes. */
+        public Snapshot(
+                List<NamespacePolicy> policies,
+                Map<String, Map<String, String>> namespaces,
+                Collection<Workload> workloads,
+                Collection<Service> services) {
+            this(policies, namespaces, workloads, services, List.of());
+        }
+
         /** Without services. */
         public Snapshot(
                 List<NamespacePolicy> policies,
@@ -46,7 +58,8 @@ public interface PolicySource extends AutoCloseable {
                     all.stream().flatMap(one -> one.policies.stream()).toList(),
                     namespaces,
                     all.stream().flatMap(one -> one.workloads.stream()).toList(),
-                    all.stream().flatMap(one -> one.services.stream()).toList());
+                    all.stream().flatMap(one -> one.services.stream()).toList(),
+                    all.stream().flatMap(one -> one.nodes.stream()).toList());
         }
     }
 
