@@ -18,8 +18,8 @@ public final class FilterWatch {
     private static final int FILTERED_EVERY = 3;
 
     private final WatchedFilters filters;
-    private final Consumer<String> listener;
-    private volatile String reason;
+    private final Consumer<FilterVerdict> listener;
+    private volatile FilterVerdict verdict;
     private long mark;
 
     /** Whether to look whatever the mark says. */
@@ -36,16 +36,34 @@ public final class FilterWatch {
      * @param listener told the new {@link #reason}, on the thread that looks
      */
     public FilterWatch(WatchedFilters filters, Consumer<String> listener) {
+        this(verdict -> listener.accept(verdict.reason()), filters);
+    }
+
+    /**
+     * Reads the rules for the first time, on the calling thread.
+     *
+     * @param listener receives each later change of the {@link #verdict}, on the watch's thread
+     */
+    public static FilterWatch of(WatchedFilters filters, Consumer<FilterVerdict> listener) {
+        return new FilterWatch(listener, filters);
+    }
+
+    private FilterWatch(Consumer<FilterVerdict> listener, WatchedFilters filters) {
         this.filters = filters;
         this.listener = listener;
         mark = filters.mark(RulesMark.now());
-        reason = filters.reason();
-        isStale = isUnread(reason);
+        verdict = filters.verdict();
+        isStale = verdict.isUnreadable();
     }
 
     /** Who filters, in an operator's words; empty if nobody does. Any thread. */
     public String reason() {
-        return reason;
+        return verdict.reason();
+    }
+
+    /** Any thread. */
+    public FilterVerdict verdict() {
+        return verdict;
     }
 
     /**
@@ -77,22 +95,18 @@ public final class FilterWatch {
         boolean isDue = isStale || markNow != mark || looks % UNMARKED_EVERY == 0 && hasUnmarked;
         isRestless = isDue || hasUnmarked;
         // While frames do not go past them, rules that keep changing are not worth the reading.
-        if (!isDue || !reason.isEmpty() && looks % FILTERED_EVERY != 0) {
+        if (!isDue || verdict.rules() == BridgeRules.FOREIGN && looks % FILTERED_EVERY != 0) {
             return;
         }
         // What fails from here on is tried again at the next look.
         isStale = true;
         mark = markNow;
-        String found = filters.reason();
-        if (!found.equals(reason) && !Thread.currentThread().isInterrupted()) {
+        FilterVerdict found = filters.verdict();
+        if (!found.equals(verdict) && !Thread.currentThread().isInterrupted()) {
             listener.accept(found);
-            reason = found;
+            verdict = found;
         }
-        isStale = isUnread(found);
+        isStale = found.isUnreadable();
         isRestless = isStale || hasUnmarked;
-    }
-
-    private static boolean isUnread(String reason) {
-        return reason.startsWith(WatchedFilters.UNREADABLE);
     }
 }

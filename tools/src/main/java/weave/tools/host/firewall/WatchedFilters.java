@@ -8,6 +8,11 @@ interface WatchedFilters {
     /** Who filters, in an operator's words; empty if nobody does. */
     String reason();
 
+    default FilterVerdict verdict() {
+        String reason = reason();
+        return reason.isEmpty() ? FilterVerdict.NONE : FilterVerdict.foreign(reason);
+    }
+
     /**
      * Stays the same as long as {@link #reason} does, but for what {@link #hasUnmarked} tells.
      *
