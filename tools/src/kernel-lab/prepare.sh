@@ -11,6 +11,8 @@ KEPT_MODULES='arch crypto lib net drivers/net/*.ko* drivers/net/bonding drivers/
     drivers/net/team drivers/net/vxlan drivers/net/wireguard drivers/virtio drivers/block
     drivers/char drivers/ptp drivers/vhost fs/9p fs/ext4 fs/fscache fs/fuse fs/jbd2 fs/mbcache.ko**
     fs/netfs fs/overlayfs drivers/net/ethernet/intel/igb drivers/dca drivers/i2c/algos drivers/pps'
+# A fixed build of the oldest supported kernel: later 5.10 builds have a more lenient BPF verifier.
+OLDEST_IMAGE=linux-image-5.10.0-30-amd64
 # Programs that the lab has and the machine need not.
 LAB_PACKAGES=(openvswitch-switch nftables bpftool)
 
@@ -60,6 +62,7 @@ fetch_kernel_package() {
     case $suite in
         stable) read_suites bookworm bookworm-security ;;
         process) read_suites bookworm ;;
+        oldest) read_suites bullseye ;;
         backports) read_suites bookworm-backports ;;
         zero-copy) read_suites trixie-backports ;;
     esac
@@ -67,9 +70,13 @@ fetch_kernel_package() {
         (cd "$folder" && lab_apt apt-get download user-mode-linux) || die "cannot download the kernel"
         return
     fi
-    (cd "$folder" && lab_apt apt-get download linux-image-amd64) || die "cannot download the kernel"
-    name=$(dpkg-deb -f "$folder"/linux-image-amd64_*.deb Depends | grep -oE 'linux-image-[0-9][^ ,]*')
-    rm "$folder"/linux-image-amd64_*.deb
+    if [ "$suite" = oldest ]; then
+        name=$OLDEST_IMAGE
+    else
+        (cd "$folder" && lab_apt apt-get download linux-image-amd64) || die "cannot download the kernel"
+        name=$(dpkg-deb -f "$folder"/linux-image-amd64_*.deb Depends | grep -oE 'linux-image-[0-9][^ ,]*')
+        rm "$folder"/linux-image-amd64_*.deb
+    fi
     say "downloading $name"
     # Recent kernels are split into several packages.
     mapfile -t parts < <(lab_apt apt-cache depends "$name" \
