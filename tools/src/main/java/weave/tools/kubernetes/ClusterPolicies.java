@@ -70,13 +70,22 @@ public final class ClusterPolicies implements PolicySource {
         this(api, ObjectWatch.Timeouts.DEFAULT);
     }
 
+    /** With watches of services that it shares with others. */
+    public ClusterPolicies(ApiClient api, ClusterServices services) {
+        this(api, ObjectWatch.Timeouts.DEFAULT, services);
+    }
+
     ClusterPolicies(ApiClient api, ObjectWatch.Timeouts times) {
+        this(api, times, new ClusterServices(api, times));
+    }
+
+    private ClusterPolicies(ApiClient api, ObjectWatch.Timeouts times, ClusterServices services) {
         this.api = api;
-        this.services = new ClusterServices(api, times, interner, changes::release);
+        this.services = services;
         watches.add(new ObjectWatch<>(api, PodParser.kind(interner), times, pods));
         watches.add(new ObjectWatch<>(api, NamespaceParser.kind(interner), times, namespaces));
         watches.add(new ObjectWatch<>(api, ClusterPolicy.kind(interner), times, policies));
-        watches.addAll(services.watches());
+        services.addListener(changes::release);
     }
 
     private static Map<String, Map<String, String>> byName(Stream<Map<String, String>> all) {
@@ -112,6 +121,7 @@ public final class ClusterPolicies implements PolicySource {
     public void begin(Runnable changed) {
         notifier = Thread.ofVirtual().name("weaved-policies").start(() -> notifyChanges(changed));
         watches.forEach(ObjectWatch::start);
+        services.start();
     }
 
     private void notifyChanges(Runnable changed) {
@@ -204,12 +214,14 @@ public final class ClusterPolicies implements PolicySource {
         return watches.stream()
                 .flatMap(watch -> watch.trouble().stream())
                 .findFirst()
+                .or(services::trouble)
                 .or(() -> policies.view().trouble());
     }
 
     @Override
     public void close() {
         watches.forEach(ObjectWatch::close);
+        services.close();
         if (notifier != null) {
             notifier.interrupt();
         }

@@ -1,98 +1,207 @@
 package weave.tools.kubernetes;
 
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import weave.core.policy.AddressPrefix;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import weave.core.policy.Service;
-import weave.core.policy.Service.Backend;
-import weave.core.policy.Workload.NamedPort;
 
-/** Watches the cluster's services and their backends. */
-final class ClusterServices {
-    private final ObjectCache<ServiceFrontend, List<ServiceFrontend>> frontends;
-    private final ObjectCache<EndpointSlice, Map<String, List<EndpointSlice>>> slices;
+/**
+ * Watches the cluster's services and their EndpointSlices, for network policy and for service
+ * translation. An event rebuilds only the service that it concerns. Thread-safe.
+ */
+public final class ClusterServices implements AutoCloseable {
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean isStarted = new AtomicBoolean();
+    private final Index<ServiceFrontend> frontends = new Index<>(this::frontendChanged);
+    private final Index<EndpointSlice> slices = new Index<>(this::sliceChanged);
     private final List<ObjectWatch<?>> watches;
 
-    /** The inputs from which {@code joined} was built. */
-    private List<ServiceFrontend> joinedFrontends;
+    /** Each service's slices, by their names. Slices may arrive before their service. */
+    private final Map<String, SortedMap<String, EndpointSlice>> slicesByService = new HashMap<>();
 
-    private Map<String, List<EndpointSlice>> joinedSlices;
-    private List<Service> joined = List.of();
+    private final SortedMap<String, ClusterService> joined = new TreeMap<>();
 
-    /**
-     * @param changed called after each change; must not block
-     */
-    ClusterServices(
-            ApiClient api, ObjectWatch.Timeouts timeouts, Interner interner, Runnable changed) {
-        frontends = new ObjectCache<>(_ -> true, Stream::toList, changed);
-        slices =
-                new ObjectCache<>(
-                        _ -> true,
-                        all -> all.collect(Collectors.groupingBy(EndpointSlice::service)),
-                        changed);
+    /** Views of {@code joined}; {@code null} after a change. */
+    private List<ClusterService> list;
+
+    private List<Service> model;
+
+    public ClusterServices(ApiClient api) {
+        this(api, ObjectWatch.Timeouts.DEFAULT);
+    }
+
+    ClusterServices(ApiClient api, ObjectWatch.Timeouts timeouts) {
+        Interner interner = new Interner();
         watches =
                 List.of(
                         new ObjectWatch<>(api, ServiceFrontend.kind(interner), timeouts, frontends),
                         new ObjectWatch<>(api, EndpointSlice.kind(interner), timeouts, slices));
     }
 
-    /** The caller starts and closes them. */
-    List<ObjectWatch<?>> watches() {
-        return watches;
+    /**
+     * @param changed called after each change of the services or of {@link #trouble}; must not
+     *     block
+     */
+    void addListener(Runnable changed) {
+        listeners.add(changed);
+    }
+
+    /** Starts the watches, unless another user already has. */
+    void start() {
+        if (!isStarted.getAndSet(true)) {
+            watches.forEach(ObjectWatch::start);
+        }
     }
 
     /** Whether the initial lists have been received. */
-    boolean isSynced() {
-        return frontends.isSynced() && slices.isSynced();
+    synchronized boolean isSynced() {
+        return frontends.isSynced && slices.isSynced;
     }
 
-    /** An immutable list with an entry for each address and port of each service. */
+    /** Whether a request has failed, and none has succeeded since. */
+    boolean isFailing() {
+        return watches.stream().anyMatch(ObjectWatch::isFailing);
+    }
+
+    /** Why the services may be stale, in one line; empty if they are current. */
+    Optional<String> trouble() {
+        return watches.stream()
+                .filter(watch -> watch.isFailing() || !isFailing())
+                .flatMap(watch -> watch.trouble().stream())
+                .findFirst();
+    }
+
+    /** All services by name. The list and its elements are replaced only when they change. */
+    synchronized List<ClusterService> list() {
+        if (list == null) {
+            list = List.copyOf(joined.values());
+        }
+        return list;
+    }
+
+    /** The policy model's entries of all services; the same list until one changes. */
     synchronized List<Service> all() {
-        List<ServiceFrontend> currentFrontends = frontends.view();
-        Map<String, List<EndpointSlice>> currentSlices = slices.view();
-        if (currentFrontends != joinedFrontends || currentSlices != joinedSlices) {
-            joined = join(currentFrontends, currentSlices);
-            joinedFrontends = currentFrontends;
-            joinedSlices = currentSlices;
+        if (model == null) {
+            model = list().stream().flatMap(service -> service.model().stream()).toList();
         }
-        return joined;
+        return model;
     }
 
-    private static List<Service> join(
-            List<ServiceFrontend> frontends, Map<String, List<EndpointSlice>> slices) {
-        List<Service> services = new ArrayList<>();
-        for (ServiceFrontend frontend : frontends) {
-            List<EndpointSlice> own = slices.getOrDefault(frontend.fullName(), List.of());
-            for (AddressPrefix address : frontend.addresses()) {
-                for (NamedPort port : frontend.ports()) {
-                    services.add(
-                            new Service(
-                                    address,
-                                    port.protocol(),
-                                    port.port(),
-                                    backends(own, port, address.isIpv4())));
-                }
-            }
-        }
-        return List.copyOf(services);
+    private void frontendChanged(String key, ServiceFrontend before, ServiceFrontend after) {
+        join(key);
     }
 
-    /** A backend port belongs to the service port with the same name and protocol. */
-    private static List<Backend> backends(
-            List<EndpointSlice> slices, NamedPort wanted, boolean isIpv4) {
-        List<Backend> backends = new ArrayList<>();
-        for (EndpointSlice slice : slices) {
-            for (NamedPort port : slice.ports()) {
-                if (port.name().equals(wanted.name()) && port.protocol() == wanted.protocol()) {
-                    slice.addresses().stream()
-                            .filter(address -> address.isIpv4() == isIpv4)
-                            .forEach(address -> backends.add(new Backend(address, port.port())));
+    /** A changed label can move a slice to another service. */
+    private void sliceChanged(String key, EndpointSlice before, EndpointSlice after) {
+        if (before != null) {
+            Map<String, EndpointSlice> siblings = slicesByService.get(before.service());
+            siblings.remove(key);
+            if (siblings.isEmpty()) {
+                slicesByService.remove(before.service());
+            }
+            join(before.service());
+        }
+        if (after != null) {
+            slicesByService.computeIfAbsent(after.service(), _ -> new TreeMap<>()).put(key, after);
+            join(after.service());
+        }
+    }
+
+    private void join(String service) {
+        ServiceFrontend frontend = frontends.objects.get(service);
+        Map<String, EndpointSlice> own = slicesByService.get(service);
+        if (frontend == null) {
+            joined.remove(service);
+        } else {
+            List<EndpointSlice> all = own == null ? List.of() : List.copyOf(own.values());
+            joined.put(service, new ClusterService(frontend, all));
+        }
+        list = null;
+        model = null;
+    }
+
+    private void notifyListeners() {
+        listeners.forEach(Runnable::run);
+    }
+
+    /** Receives a changed object; {@code null} stands for an absent one. */
+    @FunctionalInterface
+    private interface ChangeHandler<T> {
+        void changed(String key, T before, T after);
+    }
+
+    /** The objects of one kind by {@code namespace/name}. Guarded by the enclosing instance. */
+    private final class Index<T> implements ObjectWatch.Store<T> {
+        private final Map<String, T> objects = new HashMap<>();
+        private final ChangeHandler<T> handler;
+        private boolean isSynced;
+
+        Index(ChangeHandler<T> handler) {
+            this.handler = handler;
+        }
+
+        @Override
+        public void replace(List<ObjectWatch.Item<T>> all) {
+            synchronized (ClusterServices.this) {
+                Set<String> gone = new HashSet<>(objects.keySet());
+                for (ObjectWatch.Item<T> item : all) {
+                    gone.remove(key(item));
+                    put(key(item), item.object().orElse(null));
                 }
+                gone.forEach(key -> put(key, null));
+                isSynced = true;
+            }
+            notifyListeners();
+        }
+
+        @Override
+        public void update(ObjectWatch.Item<T> item) {
+            boolean hasChanged;
+            synchronized (ClusterServices.this) {
+                hasChanged = put(key(item), item.object().orElse(null));
+            }
+            if (hasChanged) {
+                notifyListeners();
             }
         }
-        return List.copyOf(backends);
+
+        private boolean put(String key, T after) {
+            T before = objects.get(key);
+            if (Objects.equals(before, after)) {
+                return false;
+            }
+            objects.compute(key, (_, _) -> after);
+            handler.changed(key, before, after);
+            return true;
+        }
+
+        private String key(ObjectWatch.Item<T> item) {
+            return item.namespace() + "/" + item.name();
+        }
+
+        @Override
+        public void troubleChanged() {
+            notifyListeners();
+        }
+
+        @Override
+        public int size() {
+            synchronized (ClusterServices.this) {
+                return objects.size();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        watches.forEach(ObjectWatch::close);
     }
 }

@@ -3,23 +3,23 @@ package weave.tools.kubernetes;
 import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload.NamedPort;
 
 /**
- * A subset of a service's backends: each of the addresses on each of the ports.
+ * A subset of a service's backends: each of the endpoints on each of the ports.
  *
  * @param service the service's namespace and name
  */
-record EndpointSlice(String service, List<AddressPrefix> addresses, List<NamedPort> ports) {
-    /** A slice holds at most 100 endpoints. */
+record EndpointSlice(String service, List<SliceEndpoint> endpoints, List<NamedPort> ports) {
+    /** A slice holds 100 endpoints by default. */
     private static final int SLICES_MAX = 100_000;
 
     private static final String SERVICE = "kubernetes.io/service-name";
+
+    /** kube-proxy does not watch slices with this label. */
+    private static final String HEADLESS = "service.kubernetes.io/headless";
 
     /** All slices of the cluster. */
     static ObjectWatch.Kind<EndpointSlice> kind(Interner interner) {
@@ -32,50 +32,31 @@ record EndpointSlice(String service, List<AddressPrefix> addresses, List<NamedPo
 
     private static ObjectWatch.Item<EndpointSlice> read(JsonParser in, Interner interner)
             throws IOException {
-        List<AddressPrefix> addresses = new ArrayList<>();
+        List<SliceEndpoint> endpoints = new ArrayList<>();
         List<NamedPort> ports = new ArrayList<>();
+        JsonFields.ValueReader endpoint =
+                () -> SliceEndpoint.read(in, interner).ifPresent(endpoints::add);
         ObjectMeta metadata =
                 ObjectMeta.ofObject(
                         in,
                         interner,
                         field -> {
                             switch (field) {
-                                case "endpoints" ->
-                                        JsonFields.forEachElement(
-                                                in, () -> endpoint(in, addresses));
+                                case "endpoints" -> JsonFields.forEachElement(in, endpoint);
                                 case "ports" -> ports.addAll(PortParser.all(in, "port", interner));
                                 default -> {
                                     // addressType is evident from the addresses.
                                 }
                             }
                         });
+        ports.removeIf(port -> !ServiceFrontend.isValidPort(port.port()));
         String service = metadata.labels().getOrDefault(SERVICE, "");
         EndpointSlice slice =
                 new EndpointSlice(
                         metadata.namespace() + "/" + service,
-                        List.copyOf(addresses),
+                        List.copyOf(endpoints),
                         interner.intern(List.copyOf(ports)));
-        return metadata.item(service.isEmpty() ? Optional.empty() : Optional.of(slice));
-    }
-
-    /**
-     * Adds an endpoint that may receive traffic. A terminating one still may, when no other is
-     * ready. Of several addresses, only the first is used.
-     */
-    private static void endpoint(JsonParser in, List<AddressPrefix> addresses) throws IOException {
-        List<String> texts = new ArrayList<>();
-        Map<String, String> conditions = new HashMap<>();
-        JsonFields.forEachField(
-                in,
-                field -> {
-                    if (field.equals("addresses")) {
-                        JsonFields.forEachElement(in, () -> texts.add(in.getValueAsString("")));
-                    } else if (field.equals("conditions")) {
-                        conditions.putAll(JsonFields.texts(in, "ready", "serving"));
-                    }
-                });
-        if (!"false".equals(conditions.get("ready")) || "true".equals(conditions.get("serving"))) {
-            texts.stream().findFirst().flatMap(AddressPrefix::parse).ifPresent(addresses::add);
-        }
+        boolean isIgnored = service.isEmpty() || metadata.labels().containsKey(HEADLESS);
+        return metadata.item(isIgnored ? Optional.empty() : Optional.of(slice));
     }
 }

@@ -32,6 +32,8 @@ final class ObjectWatch<T> implements AutoCloseable {
     /** Reads from the server's cache, which is recent enough here and cheaper than etcd. */
     private static final String FROM_CACHE = "resourceVersion=0";
 
+    private static final String NO_RESPONSE_YET = "the API server has not responded yet";
+
     private final ApiClient api;
     private final Kind<T> kind;
     private final Timeouts timeouts;
@@ -42,7 +44,7 @@ final class ObjectWatch<T> implements AutoCloseable {
     private String version;
 
     private int failures;
-    private volatile String trouble = "the API server has not responded yet";
+    private volatile String trouble = NO_RESPONSE_YET;
 
     /**
      * A kind of object to watch.
@@ -93,6 +95,9 @@ final class ObjectWatch<T> implements AutoCloseable {
         void update(Item<T> item);
 
         int size();
+
+        /** Called when {@link ObjectWatch#trouble} has changed. */
+        default void troubleChanged() {}
     }
 
     /**
@@ -130,6 +135,12 @@ final class ObjectWatch<T> implements AutoCloseable {
         return Optional.ofNullable(trouble);
     }
 
+    /** Whether the trouble is a failure, as opposed to a first response that is outstanding. */
+    boolean isFailing() {
+        String current = trouble;
+        return current != null && !current.equals(NO_RESPONSE_YET);
+    }
+
     private void run() {
         while (!Thread.currentThread().isInterrupted()) {
             try {
@@ -162,6 +173,7 @@ final class ObjectWatch<T> implements AutoCloseable {
     private void recovered() {
         if (trouble != null) {
             trouble = null;
+            store.troubleChanged();
             LOG.log(Level.INFO, "the API server answers: " + store.size() + " " + kind.plural());
         }
     }
@@ -177,6 +189,7 @@ final class ObjectWatch<T> implements AutoCloseable {
                 LOG.log(Level.WARNING, kind.plural() + ": " + message + "; using cached data");
             }
             trouble = message;
+            store.troubleChanged();
         }
         backOff();
     }

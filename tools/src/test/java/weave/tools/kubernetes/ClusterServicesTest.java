@@ -20,7 +20,7 @@ import weave.core.policy.Service.Backend;
 class ClusterServicesTest {
     private final PolicyApiFixture stage = new PolicyApiFixture();
 
-    /** Like {@code 10.96.0.10 UDP/53} and {@code 10.32.0.1:5353}. */
+    /** Like {@code 10.96.0.10 UDP/53} and {@code 10.32.0.1:5353 READY}. */
     private static Map<String, Set<String>> read(ClusterPolicies source) {
         Map<String, Set<String>> services = new TreeMap<>();
         for (Service one : source.snapshot().services()) {
@@ -34,7 +34,15 @@ class ClusterServicesTest {
     }
 
     private static String text(Backend backend) {
-        return backend.address() + ":" + backend.port();
+        return backend.address() + ":" + backend.port() + " " + backend.state();
+    }
+
+    private static Set<String> backends(int port) {
+        return Set.of(
+                "10.32.0.1:" + port + " READY",
+                "10.32.0.2:" + port + " READY",
+                "10.32.0.3:" + port + " DRAINING",
+                "10.32.0.4:" + port + " UNREADY");
     }
 
     @Test
@@ -50,6 +58,7 @@ class ClusterServicesTest {
         stage.with(
                 SERVICES,
                 service("web")
+                        .with("/spec/clusterIP", "\"10.96.0.7\"")
                         .with("/spec/clusterIPs", "[\"10.96.0.7\",\"fd96::7\"]")
                         .with(
                                 "/status/loadBalancer",
@@ -57,8 +66,8 @@ class ClusterServicesTest {
                                         + "{\"ip\":\"203.0.113.2\",\"ipMode\":\"Proxy\"},"
                                         + "{\"hostname\":\"lb.example.org\"}]}"),
                 service("headless")
-                        .with("/spec/clusterIPs", "[\"None\"]")
-                        .with("/spec/externalIPs", "[]"));
+                        .with("/spec/clusterIP", "\"None\"")
+                        .with("/spec/clusterIPs", "[\"None\"]"));
         stage.with(
                 SLICES,
                 slice("web-1").with("/endpoints", endpoints),
@@ -67,19 +76,18 @@ class ClusterServicesTest {
                 ClusterPolicies source = new ClusterPolicies(new ApiClient(api.access()))) {
             source.begin(() -> {});
             until(source::isReady);
-            Set<String> web = Set.of("10.32.0.1:8080", "10.32.0.2:8080", "10.32.0.3:8080");
-            Set<String> dns = Set.of("10.32.0.1:53", "10.32.0.2:53", "10.32.0.3:53");
-            assertEquals(
-                    Map.of(
-                            "10.96.0.7 TCP/80", web,
-                            "10.96.0.7 UDP/53", dns,
-                            "198.51.100.7 TCP/80", web,
-                            "198.51.100.7 UDP/53", dns,
-                            "203.0.113.1 TCP/80", web,
-                            "203.0.113.1 UDP/53", dns,
-                            "fd96::7 TCP/80", Set.of("fd32::1:8080"),
-                            "fd96::7 UDP/53", Set.of("fd32::1:53")),
-                    read(source));
+            Map<String, Set<String>> expected = new TreeMap<>();
+            for (String address : Set.of("10.96.0.7", "198.51.100.7", "203.0.113.1")) {
+                expected.put(address + " TCP/80", backends(8080));
+                expected.put(address + " UDP/53", backends(53));
+            }
+            expected.put("0.0.0.0/0 TCP/32025", backends(8080));
+            expected.put("0.0.0.0/0 UDP/32203", backends(53));
+            expected.put("fd96::7 TCP/80", Set.of("fd32::1:8080 READY"));
+            expected.put("fd96::7 UDP/53", Set.of("fd32::1:53 READY"));
+            expected.put("::/0 TCP/32025", Set.of("fd32::1:8080 READY"));
+            expected.put("::/0 UDP/32203", Set.of("fd32::1:53 READY"));
+            assertEquals(expected, read(source));
             stage.sendEvent(SLICES, "DELETED", slice("web-2"));
             until(() -> read(source).get("fd96::7 TCP/80").isEmpty());
             ManifestPermissions rights =
