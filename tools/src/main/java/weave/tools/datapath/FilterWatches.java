@@ -7,6 +7,7 @@ import weave.kernel.vxlan.BridgeBypass;
 import weave.kernel.vxlan.VxlanDatapath;
 import weave.tools.host.firewall.BridgeFilters;
 import weave.tools.host.firewall.FilterThread;
+import weave.tools.host.firewall.FilterVerdict;
 import weave.tools.host.firewall.FilterWatch;
 import weave.tools.host.firewall.OutputFilters;
 
@@ -25,8 +26,8 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
     private static final String ON_BRIDGE = "bridge bypass is off: ";
     private static final String THROUGH_IP = "VXLAN is sent through the host's IP stack: ";
 
-    static FilterWatches ofVxlan(DatapathConfig config, VxlanDatapath vxlan) {
-        FilterWatch bridge = watchBridge(config, vxlan);
+    static FilterWatches ofVxlan(DatapathConfig config, VxlanDatapath vxlan, BypassState state) {
+        FilterWatch bridge = watchBridge(config, vxlan, state);
         FilterWatch output =
                 new FilterWatch(new OutputFilters(), reason -> heedOutput(vxlan, reason));
         if (!output.reason().isEmpty()) {
@@ -39,31 +40,41 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
                 FilterThread.start(vxlan::lookForGuests, bridge, output));
     }
 
-    static FilterWatches ofBridge(DatapathConfig config, BridgeBypass bypass) {
-        FilterWatch bridge = watchBridge(config, bypass);
+    static FilterWatches ofBridge(DatapathConfig config, BridgeBypass bypass, BypassState state) {
+        FilterWatch bridge = watchBridge(config, bypass, state);
         return new FilterWatches(
                 bridge, Optional.empty(), FilterThread.start(bypass::lookForGuests, bridge));
     }
 
-    private static FilterWatch watchBridge(DatapathConfig config, BridgeBypass bypass) {
+    private static FilterWatch watchBridge(
+            DatapathConfig config, BridgeBypass bypass, BypassState state) {
         FilterWatch bridge =
-                new FilterWatch(
+                FilterWatch.of(
                         new BridgeFilters(config.bridge(), config.node().dockerBridge()),
-                        reason -> heedBridge(bypass, reason));
-        if (!bridge.reason().isEmpty()) {
-            LOG.log(Level.INFO, ON_BRIDGE + bridge.reason());
+                        verdict -> heedBridge(bypass, state, verdict));
+        FilterVerdict first = bridge.verdict();
+        if (!first.reason().isEmpty()) {
+            log(first);
         }
-        bypass.bypass(bridge.reason().isEmpty());
+        bypass.bypass(BypassState.modeFor(first));
+        state.set(first);
         return bridge;
     }
 
-    private static void heedBridge(BridgeBypass bypass, String reason) {
+    private static void heedBridge(BridgeBypass bypass, BypassState state, FilterVerdict verdict) {
+        log(verdict);
+        bypass.bypass(BypassState.modeFor(verdict));
+        state.set(verdict);
+    }
+
+    private static void log(FilterVerdict verdict) {
         LOG.log(
                 Level.INFO,
-                reason.isEmpty()
-                        ? "bridge bypass is on: no filter rules apply"
-                        : ON_BRIDGE + reason);
-        bypass.bypass(reason.isEmpty());
+                switch (BypassState.modeFor(verdict)) {
+                    case ALL -> "bridge bypass is on: no filter rules apply";
+                    case PER_CONNECTION -> "bridge bypass is per connection: " + verdict.reason();
+                    case OFF -> ON_BRIDGE + verdict.reason();
+                });
     }
 
     private static void heedOutput(VxlanDatapath vxlan, String reason) {

@@ -115,9 +115,19 @@ public record HostSide(
                         : NodeDatapath.inPlaceOfBridge(config, tap);
         LOG.log(Level.INFO, "Bridge type is " + datapath.type().text());
         closer.add(datapath.bypass());
+        inheritHostProgram(config.bridge(), datapath.bridgePort());
         bridge.attach(datapath.bridgePort());
         LOG.log(Level.INFO, "Bridge " + config.bridge() + ", MTU " + config.node().mtu());
         return datapath;
+    }
+
+    private static void inheritHostProgram(String bridge, String port) {
+        try {
+            BridgeGuard.inherit(bridge, port);
+        } catch (LinuxException refused) {
+            // Without CAP_BPF nothing can be inspected; network policy then fails to start.
+            LOG.log(Level.DEBUG, "cannot keep the endpoint program: " + refused.getMessage());
+        }
     }
 
     /** The transport for the mesh: with {@code --refuse-container-peers} it refuses containers. */

@@ -12,8 +12,23 @@ public interface NodeBypass extends AutoCloseable {
     /** The paths that frames take and why, by the labels that status shows. */
     Map<String, String> paths();
 
-    /** Sets network policy's program for frames that are delivered past a container's port. */
+    /** The verdict on the netfilter rules. */
+    BypassState state();
+
+    /** Sets the endpoint program for frames that are delivered past a container's port. */
     void guardBy(BpfProgram guard);
+
+    /** Releases that program, before it is closed. */
+    void removeGuard();
+
+    /** Has the ports inspected soon, as endpoint programs were attached or removed. */
+    void guardsChanged();
+
+    /** Starts a bypass that runs on demand as if there were traffic. May block. */
+    default void wake() {}
+
+    /** Starts a bypass that runs on demand, and keeps it running without traffic. May block. */
+    default void keepRunning() {}
 
     /**
      * Lets a bypass that runs on demand see the traffic.

@@ -3,6 +3,7 @@ package weave.tools.datapath;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.odp.OdpDatapath;
 import weave.kernel.odp.OdpSettings;
+import weave.kernel.policy.PathTraffic;
 import weave.kernel.vxlan.SleeveBypass;
 import weave.kernel.vxlan.VxlanConfig;
 import weave.kernel.vxlan.VxlanDatapath;
@@ -34,13 +36,15 @@ import weave.tools.support.HostException;
  * @param ports how they are plugged in
  * @param bridgePort the port of the bridge behind which all other hosts are
  * @param bypass the path that skips the bridge
+ * @param endpoints the programs at the containers' ports
  */
 public record NodeDatapath(
         Optional<KernelDatapath> kernel,
         BridgeType type,
         SwitchPorts ports,
         String bridgePort,
-        NodeBypass bypass) {
+        NodeBypass bypass,
+        EndpointService endpoints) {
     private static final Logger LOG = System.getLogger("weaved");
 
     private static final int PORT_MAX = 65_535;
@@ -75,6 +79,7 @@ public record NodeDatapath(
                 String bridgeEnd = OdpNames.of(config.bridge()).bridgeEnd();
                 return chosen(
                         bridged(
+                                config,
                                 odp,
                                 BridgeType.BRIDGED_FASTDP,
                                 bridgeEnd,
@@ -94,12 +99,32 @@ public record NodeDatapath(
             default -> throw new HostException("--datapath: " + reason);
         }
         return bridged(
-                Optional.empty(), BridgeType.BRIDGE, tap, WatchedBypass.ofUserSpace(config, tap));
+                config,
+                Optional.empty(),
+                BridgeType.BRIDGE,
+                tap,
+                WatchedBypass.ofUserSpace(config, tap));
     }
 
     private static NodeDatapath bridged(
-            Optional<KernelDatapath> kernel, BridgeType type, String port, NodeBypass bypass) {
-        return new NodeDatapath(kernel, type, SwitchPorts.ofBridge(), port, bypass);
+            DatapathConfig config,
+            Optional<KernelDatapath> kernel,
+            BridgeType type,
+            String port,
+            NodeBypass bypass) {
+        return of(config, kernel, type, SwitchPorts.ofBridge(), port, bypass);
+    }
+
+    private static NodeDatapath of(
+            DatapathConfig config,
+            Optional<KernelDatapath> kernel,
+            BridgeType type,
+            SwitchPorts ports,
+            String port,
+            NodeBypass bypass) {
+        EndpointService endpoints =
+                new EndpointService(config.bridge(), bypass, config.node().timeScale());
+        return new NodeDatapath(kernel, type, endpoints.tracking(ports), port, bypass, endpoints);
     }
 
     private static NodeDatapath chosen(NodeDatapath datapath) {
@@ -127,7 +152,8 @@ public record NodeDatapath(
                             new OdpSettings(
                                     config.bridge(), tap, Optional.empty(), config.node().mtu()));
             return chosen(
-                    new NodeDatapath(
+                    of(
+                            config,
                             Optional.of(odp),
                             BridgeType.FASTDP,
                             portsOf(odp),
@@ -170,6 +196,7 @@ public record NodeDatapath(
                                     config.node().port() + VxlanLayout.PORT_OFFSET));
             return Optional.of(
                     bridged(
+                            config,
                             Optional.of(vxlan),
                             BridgeType.BRIDGE,
                             tap,
@@ -241,9 +268,24 @@ public record NodeDatapath(
 
     /** Which way frames go, and why, as status shows it; nothing where there is no choice. */
     public Map<String, String> ways() {
-        return type.isBridged()
-                ? bypass.paths()
-                : Map.of(NodeBypass.CONTAINERS, "on the datapath, without a bridge");
+        if (!type.isBridged()) {
+            return Map.of(NodeBypass.CONTAINERS, "on the datapath, without a bridge");
+        }
+        Map<String, String> ways = new LinkedHashMap<>(bypass.paths());
+        if (!ways.isEmpty()) {
+            shares(endpoints.traffic()).ifPresent(text -> ways.put("Traffic", text));
+        }
+        return ways;
+    }
+
+    private static Optional<String> shares(PathTraffic traffic) {
+        double total = (double) traffic.directBytes() + traffic.bridgedBytes();
+        if (total == 0) {
+            return Optional.empty();
+        }
+        long direct = Math.round(100 * (traffic.directBytes() / total));
+        return Optional.of(
+                direct + "% of received bytes past the bridge, " + (100 - direct) + "% over it");
     }
 
     /** What nobody tells any more would go on as it was. */

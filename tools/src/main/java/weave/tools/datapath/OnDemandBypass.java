@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import weave.linux.bpf.BpfProgram;
 
 /**
@@ -27,11 +27,13 @@ final class OnDemandBypass implements NodeBypass {
     private static final WatchedBypass IDLE =
             WatchedBypass.off("too little traffic for the bypass");
 
-    private final Supplier<WatchedBypass> starter;
+    private final Function<BypassState, WatchedBypass> starter;
+    private final BypassState state = new BypassState(BypassState.UNWATCHED);
     private final Duration interval;
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile WatchedBypass current = IDLE;
     private BpfProgram guard;
+    private boolean ignoresIdleness;
 
     /** Intervals until the bypass is stopped; 0 while it is idle. */
     private int remaining;
@@ -39,7 +41,7 @@ final class OnDemandBypass implements NodeBypass {
     /**
      * @param timeScale by which the interval is divided
      */
-    OnDemandBypass(Supplier<WatchedBypass> starter, int timeScale) {
+    OnDemandBypass(Function<BypassState, WatchedBypass> starter, int timeScale) {
         this.starter = starter;
         interval = INTERVAL.dividedBy(timeScale);
     }
@@ -66,18 +68,23 @@ final class OnDemandBypass implements NodeBypass {
         }
     }
 
-    private synchronized void update(boolean isBusy) {
+    private synchronized void update(boolean hasTraffic) {
+        boolean isBusy = hasTraffic || ignoresIdleness;
         try {
             if (isBusy && remaining == 0) {
                 remaining = LINGER;
-                current = starter.get();
+                current = starter.apply(state);
                 if (guard != null) {
                     current.guardBy(guard);
                 }
             } else if (isBusy && current.programs().isPresent()) {
                 remaining = LINGER;
             } else if (remaining > 0 && --remaining == 0) {
+                boolean hasRun = current.programs().isPresent();
                 close();
+                if (hasRun) {
+                    state.set(BypassState.UNWATCHED);
+                }
             }
         } catch (RuntimeException e) {
             LOG.log(Level.ERROR, "the bridge bypass failed: " + e.getMessage(), e);
@@ -87,6 +94,33 @@ final class OnDemandBypass implements NodeBypass {
     @Override
     public Map<String, String> paths() {
         return current.paths();
+    }
+
+    @Override
+    public BypassState state() {
+        return state;
+    }
+
+    @Override
+    public void wake() {
+        update(true);
+    }
+
+    @Override
+    public synchronized void keepRunning() {
+        ignoresIdleness = true;
+        wake();
+    }
+
+    @Override
+    public synchronized void removeGuard() {
+        guard = null;
+        current.removeGuard();
+    }
+
+    @Override
+    public void guardsChanged() {
+        current.guardsChanged();
     }
 
     /** Until the bypass has the program, frames go through the port, where policy applies too. */

@@ -11,6 +11,7 @@ import weave.kernel.vxlan.SleeveBypass;
 import weave.kernel.vxlan.VxlanDatapath;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfProgram;
+import weave.tools.host.firewall.FilterVerdict;
 import weave.tools.host.firewall.FilterWatch;
 
 /**
@@ -19,9 +20,13 @@ import weave.tools.host.firewall.FilterWatch;
  * @param programs empty if this datapath has no bypass, or it is off
  * @param watches empty if the bypass is off
  * @param offReason why it is off; "" if it is not, or if the datapath has none
+ * @param state follows the watch of the bridge
  */
 record WatchedBypass(
-        Optional<BridgeBypass> programs, Optional<FilterWatches> watches, String offReason)
+        Optional<BridgeBypass> programs,
+        Optional<FilterWatches> watches,
+        String offReason,
+        BypassState state)
         implements NodeBypass {
     private static final Logger LOG = System.getLogger("weaved");
     private static final String NO_BYPASS = "--no-bypass";
@@ -29,14 +34,22 @@ record WatchedBypass(
     /** For Open vSwitch, which has no bypass. */
     static WatchedBypass none(DatapathConfig config) {
         removeLeftovers(config);
-        return off("");
+        return new WatchedBypass(
+                Optional.empty(), Optional.empty(), "", stateOff("the datapath is Open vSwitch"));
     }
 
     static WatchedBypass ofVxlan(DatapathConfig config, VxlanDatapath vxlan) {
-        return config.datapath().bypass()
-                ? new WatchedBypass(
-                        Optional.of(vxlan), Optional.of(FilterWatches.ofVxlan(config, vxlan)), "")
-                : new WatchedBypass(Optional.of(vxlan), Optional.empty(), NO_BYPASS);
+        if (!config.datapath().bypass()) {
+            return new WatchedBypass(
+                    Optional.of(vxlan), Optional.empty(), NO_BYPASS, stateOff(NO_BYPASS));
+        }
+        BypassState state = new BypassState(BypassState.UNWATCHED);
+        FilterWatches watches = FilterWatches.ofVxlan(config, vxlan, state);
+        return new WatchedBypass(Optional.of(vxlan), Optional.of(watches), "", state);
+    }
+
+    private static BypassState stateOff(String reason) {
+        return new BypassState(FilterVerdict.foreign(reason));
     }
 
     /**
@@ -47,27 +60,29 @@ record WatchedBypass(
             removeLeftovers(config);
             return off(NO_BYPASS);
         }
-        return new OnDemandBypass(() -> startSleeve(config, tap), config.node().timeScale());
+        return new OnDemandBypass(
+                state -> startSleeve(config, tap, state), config.node().timeScale());
     }
 
-    private static WatchedBypass startSleeve(DatapathConfig config, String tap) {
+    private static WatchedBypass startSleeve(DatapathConfig config, String tap, BypassState state) {
         try {
             SleeveBypass bypass = SleeveBypass.start(config.bridge(), tap);
             try {
-                FilterWatches watches = FilterWatches.ofBridge(config, bypass);
-                return new WatchedBypass(Optional.of(bypass), Optional.of(watches), "");
+                FilterWatches watches = FilterWatches.ofBridge(config, bypass, state);
+                return new WatchedBypass(Optional.of(bypass), Optional.of(watches), "", state);
             } catch (RuntimeException failure) {
                 bypass.close();
                 throw failure;
             }
         } catch (LinuxException refused) {
             LOG.log(Level.DEBUG, "bridge bypass is off: " + refused.getMessage());
+            state.set(FilterVerdict.foreign(refused.getMessage()));
             return off(refused.getMessage());
         }
     }
 
     static WatchedBypass off(String reason) {
-        return new WatchedBypass(Optional.empty(), Optional.empty(), reason);
+        return new WatchedBypass(Optional.empty(), Optional.empty(), reason, stateOff(reason));
     }
 
     private static void removeLeftovers(DatapathConfig config) {
@@ -84,17 +99,30 @@ record WatchedBypass(
     }
 
     @Override
+    public void removeGuard() {
+        programs.ifPresent(BridgeBypass::removeGuard);
+    }
+
+    @Override
+    public void guardsChanged() {
+        programs.ifPresent(BridgeBypass::guardsChanged);
+    }
+
+    @Override
     public Map<String, String> paths() {
         Map<String, String> paths = new LinkedHashMap<>();
         if (programs.isEmpty() && offReason.isEmpty()) {
             return paths;
         }
-        String bridge = watches.map(all -> all.bridge().reason()).orElse(offReason);
+        FilterVerdict verdict =
+                watches.map(all -> all.bridge().verdict()).orElse(FilterVerdict.foreign(offReason));
         paths.put(
                 CONTAINERS,
-                bridge.isEmpty()
-                        ? "past the bridge: no filter rules apply"
-                        : "over the bridge: " + bridge);
+                switch (BypassState.modeFor(verdict)) {
+                    case ALL -> "past the bridge: no filter rules apply";
+                    case PER_CONNECTION -> "past the bridge per connection: " + verdict.reason();
+                    case OFF -> "over the bridge: " + verdict.reason();
+                });
         if (programs.filter(VxlanDatapath.class::isInstance).isPresent()) {
             String output =
                     watches.flatMap(FilterWatches::output)

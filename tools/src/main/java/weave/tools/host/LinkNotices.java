@@ -10,13 +10,13 @@ import weave.linux.netlink.RtnetlinkConstants;
  * Waits until the kernel tells that links have changed: so whoever looks after them sleeps as long
  * as nothing happens. Links are those of the network namespace that the opening thread is in.
  */
-final class LinkNotices implements AutoCloseable {
+public final class LinkNotices implements AutoCloseable {
     private static final Duration SETTLED = Duration.ofMillis(100);
 
     private final NetlinkListener events = new NetlinkListener(NetlinkConstants.NETLINK_ROUTE);
     private final NetlinkWait waiting = new NetlinkWait(events);
 
-    LinkNotices() {
+    public LinkNotices() {
         events.join(RtnetlinkConstants.RTNLGRP_LINK);
     }
 
@@ -25,7 +25,7 @@ final class LinkNotices implements AutoCloseable {
      *
      * @return false after {@link #end}
      */
-    boolean await(Duration atMost) {
+    public boolean await(Duration atMost) {
         boolean goesOn = waiting.await((int) atMost.toMillis()) && isSettled();
         events.discard();
         return goesOn;
@@ -43,7 +43,7 @@ final class LinkNotices implements AutoCloseable {
     }
 
     /** Any thread may call this. */
-    void end() {
+    public void end() {
         waiting.end();
     }
 

@@ -22,7 +22,7 @@ import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
-import weave.tools.datapath.NodeBypass;
+import weave.tools.datapath.EndpointService;
 import weave.tools.host.SwitchPorts;
 import weave.tools.support.HostException;
 import weave.tools.support.http.Routes;
@@ -47,7 +47,7 @@ public final class PolicyService implements Service, WorkloadListener {
     private final PolicyEnforcer enforcer;
     private final PolicyControl control;
     private final DropWatch drops;
-    private final BridgeGuard bridgeGuard;
+    private final EndpointService endpoints;
     private final WorkloadRegistry registry;
     private final Optional<PolicySource> cluster;
     private volatile boolean hasBegun;
@@ -56,7 +56,7 @@ public final class PolicyService implements Service, WorkloadListener {
 
     private PolicyService(
             NodeConfig node,
-            NodeBypass bypass,
+            EndpointService endpoints,
             WorkloadRegistry registry,
             Optional<PolicySource> cluster,
             List<PolicySource> sources) {
@@ -65,22 +65,21 @@ public final class PolicyService implements Service, WorkloadListener {
         bridge = node.bridge();
         firstPoliciesTimeout = FIRST_POLICIES_TIMEOUT.dividedBy(node.timeScale());
         try {
-            enforcer = PolicyEnforcer.open(bridge);
+            enforcer = endpoints.openWithPolicy(this::hasAppliedPolicies);
         } catch (LinuxException refused) {
             throw new HostException(
                     "--policy: this kernel cannot enforce policies: " + refused.getMessage(),
                     refused);
         }
-        bypass.guardBy(enforcer.pastPort());
         control =
                 new PolicyControl(
                         enforcer, sources, () -> LocalEndpoint.of(registry.snapshot().local()));
-        bridgeGuard = new BridgeGuard(bridge, enforcer);
+        this.endpoints = endpoints;
         drops = new DropWatch(enforcer::drops, control::state);
     }
 
     /**
-     * Creates the service, or removes the previous run's policies if policy is off.
+     * Creates the service if policy is on; otherwise {@code endpoints} lifts the previous run's.
      *
      * @param clusterSource creates the source of the cluster's policies; called only if they are
      *     enforced
@@ -90,12 +89,11 @@ public final class PolicyService implements Service, WorkloadListener {
     public static Optional<PolicyService> of(
             PolicySettings settings,
             NodeConfig node,
-            NodeBypass bypass,
+            EndpointService endpoints,
             Supplier<PolicySource> clusterSource,
             WorkloadRegistry registry,
             ControlLoop loop) {
         if (!settings.isOn()) {
-            release(node.bridge());
             return Optional.empty();
         }
         List<PolicySource> all = new ArrayList<>();
@@ -109,20 +107,9 @@ public final class PolicyService implements Service, WorkloadListener {
         cluster.ifPresent(all::add);
         all.add(new MeshSource(registry, loop, cluster));
         all.add(new HostSource(registry, cluster.isPresent()));
-        PolicyService service = new PolicyService(node, bypass, registry, cluster, all);
+        PolicyService service = new PolicyService(node, endpoints, registry, cluster, all);
         registry.addListener(service);
         return Optional.of(service);
-    }
-
-    private static void release(String bridge) {
-        try {
-            int count = PolicyEnforcer.removeAll(bridge);
-            if (count > 0) {
-                LOG.log(Level.INFO, "network policy is off: " + count + " ports are open again");
-            }
-        } catch (LinuxException refused) {
-            LOG.log(Level.DEBUG, "cannot remove the previous policies: " + refused.getMessage());
-        }
     }
 
     /** Wraps the switch so that each port gets the policy programs before it joins. */
@@ -165,7 +152,7 @@ public final class PolicyService implements Service, WorkloadListener {
                 drops.begin();
             }
             awaitPoliciesOrBlock();
-            bridgeGuard.begin();
+            endpoints.reconcile();
             hasBegun = true;
         } catch (RuntimeException | Error failure) {
             blockUnguarded();
@@ -278,9 +265,7 @@ public final class PolicyService implements Service, WorkloadListener {
     @Override
     public void close() {
         isClosed = true;
-        bridgeGuard.close();
         drops.close();
         control.close();
-        enforcer.close();
     }
 }

@@ -135,6 +135,7 @@ final class NodeServices {
         var dns = services.add("dns", this::dns);
         NameRegistry names = dns.map(DnsService::registry).orElse(NameRegistry.none());
         services.add("directory", this::directory);
+        services.require("endpoints", () -> host.datapath().map(NodeDatapath::endpoints));
         var policy = services.require("policy", this::policy);
         Optional<LocalSwitch> target = localSwitch(policy);
         var attach = services.require("containers", () -> attach(target, pool, names));
@@ -207,10 +208,10 @@ final class NodeServices {
     private Optional<PolicyService> policy() {
         PolicySettings settings = config.of(PolicyOptions.class);
         return host.datapath()
-                .map(NodeDatapath::bypass)
-                .flatMap(bypass ->
+                .map(NodeDatapath::endpoints)
+                .flatMap(programs ->
                         PolicyService.of(
-                                settings, node, bypass, this::clusterPolicies, workloads, loop));
+                                settings, node, programs, this::clusterPolicies, workloads, loop));
     }
 
     private PolicySource clusterPolicies() {

@@ -5,10 +5,15 @@ import weave.linux.bpf.BpfProgram;
 /** BPF programs that move frames between containers and other hosts without the bridge. */
 public interface BridgeBypass {
     /**
-     * Sets whether frames may bypass the bridge. At first they may not, and the bridge's rules
-     * apply to them. No frame is lost in the change. May be called on any thread.
+     * Sets which frames bypass the bridge; at first none do. No frame is lost in the change. May be
+     * called on any thread.
      */
-    void bypass(boolean allowed);
+    void bypass(BypassMode mode);
+
+    /** Sets {@link BypassMode#ALL} or {@link BypassMode#OFF}. */
+    default void bypass(boolean allowed) {
+        bypass(allowed ? BypassMode.ALL : BypassMode.OFF);
+    }
 
     /**
      * Checks the ports for foreign BPF programs and packet sockets, for which the kernel sends no
@@ -20,9 +25,15 @@ public interface BridgeBypass {
     boolean lookForGuests();
 
     /**
-     * Passes frames for containers under network policy to the policy program before delivery.
+     * Sets the endpoint program for frames that are delivered past a container's port.
      *
-     * @param guard gets the index of a container's port in {@code cb[0]}, and delivers there
+     * @param guard follows the {@link weave.kernel.policy.PortHandover}
      */
     void guardBy(BpfProgram guard);
+
+    /** Releases the program of {@link #guardBy}; its frames go through the ports again. */
+    void removeGuard();
+
+    /** Inspects the ports soon, as endpoint programs were attached or removed. Any thread. */
+    void guardsChanged();
 }

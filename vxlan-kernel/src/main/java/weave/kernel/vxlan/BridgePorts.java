@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import weave.kernel.link.Fdb;
 import weave.kernel.link.FdbChange;
 import weave.kernel.link.FdbEntry;
 import weave.kernel.link.Link;
+import weave.kernel.policy.AttachedPrograms.Guard;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.linux.netlink.TcConstants;
@@ -20,6 +22,9 @@ import weave.linux.netlink.TcConstants;
  * entry in their maps. Each port of the bridge gets the program that sends frames past the bridge,
  * unless frames have to go by the bridge, or others have traffic control at the port. Used by one
  * thread.
+ *
+ * <p>The entries decide the path of both directions, so a port's program is attached before they
+ * are written and detached afterwards. Entries are overwritten, never cleared first.
  */
 final class BridgePorts implements AutoCloseable {
     private final String bridge;
@@ -30,10 +35,7 @@ final class BridgePorts implements AutoCloseable {
     private final PortControls controls;
     private final Fdb fdb = new Fdb();
 
-    /**
-     * The names of the bridge's ports by index. They have the program if {@link #direct} and nobody
-     * else has anything there, by {@link #controls}; else they have none.
-     */
+    /** The names of the bridge's ports by index. */
     private final Map<Integer, String> served = new HashMap<>();
 
     /**
@@ -42,11 +44,11 @@ final class BridgePorts implements AutoCloseable {
      */
     private final Set<Integer> pending = new HashSet<>();
 
-    /** Whether frames between containers and other hosts are to go past the bridge. */
-    private volatile boolean directWanted;
+    /** Of these, the ports that lose the program once their entries are written. */
+    private final List<Link> leaving = new ArrayList<>();
 
-    /** Whether frames go past the bridge now. */
-    private boolean direct;
+    private volatile BypassMode wantedMode = BypassMode.OFF;
+    private BypassMode mode = BypassMode.OFF;
 
     /** The index of the bridge; 0 while there is no bridge. */
     private int bridgeIndex;
@@ -66,12 +68,9 @@ final class BridgePorts implements AutoCloseable {
         this.controls = controls;
     }
 
-    /**
-     * Sets whether frames may go past the bridge. It takes effect at the next look. May be called
-     * on any thread.
-     */
-    void bypass(boolean allowed) {
-        directWanted = allowed;
+    /** Sets the mode, which takes effect at the next look. May be called on any thread. */
+    void bypass(BypassMode wanted) {
+        wantedMode = wanted;
     }
 
     /** Looks at everything anew: ports and MAC addresses. */
@@ -81,10 +80,24 @@ final class BridgePorts implements AutoCloseable {
                 "inspect the bridge",
                 () -> {
                     serve(hooks.links().all());
-                    List<FdbEntry> entries = fdb.entries();
-                    mirrors.forEach(MacMirror::removeAll);
-                    entries.forEach(this::program);
+                    programAll();
                 });
+        detachLeaving();
+    }
+
+    private void programAll() {
+        List<FdbEntry> entries = fdb.entries().stream().filter(this::isOfInterest).toList();
+        Set<Long> macs = entries.stream().map(FdbEntry::mac).collect(Collectors.toSet());
+        mirrors.forEach(mirror -> mirror.retainAll(macs));
+        entries.forEach(this::program);
+    }
+
+    private void programPorts(Set<Integer> ports) {
+        if (!ports.isEmpty()) {
+            fdb.entries().stream()
+                    .filter(entry -> ports.contains(entry.linkIndex()))
+                    .forEach(this::program);
+        }
     }
 
     /**
@@ -98,23 +111,14 @@ final class BridgePorts implements AutoCloseable {
                 () -> {
                     int before = bridgeIndex;
                     Set<Integer> added = serve(hooks.links().all());
-                    boolean isOther = before != bridgeIndex;
-                    if (isOther) {
-                        mirrors.forEach(MacMirror::removeAll);
-                    }
-                    // The bridge may have reported a MAC address behind a port before we knew of
-                    // the port.
-                    if (!added.isEmpty() || isOther) {
-                        fdb.entries().stream()
-                                .filter(entry ->
-                                        isTurned || isOther || added.contains(entry.linkIndex()))
-                                .forEach(this::program);
-                    }
-                    // Entries that were not written anew are out of date.
-                    if (isTurned && !direct) {
-                        mirrors.forEach(MacMirror::removeDirect);
+                    if (isTurned || before != bridgeIndex) {
+                        programAll();
+                    } else {
+                        // The bridge may have reported an address before we knew of its port.
+                        programPorts(added);
                     }
                 });
+        detachLeaving();
     }
 
     /**
@@ -125,43 +129,61 @@ final class BridgePorts implements AutoCloseable {
      */
     void lookAtControl(int linkIndex) {
         boolean isAll = linkIndex == TcConstants.TCM_IFINDEX_MAGIC_BLOCK;
-        if (direct && (isAll || served.containsKey(linkIndex))) {
-            List<Integer> ports = isAll ? List.copyOf(served.keySet()) : List.of(linkIndex);
-            ports.forEach(index ->
-                    refusals.attempt(
-                            service(served.get(index)),
-                            unlessGone(() ->
-                                    hooks.links().byIndex(index).ifPresent(this::lookAtControl))));
+        if (!isBypassing() || !isAll && !served.containsKey(linkIndex)) {
+            return;
         }
+        List<Integer> ports = isAll ? List.copyOf(served.keySet()) : List.of(linkIndex);
+        refusals.attempt(
+                "inspect the ports",
+                () -> {
+                    Surroundings surroundings = hooks.surroundings();
+                    Set<Integer> changed = new HashSet<>();
+                    for (int index : ports) {
+                        hooks.links()
+                                .byIndex(index)
+                                .ifPresent(port ->
+                                        attempt(port, () -> inspect(port, surroundings, changed)));
+                    }
+                    programPorts(changed);
+                });
+        detachLeaving();
     }
 
-    private void lookAtControl(Link port) {
-        Surroundings surroundings = hooks.surroundings();
+    private void inspect(Link port, Surroundings surroundings, Set<Integer> changed) {
         boolean isOther = controls.look(port, surroundings);
-        boolean isLost =
-                !controls.isForeign(port.index()) && !isTap(port) && !hooks.isAttached(port);
+        if (isOther) {
+            changed.add(port.index());
+        }
+        boolean isLost = needsProgram(port) && !isTap(port) && !hooks.isAttached(port);
         if (isOther || isLost || pending.contains(port.index())) {
             serve(port, surroundings);
         }
-        if (isOther) {
-            fdb.entries().stream()
-                    .filter(entry -> entry.linkIndex() == port.index())
-                    .forEach(this::program);
-        }
     }
 
-    /**
-     * Changes over to the way that is wanted. Returns whether it is another one than before; then
-     * each port has to be served anew.
-     */
+    /** Changes to the wanted mode. Returns whether it is new; then each port is served again. */
     private boolean turn() {
-        boolean wanted = directWanted;
-        boolean isTurned = wanted != direct;
+        BypassMode wanted = wantedMode;
+        boolean isTurned = wanted != mode;
         if (isTurned) {
-            direct = wanted;
+            mode = wanted;
             served.clear();
         }
         return isTurned;
+    }
+
+    private boolean isBypassing() {
+        return mode != BypassMode.OFF;
+    }
+
+    /** Whether frames from a port may bypass the bridge. */
+    private boolean needsProgram(Link port) {
+        return switch (mode) {
+            case OFF -> false;
+            case ALL -> !controls.isForeign(port.index());
+            case PER_CONNECTION ->
+                    !controls.isForeign(port.index())
+                            && controls.guard(port.index()) == Guard.TRACKING;
+        };
     }
 
     /** Brings the ports up to date. Returns the indexes of new ones. */
@@ -194,35 +216,37 @@ final class BridgePorts implements AutoCloseable {
         Surroundings surroundings = hooks.surroundings();
         for (Link link : present) {
             if (pending.contains(link.index())) {
-                refusals.attempt(
-                        service(served.get(link.index())),
-                        unlessGone(() -> {
-                            if (direct) {
+                attempt(
+                        link,
+                        () -> {
+                            if (isBypassing()) {
                                 controls.look(link, surroundings);
                             }
                             serve(link, surroundings);
-                        }));
+                        });
             }
         }
         return added;
     }
 
-    /** Containers end at any time; the next look forgets their ports. */
-    private static Runnable unlessGone(Runnable service) {
-        return () -> {
-            try {
-                service.run();
-            } catch (LinuxException refused) {
-                if (refused.errno() != Errno.ENODEV) {
-                    throw refused;
-                }
-            }
-        };
+    private void attempt(Link port, Runnable work) {
+        refusals.attempt(
+                service(served.getOrDefault(port.index(), port.name())),
+                () -> {
+                    try {
+                        work.run();
+                    } catch (LinuxException refused) {
+                        // Containers end at any time; the next look forgets their ports.
+                        if (refused.errno() != Errno.ENODEV) {
+                            throw refused;
+                        }
+                    }
+                });
     }
 
     /**
-     * Attaches the program or removes it. Removing is needed, too: a predecessor, or we ourselves,
-     * may have attached one.
+     * Attaches the program, or schedules its removal: a predecessor, or we ourselves, may have
+     * attached one.
      */
     private void serve(Link port, Surroundings surroundings) {
         if (isTap(port)) {
@@ -231,12 +255,25 @@ final class BridgePorts implements AutoCloseable {
             return;
         }
         pending.add(port.index());
-        if (direct && !controls.isForeign(port.index())) {
+        if (needsProgram(port)) {
             hooks.attach(port, surroundings);
+            pending.remove(port.index());
         } else {
-            hooks.detach(port);
+            leaving.add(port);
         }
-        pending.remove(port.index());
+    }
+
+    private void detachLeaving() {
+        List<Link> ports = List.copyOf(leaving);
+        leaving.clear();
+        for (Link port : ports) {
+            attempt(
+                    port,
+                    () -> {
+                        hooks.detach(port);
+                        pending.remove(port.index());
+                    });
+        }
     }
 
     private boolean isContainerPort(Link link) {
@@ -254,7 +291,7 @@ final class BridgePorts implements AutoCloseable {
     private void forgetAllBut(List<Link> present) {
         List<Integer> indexes = present.stream().map(Link::index).toList();
         pending.retainAll(indexes);
-        controls.retainAll(direct ? indexes : List.of());
+        controls.retainAll(isBypassing() ? indexes : List.of());
         served.entrySet()
                 .removeIf(port -> {
                     boolean isGone = !indexes.contains(port.getKey());
@@ -309,8 +346,8 @@ final class BridgePorts implements AutoCloseable {
     private boolean isServed(Link port) {
         boolean isKnown = served.containsKey(port.index());
         return isTap(port)
-                ? direct && isKnown && !controls.isForeign(port.index())
-                : !direct || isKnown;
+                ? isBypassing() && isKnown && !controls.isForeign(port.index())
+                : !isBypassing() || isKnown;
     }
 
     /**
@@ -318,17 +355,23 @@ final class BridgePorts implements AutoCloseable {
      * port, they deliver to the bridge itself.
      */
     private int kind(Optional<Link> port) {
-        if (port.isEmpty() || !direct) {
+        if (port.isEmpty() || !isBypassing()) {
             return DatapathMaps.LOCAL_BRIDGE;
         }
         int index = port.get().index();
         if (isTap(port.get())) {
             return TapBypass.BEHIND_TAP;
         }
+        if (mode == BypassMode.PER_CONNECTION) {
+            boolean isTracked = port.get().peerNamespaceId() >= 0 && needsProgram(port.get());
+            return isTracked ? DatapathMaps.LOCAL_TRACKED : DatapathMaps.LOCAL_BRIDGE;
+        }
         if (port.get().peerNamespaceId() < 0 || controls.isForeign(index)) {
             return DatapathMaps.LOCAL_PORT;
         }
-        return controls.isGuarded(index) ? DatapathMaps.LOCAL_GUARDED : DatapathMaps.LOCAL_PEER;
+        return controls.guard(index) == Guard.NONE
+                ? DatapathMaps.LOCAL_PEER
+                : DatapathMaps.LOCAL_GUARDED;
     }
 
     @Override

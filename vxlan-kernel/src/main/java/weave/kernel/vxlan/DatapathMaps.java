@@ -43,6 +43,10 @@ final class DatapathMaps implements AutoCloseable {
     static final int MAC_LENGTH = 8;
     static final int MAC_KIND = 0;
     static final int MAC_TARGET = 4;
+
+    /** In the place of the seconds, which only remote entries have; see {@link #LOCAL_TRACKED}. */
+    static final int MAC_IS_TRACKED = 12;
+
     static final int MAC_ENTRY_LENGTH = 16;
 
     /** Kind of a MAC address at another peer. The entry's target is the short id of that peer. */
@@ -68,6 +72,13 @@ final class DatapathMaps implements AutoCloseable {
      * the index of that port.
      */
     static final int LOCAL_GUARDED = 5;
+
+    /**
+     * Like {@link #LOCAL_GUARDED}, in {@link BypassMode#PER_CONNECTION}. The map stores it as that
+     * kind with {@link #MAC_IS_TRACKED} set: the programs of an earlier release, which adopts the
+     * map after a rollback, would deliver an unknown kind past network policy.
+     */
+    static final int LOCAL_TRACKED = 7;
 
     static final int PEER_KNOWN = 0;
     static final int PEER_NEXT_HOP = 4;

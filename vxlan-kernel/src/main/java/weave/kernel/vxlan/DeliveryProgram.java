@@ -1,7 +1,5 @@
 package weave.kernel.vxlan;
 
-import static weave.linux.bpf.Condition.EQUAL;
-import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R6;
@@ -28,12 +26,10 @@ final class DeliveryProgram {
         Snippets.ethernet(asm, R6, R9, "drop");
         Snippets.destinationMac(asm, R7, R9);
         Snippets.findMac(asm, maps, R7, "drop");
-        asm.load32(R7, R0, DatapathMaps.MAC_KIND).load32(R9, R0, DatapathMaps.MAC_TARGET);
+        Snippets.macKind(asm, R7, "kind");
+        asm.load32(R9, R0, DatapathMaps.MAC_TARGET);
         Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
-        asm.jumpIf(R7, EQUAL, DatapathMaps.LOCAL_PORT, "port")
-                .jumpIf(R7, EQUAL, DatapathMaps.LOCAL_GUARDED, "guarded")
-                .jumpIf(R7, NOT_EQUAL, DatapathMaps.LOCAL_PEER, "drop");
-        Snippets.deliver(asm, guard, R6, R9);
+        PortDelivery.fromVxlan(asm, maps, guard, "drop");
         return asm.label("drop").mov(R0, TC_ACT_SHOT).exit().assemble();
     }
 }

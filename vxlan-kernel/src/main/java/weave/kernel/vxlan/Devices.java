@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
+import weave.kernel.policy.AttachedPrograms;
 import weave.kernel.tc.Filter;
 import weave.kernel.tc.Hook;
 import weave.kernel.tc.TrafficControl;
@@ -39,6 +40,7 @@ final class Devices implements AutoCloseable {
 
     private final Links links = new Links();
     private final TrafficControl control = new TrafficControl();
+    private final AttachedPrograms endpoints = new AttachedPrograms();
     private final Map<Integer, BpfProgram> inbound = new HashMap<>();
     private final GuestPrograms guests;
     private final String filterName;
@@ -67,7 +69,7 @@ final class Devices implements AutoCloseable {
         this.maps = maps;
         this.keyLength = keyLength;
         daemon = new LifeSign(maps);
-        fromPort = load(guestName, OutboundProgram.assembleForPort(maps, tap, keyLength));
+        fromPort = load(guestName, OutboundProgram.assembleForPort(maps, tap, guard, keyLength));
         fromBridge = load("weave_bridge", OutboundProgram.assembleForTap(maps, keyLength));
         delivery = load("weave_deliver", DeliveryProgram.assemble(maps, guard));
     }
@@ -178,7 +180,7 @@ final class Devices implements AutoCloseable {
 
     /** The containers' ports, which get the {@link OutboundProgram}. */
     PortHooks ports() {
-        return new PortHooks(links, control, guests, fromPort);
+        return new PortHooks(links, control, guests, endpoints, fromPort);
     }
 
     /** The bypass for the frames that are left to user space; idle until {@link #attachTap}. */
@@ -210,8 +212,9 @@ final class Devices implements AutoCloseable {
         attach(port, Hook.EGRESS, fromBridge);
     }
 
-    /** Attaches it to the {@link StandIn}. */
-    void attachStandIn(Link port) {
+    /** Attaches it to the {@link StandIn}, behind the endpoint program that the bridge has. */
+    void attachStandIn(Link port, Link bridge) {
+        endpoints.copyHostProgram(bridge, port);
         try (BpfProgram program =
                 load(
                         "weave_stand_in",
@@ -220,13 +223,14 @@ final class Devices implements AutoCloseable {
         }
     }
 
-    /** Has frames for guarded containers go to this program first. */
-    void guardBy(BpfProgram program) {
-        guard.to(program);
+    /** The tail call that frames for containers with the endpoint programs take. */
+    GuardCall guard() {
+        return guard;
     }
 
     /** Has the programs know from now on that a daemon runs. */
     void begin() {
+        guard.begin();
         daemon.begin();
     }
 
@@ -324,6 +328,7 @@ final class Devices implements AutoCloseable {
         daemon.close();
         guard.close();
         tap.close();
+        endpoints.close();
         control.close();
         links.close();
     }

@@ -284,8 +284,9 @@ final class DirectSending {
                 // The mark that the packet came in with is not for the way out, nor is it on the
                 // way by the VXLAN device.
                 .mov(R1, 0)
-                .store32(context, SkBuff.MARK_OFFSET, R1)
-                .load32(R1, neighbour, DatapathMaps.NEIGHBOUR_LINK)
+                .store32(context, SkBuff.MARK_OFFSET, R1);
+        Snippets.clearTag(asm, context);
+        asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_LINK)
                 .mov(R2, R10)
                 .add(R2, NEXT_HOP)
                 .mov(R3, NEXT_HOP_LENGTH)

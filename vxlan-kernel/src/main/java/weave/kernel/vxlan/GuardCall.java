@@ -1,6 +1,7 @@
 package weave.kernel.vxlan;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_tail_call;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
@@ -8,7 +9,9 @@ import static weave.linux.bpf.Register.R3;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import weave.kernel.policy.PortHandover;
 import weave.linux.bpf.BpfAssembler;
+import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
@@ -16,9 +19,9 @@ import weave.linux.bpf.Register;
 import weave.linux.bpf.SkBuff;
 
 /**
- * Hands a frame for a guarded container to the program of network policy, which judges it and
- * delivers it into the container. The kernel forgets that program when the daemon ends; then frames
- * go through the port, where they are judged, too, but later.
+ * The tail call that hands a frame to the endpoint program, which delivers it into the container.
+ * After {@link #begin} it falls through only when the daemon has ended; the caller then redirects
+ * the frame to the port, where the same checks run. May be used by any thread.
  */
 final class GuardCall implements AutoCloseable {
     private final BpfMap calls =
@@ -29,22 +32,54 @@ final class GuardCall implements AutoCloseable {
                     Integer.BYTES,
                     1);
 
-    /** Says which program that is. */
-    void to(BpfProgram guard) {
+    private boolean isSet;
+
+    /** Sets the endpoint program. */
+    synchronized void to(BpfProgram guard) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment program = arena.allocate(JAVA_INT);
             program.set(JAVA_INT, 0, guard.fd());
             calls.update(arena.allocate(JAVA_INT), program);
         }
+        isSet = true;
     }
 
     /**
-     * Ends a program with it; if there is none, the program goes on. Changes R0 to R5.
-     *
-     * @param port has the index of the container's port
+     * Fills the call if it is still empty. Frames must not be returned by the {@link StandIn} while
+     * a daemon runs: the bridge would learn their senders at a port that drops everything.
      */
-    void assemble(BpfAssembler asm, Register context, Register port) {
-        asm.store32(context, SkBuff.CB_OFFSET, port)
+    synchronized void begin() {
+        if (!isSet) {
+            toPort();
+        }
+    }
+
+    /** Replaces the endpoint program by a redirect to the port. */
+    synchronized void toPort() {
+        BpfCode code =
+                new BpfAssembler()
+                        .load32(R1, R1, PortHandover.PORT)
+                        .mov(R2, 0)
+                        .call(BPF_FUNC_redirect)
+                        .exit()
+                        .assemble();
+        try (BpfProgram program =
+                BpfProgram.load("weave_to_port", BpfConstants.BPF_PROG_TYPE_SCHED_CLS, code)) {
+            to(program);
+        }
+    }
+
+    /**
+     * Fills in the {@link PortHandover} and makes the call. Changes R0 to R5.
+     *
+     * @param port holds the index of the container's port
+     * @param bridgeEntry holds the value of {@link PortHandover#BRIDGE_ENTRY}
+     */
+    void assemble(BpfAssembler asm, Register context, Register port, Register bridgeEntry) {
+        asm.store32(context, PortHandover.PORT, port)
+                .store32(context, PortHandover.BRIDGE_ENTRY, bridgeEntry)
+                .mov(R1, PortHandover.DIRECT)
+                .store32(context, SkBuff.TC_INDEX_OFFSET, R1)
                 .mov(R1, context)
                 .loadMap(R2, calls)
                 .mov(R3, 0)

@@ -165,17 +165,6 @@ final class GuestPrograms {
         return Optional.empty();
     }
 
-    /** Tells whether network policy judges at a link what is sent to a container. */
-    boolean isGuarded(Link link) {
-        if (!hasTcx) {
-            return control.hasClsact(link)
-                    && control.filters(link, Hook.EGRESS).stream()
-                            .anyMatch(filter -> PortPrograms.isPolicyFilter(filter.name()));
-        }
-        return Tcx.descriptions(link.index(), !IS_INGRESS).stream()
-                .anyMatch(program -> PortPrograms.isPolicy(program.name()));
-    }
-
     private static Optional<String> listener(Link link, Surroundings surroundings) {
         return surroundings.heard().contains(link.index())
                 ? Optional.of("a listener, such as tcpdump")

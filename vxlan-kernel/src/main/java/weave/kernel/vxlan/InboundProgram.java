@@ -133,14 +133,11 @@ final class InboundProgram {
                 .load32(R1, R0, DatapathMaps.MAC_TARGET)
                 .jumpIf(R1, NOT_EQUAL, R8, "upcall");
         Snippets.findMac(asm, maps, R7, "upcall");
-        asm.load32(R7, R0, DatapathMaps.MAC_KIND)
-                .load32(R9, R0, DatapathMaps.MAC_TARGET)
+        Snippets.macKind(asm, R7, "kind");
+        asm.load32(R9, R0, DatapathMaps.MAC_TARGET)
                 .jumpIf(R7, EQUAL, DatapathMaps.REMOTE, "upcall");
         Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
-        asm.jumpIf(R7, EQUAL, DatapathMaps.LOCAL_BRIDGE, "bridge")
-                .jumpIf(R7, EQUAL, DatapathMaps.LOCAL_PORT, "port")
-                .jumpIf(R7, EQUAL, DatapathMaps.LOCAL_GUARDED, "guarded");
-        Snippets.deliver(asm, guard, R6, R9);
+        PortDelivery.fromVxlan(asm, maps, guard, "bridge");
         asm.label("bridge");
         daemon.whileAlive(asm, R6, LifeSign.INTO_BRIDGE);
         asm.mov(R1, DatapathMaps.STAND_IN);

@@ -1,5 +1,7 @@
 package weave.kernel.vxlan;
 
+import java.util.Set;
+
 /** Mirrors the addresses of this host's containers into the VXLAN datapath's map. */
 record LocalMacs(MacEntries macs, MacRoom room) implements MacMirror {
     @Override
@@ -18,12 +20,7 @@ record LocalMacs(MacEntries macs, MacRoom room) implements MacMirror {
     }
 
     @Override
-    public void removeAll() {
-        macs.removeLocals();
-    }
-
-    @Override
-    public void removeDirect() {
-        macs.removeDirect();
+    public void retainAll(Set<Long> kept) {
+        macs.retainLocals(kept);
     }
 }

@@ -5,8 +5,10 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import weave.core.fastdp.Crowd;
 import weave.linux.bpf.BpfMap;
 
@@ -86,12 +88,15 @@ final class MacEntries implements AutoCloseable {
     /**
      * Notes that a MAC address lives here.
      *
-     * @param kind {@link DatapathMaps#LOCAL_PEER}, {@link DatapathMaps#LOCAL_PORT} or {@link
-     *     DatapathMaps#LOCAL_BRIDGE}
+     * @param kind a local kind of {@link DatapathMaps}
      * @throws weave.linux.LinuxException if there are too many
      */
     void putLocal(long mac, int kind, int linkIndex) {
-        put(kind(mac), kind, linkIndex, 0);
+        if (kind == DatapathMaps.LOCAL_TRACKED) {
+            put(kind(mac), DatapathMaps.LOCAL_GUARDED, linkIndex, 1);
+        } else {
+            put(kind(mac), kind, linkIndex, 0);
+        }
     }
 
     /**
@@ -116,15 +121,18 @@ final class MacEntries implements AutoCloseable {
                 kind == DatapathMaps.REMOTE && seconds - thanSeconds < 0);
     }
 
-    /** Removes all addresses that live here. Returns how many. */
-    int removeLocals() {
-        return remove((kind, target, seconds) -> isLocal(kind));
-    }
-
-    /** Removes the addresses here that are reached without the bridge. Returns how many. */
-    int removeDirect() {
-        return remove(
-                (kind, target, seconds) -> isLocal(kind) && kind != DatapathMaps.LOCAL_BRIDGE);
+    /** Removes the local addresses except these. Returns how many it removed. */
+    int retainLocals(Set<Long> macs) {
+        Set<Long> kept = macs.stream().map(DatapathMaps::macKey).collect(Collectors.toSet());
+        try (All all = new All()) {
+            for (int i = 0; i < all.found; i++) {
+                if (isLocal(all.value(i, DatapathMaps.MAC_KIND))
+                        && !kept.contains(all.keys.getAtIndex(JAVA_LONG, i))) {
+                    all.choose(i);
+                }
+            }
+            return all.remove();
+        }
     }
 
     /** Returns the number of entries. May be called on any thread. */

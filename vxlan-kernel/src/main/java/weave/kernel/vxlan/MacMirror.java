@@ -1,5 +1,7 @@
 package weave.kernel.vxlan;
 
+import java.util.Set;
+
 /** A BPF map that {@link BridgePorts} keeps in step with the bridge's forwarding database. */
 interface MacMirror {
     /**
@@ -11,8 +13,6 @@ interface MacMirror {
 
     void remove(long mac);
 
-    void removeAll();
-
-    /** Removes the addresses that are reached without the bridge. */
-    void removeDirect();
+    /** Removes all addresses but these. */
+    void retainAll(Set<Long> macs);
 }

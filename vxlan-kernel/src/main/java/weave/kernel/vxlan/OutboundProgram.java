@@ -28,6 +28,9 @@ import weave.linux.bpf.SkBuff;
  *   -> out of the link that leads there, if the neighbour's entry names it (DirectSending); else
  *      tunnel key: ids of self and peer, address of the neighbour; out of its vxlan device
  * </pre>
+ *
+ * <p>At a container's port the source's entry carries the {@link BypassMode}, so one write changes
+ * it for both directions. There the program also delivers to other containers of this host.
  */
 final class OutboundProgram {
     private static final int SHORT_ID_BITS = 12;
@@ -40,41 +43,63 @@ final class OutboundProgram {
      * @param keyLength the length of a tunnel key for this kernel
      */
     static BpfCode assembleForTap(DatapathMaps maps, int keyLength) {
-        return end(forward(new BpfAssembler().mov(R6, R1), maps, false, keyLength), TC_ACT_UNSPEC);
+        BpfAssembler asm = new BpfAssembler().mov(R6, R1);
+        return end(fromBridge(asm, maps, keyLength), TC_ACT_UNSPEC);
     }
 
     /** The program for a container's port; frames left to user space go to {@code tap} first. */
-    static BpfCode assembleForPort(DatapathMaps maps, TapBypass tap, int keyLength) {
-        BpfAssembler asm = forward(new BpfAssembler().mov(R6, R1), maps, true, keyLength);
+    static BpfCode assembleForPort(
+            DatapathMaps maps, TapBypass tap, GuardCall guard, int keyLength) {
+        BpfAssembler asm = new BpfAssembler().mov(R6, R1);
+        findSource(asm, maps);
+        Snippets.macKind(asm, R8, "source kind");
+        asm.jumpIf(R8, EQUAL, DatapathMaps.LOCAL_BRIDGE, "bridge")
+                .load32(R1, R0, DatapathMaps.MAC_TARGET)
+                .load32(R2, R6, SkBuff.IFINDEX_OFFSET)
+                .jumpIf(R1, NOT_EQUAL, R2, "pass")
+                .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_TRACKED, "allowed");
+        PortDelivery.requireVerdict(asm, "bridge");
+        asm.mov(R8, DatapathMaps.LOCAL_GUARDED).label("allowed");
+        Snippets.findMac(asm, maps, R7, "pass");
+        asm.load32(R7, R0, DatapathMaps.MAC_KIND)
+                .jumpIf(R7, EQUAL, DatapathMaps.REMOTE, "remote")
+                .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_GUARDED, "bridge")
+                .load32(R9, R0, DatapathMaps.MAC_TARGET);
+        PortDelivery.fromContainer(asm, guard, "bridge");
+        send(asm.label("remote"), maps, keyLength);
         tap.assembleCall(asm, R6);
-        return end(asm, TC_ACT_UNSPEC);
+        return end(asm.label("bridge"), TC_ACT_UNSPEC);
     }
 
     /** The same for the bridge's {@link StandIn}, behind which nobody takes what is not known. */
     static BpfCode assembleForStandIn(DatapathMaps maps, LifeSign daemon, int keyLength) {
         BpfAssembler asm = new BpfAssembler().mov(R6, R1);
         daemon.whileAlive(asm, R6, LifeSign.FROM_STAND_IN);
-        return end(forward(asm, maps, false, keyLength), TC_ACT_SHOT);
+        return end(fromBridge(asm, maps, keyLength), TC_ACT_SHOT);
     }
 
-    /** Sends a known frame; what follows is run for all others. */
-    private static BpfAssembler forward(
-            BpfAssembler asm, DatapathMaps maps, boolean isPort, int keyLength) {
+    /** Sends a known frame that has crossed the bridge; what follows is run for all others. */
+    private static BpfAssembler fromBridge(BpfAssembler asm, DatapathMaps maps, int keyLength) {
+        findSource(asm, maps);
+        Snippets.findMac(asm, maps, R7, "pass");
+        asm.load32(R1, R0, DatapathMaps.MAC_KIND)
+                .jumpIf(R1, NOT_EQUAL, DatapathMaps.REMOTE, "pass");
+        return send(asm, maps, keyLength);
+    }
+
+    /** Leaves the entry of a unicast frame's local source in R0, and its destination in R7. */
+    private static void findSource(BpfAssembler asm, DatapathMaps maps) {
         Snippets.ethernet(asm, R6, R9, "pass");
         Snippets.destinationMac(asm, R7, R9);
         asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "pass");
         Snippets.sourceMac(asm, R8, R9);
         Snippets.findMac(asm, maps, R8, "pass");
         asm.load32(R1, R0, DatapathMaps.MAC_KIND).jumpIf(R1, EQUAL, DatapathMaps.REMOTE, "pass");
-        if (isPort) {
-            asm.load32(R1, R0, DatapathMaps.MAC_TARGET)
-                    .load32(R2, R6, SkBuff.IFINDEX_OFFSET)
-                    .jumpIf(R1, NOT_EQUAL, R2, "pass");
-        }
-        Snippets.findMac(asm, maps, R7, "pass");
-        asm.load32(R1, R0, DatapathMaps.MAC_KIND)
-                .jumpIf(R1, NOT_EQUAL, DatapathMaps.REMOTE, "pass")
-                .load32(R8, R0, DatapathMaps.MAC_TARGET);
+    }
+
+    /** Sends the frame to the remote address whose entry is in R0, or continues after this code. */
+    private static BpfAssembler send(BpfAssembler asm, DatapathMaps maps, int keyLength) {
+        asm.load32(R8, R0, DatapathMaps.MAC_TARGET);
         Snippets.element(asm, maps.peers(), R8, "pass");
         asm.load32(R9, R0, DatapathMaps.PEER_NEXT_HOP).jumpIf(R9, EQUAL, 0, "pass");
         Snippets.element(asm, maps.neighbours(), R9, "pass");

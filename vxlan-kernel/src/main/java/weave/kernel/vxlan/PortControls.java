@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import weave.kernel.link.Link;
+import weave.kernel.policy.AttachedPrograms.Guard;
 import weave.linux.bpf.Tcx;
 
 /**
@@ -25,9 +26,9 @@ final class PortControls {
      * A port that was looked at.
      *
      * @param foreign what others have there, in words; "" if nothing
-     * @param isGuarded whether network policy judges there what the container is sent
+     * @param guard its endpoint programs
      */
-    private record Port(String name, String foreign, boolean isGuarded) {}
+    private record Port(String name, String foreign, Guard guard) {}
 
     private final Map<Integer, Port> ports = new ConcurrentHashMap<>();
 
@@ -45,7 +46,7 @@ final class PortControls {
      */
     boolean look(Link port, Surroundings surroundings) {
         String foreign = hooks.foreignControl(port, surroundings);
-        Port now = new Port(port.name(), foreign, hooks.isGuarded(port));
+        Port now = new Port(port.name(), foreign, hooks.guard(port));
         Port before = ports.put(port.index(), now);
         boolean isOther = !foreign.equals(before == null ? "" : before.foreign);
         if (isOther) {
@@ -55,7 +56,7 @@ final class PortControls {
                             ? "frames bypass port " + port.name() + " again"
                             : "frames go " + text(port.name(), foreign));
         }
-        return isOther || before != null && before.isGuarded != now.isGuarded;
+        return isOther || before != null && before.guard != now.guard;
     }
 
     private static String text(String port, String foreign) {
@@ -68,10 +69,10 @@ final class PortControls {
         return port != null && !port.foreign.isEmpty();
     }
 
-    /** Tells whether what a container is sent has to go through its port, by the last look. */
-    boolean isGuarded(int index) {
+    /** The endpoint programs of a port, by the last look. */
+    Guard guard(int index) {
         Port port = ports.get(index);
-        return port != null && port.isGuarded;
+        return port == null ? Guard.NONE : port.guard;
     }
 
     /** Whether there are ports to look at. */

@@ -2,6 +2,7 @@ package weave.kernel.vxlan;
 
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
+import weave.kernel.policy.AttachedPrograms;
 import weave.kernel.tc.TrafficControl;
 import weave.linux.bpf.BpfProgram;
 
@@ -11,7 +12,12 @@ import weave.linux.bpf.BpfProgram;
  *
  * @param program sees a container's frames before the bridge does
  */
-record PortHooks(Links links, TrafficControl control, GuestPrograms guests, BpfProgram program) {
+record PortHooks(
+        Links links,
+        TrafficControl control,
+        GuestPrograms guests,
+        AttachedPrograms endpoints,
+        BpfProgram program) {
     private static final int HANDLE = 1;
 
     void attach(Link port, Surroundings surroundings) {
@@ -32,9 +38,9 @@ record PortHooks(Links links, TrafficControl control, GuestPrograms guests, BpfP
         return guests.foreign(port, surroundings);
     }
 
-    /** Whether a port has network policy's program for frames to the container. */
-    boolean isGuarded(Link port) {
-        return guests.isGuarded(port);
+    /** The endpoint programs that a port has. */
+    AttachedPrograms.Guard guard(Link port) {
+        return endpoints.guard(port);
     }
 
     /** Reads the qdiscs and packet sockets of all links. */

@@ -4,10 +4,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
+import weave.kernel.policy.AttachedPrograms;
 import weave.kernel.tc.TrafficControl;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
@@ -46,7 +48,7 @@ public final class SleeveBypass implements BridgeBypass, AutoCloseable {
         TapBypass tap = new TapBypass();
         opened.push(tap::close);
         // The TAP keeps its program, which must not go on with entries that nobody updates.
-        opened.push(tap::removeAll);
+        opened.push(() -> tap.retainAll(Set.of()));
         GuestPrograms guests = new GuestPrograms(control, Devices.filterName(bridge));
         BpfProgram program =
                 BpfProgram.load(
@@ -58,7 +60,9 @@ public final class SleeveBypass implements BridgeBypass, AutoCloseable {
                 links.byName(tapName)
                         .orElseThrow(() -> new LinuxException("look up " + tapName, Errno.ENODEV));
         tap.attach(tapLink, guests.programName(), guard);
-        PortHooks hooks = new PortHooks(links, control, guests, program);
+        AttachedPrograms endpoints = new AttachedPrograms();
+        opened.push(endpoints::close);
+        PortHooks hooks = new PortHooks(links, control, guests, endpoints, program);
         controls = new PortControls(hooks);
         ports = new BridgePorts(bridge, tapName, hooks, List.of(tap), refusals, controls);
         opened.push(ports::close);
@@ -119,15 +123,15 @@ public final class SleeveBypass implements BridgeBypass, AutoCloseable {
     }
 
     @Override
-    public void bypass(boolean allowed) {
-        ports.bypass(allowed);
+    public void bypass(BypassMode mode) {
+        ports.bypass(mode);
         tasks.run(ports::lookAtLinks);
     }
 
     @Override
     public boolean lookForGuests() {
         if (controls.haveGuestsChanged()) {
-            tasks.run(() -> ports.lookAtControl(TcConstants.TCM_IFINDEX_MAGIC_BLOCK));
+            guardsChanged();
         }
         return controls.arePresent();
     }
@@ -135,6 +139,16 @@ public final class SleeveBypass implements BridgeBypass, AutoCloseable {
     @Override
     public void guardBy(BpfProgram program) {
         guard.to(program);
+    }
+
+    @Override
+    public void removeGuard() {
+        guard.toPort();
+    }
+
+    @Override
+    public void guardsChanged() {
+        tasks.run(() -> ports.lookAtControl(TcConstants.TCM_IFINDEX_MAGIC_BLOCK));
     }
 
     /**

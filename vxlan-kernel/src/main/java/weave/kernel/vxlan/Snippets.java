@@ -2,8 +2,6 @@ package weave.kernel.vxlan;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_lookup_elem;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect_peer;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_change_type;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_set_tunnel_key;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.GREATER;
@@ -88,23 +86,21 @@ final class Snippets {
     }
 
     /**
-     * Delivers the packet and ends the program. The packet goes into the network namespace at the
-     * other end of the interface in {@code target}. If the program jumps to the label "port"
-     * instead, it goes out of the interface; from "guarded" on, network policy has it first.
+     * Loads the kind of the {@link DatapathMaps#macs} entry in R0, as {@link
+     * DatapathMaps#LOCAL_TRACKED} where the entry stands for that. Changes R1.
      */
-    static void deliver(BpfAssembler asm, GuardCall guard, Register context, Register target) {
-        // The VXLAN device has marked the packet as meant for another host, as the MAC address is
-        // not its own.
-        asm.mov(R1, context)
-                .mov(R2, PACKET_HOST)
-                .call(BPF_FUNC_skb_change_type)
-                .mov(R1, target)
-                .mov(R2, 0)
-                .call(BPF_FUNC_redirect_peer)
-                .exit()
-                .label("guarded");
-        guard.assemble(asm, context, target);
-        asm.label("port").mov(R1, target).mov(R2, 0).call(BPF_FUNC_redirect).exit();
+    static void macKind(BpfAssembler asm, Register kind, String loaded) {
+        asm.load32(kind, R0, DatapathMaps.MAC_KIND)
+                .jumpIf(kind, NOT_EQUAL, DatapathMaps.LOCAL_GUARDED, loaded)
+                .load32(R1, R0, DatapathMaps.MAC_IS_TRACKED)
+                .jumpIf(R1, EQUAL, 0, loaded)
+                .mov(kind, DatapathMaps.LOCAL_TRACKED)
+                .label(loaded);
+    }
+
+    /** Clears the endpoint program's tag of a frame that is about to leave the host. Changes R1. */
+    static void clearTag(BpfAssembler asm, Register context) {
+        asm.mov(R1, 0).store32(context, SkBuff.TC_INDEX_OFFSET, R1);
     }
 
     /**
@@ -164,9 +160,10 @@ final class Snippets {
                 .mov(R3, keyLength)
                 .mov(R4, BpfConstants.BPF_F_ZERO_CSUM_TX | BpfConstants.BPF_F_DONT_FRAGMENT)
                 .call(BPF_FUNC_skb_set_tunnel_key)
-                .jumpIf(R0, NOT_EQUAL, 0, refused)
-                // The mark that the packet came in with is not for the way out.
-                .load32(R1, neighbour, DatapathMaps.NEIGHBOUR_MARK)
+                .jumpIf(R0, NOT_EQUAL, 0, refused);
+        clearTag(asm, context);
+        // The mark that the packet came in with is not for the way out.
+        asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_MARK)
                 .store32(context, SkBuff.MARK_OFFSET, R1)
                 .load32(R1, neighbour, DatapathMaps.NEIGHBOUR_DEVICE)
                 .mov(R2, 0)

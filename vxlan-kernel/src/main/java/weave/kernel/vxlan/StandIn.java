@@ -88,7 +88,7 @@ final class StandIn {
         // The kernel would send frames of its own into the bridge.
         UpcallTap.keepQuiet(name());
         UpcallTap.keepQuiet(end);
-        devices.attachStandIn(port);
+        devices.attachStandIn(port, bridge);
         links.byName(end).ifPresent(links::setUp);
         links.setUp(port);
         tell(port);

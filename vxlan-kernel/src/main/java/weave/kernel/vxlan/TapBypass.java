@@ -77,7 +77,7 @@ final class TapBypass implements MacMirror, AutoCloseable {
                         BpfProgram.load(
                                 "weave_port_tap",
                                 BPF_PROG_TYPE_SCHED_CLS,
-                                TapPrograms.toTap(macs))) {
+                                TapPrograms.toTap(macs, guard))) {
             Tcx.put(fromTap, tap.index(), true, false);
             key.set(JAVA_LONG, 0, 0);
             entry.set(JAVA_INT, 0, toTap.fd());
@@ -106,15 +106,21 @@ final class TapBypass implements MacMirror, AutoCloseable {
 
     @Override
     public void put(long mac, int kind, int linkIndex) {
-        // An address that has moved must not keep its old entry if the update fails.
-        remove(mac);
-        if (kind != DatapathMaps.LOCAL_BRIDGE && known.size() < MACS_MAX) {
-            key.set(JAVA_LONG, 0, DatapathMaps.macKey(mac));
-            entry.set(JAVA_INT, DatapathMaps.MAC_KIND, kind);
-            entry.set(JAVA_INT, DatapathMaps.MAC_TARGET, linkIndex);
-            macs.update(key, entry);
-            known.add(mac);
+        if (kind == DatapathMaps.LOCAL_BRIDGE || known.size() >= MACS_MAX && !known.contains(mac)) {
+            remove(mac);
+            return;
         }
+        key.set(JAVA_LONG, 0, DatapathMaps.macKey(mac));
+        entry.set(JAVA_INT, DatapathMaps.MAC_KIND, kind);
+        entry.set(JAVA_INT, DatapathMaps.MAC_TARGET, linkIndex);
+        try {
+            macs.update(key, entry);
+        } catch (LinuxException refused) {
+            // An address that has moved must not keep its old entry.
+            remove(mac);
+            throw refused;
+        }
+        known.add(mac);
     }
 
     @Override
@@ -126,13 +132,8 @@ final class TapBypass implements MacMirror, AutoCloseable {
     }
 
     @Override
-    public void removeAll() {
-        List.copyOf(known).forEach(this::remove);
-    }
-
-    @Override
-    public void removeDirect() {
-        removeAll();
+    public void retainAll(Set<Long> kept) {
+        known.stream().filter(mac -> !kept.contains(mac)).toList().forEach(this::remove);
     }
 
     @Override

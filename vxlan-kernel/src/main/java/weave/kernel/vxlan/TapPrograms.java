@@ -12,6 +12,7 @@ import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 import static weave.linux.netlink.TcConstants.TC_ACT_UNSPEC;
 
+import weave.kernel.policy.PortHandover;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfMap;
@@ -25,24 +26,31 @@ import weave.linux.bpf.SkBuff;
 final class TapPrograms {
     private TapPrograms() {}
 
-    /** From a container's port to the TAP. */
-    static BpfCode toTap(BpfMap macs) {
-        BpfAssembler asm = findDestination(macs);
-        asm.jumpIf(R7, NOT_EQUAL, TapBypass.BEHIND_TAP, "pass")
-                .mov(R1, R9)
-                .mov(R2, 0)
-                .call(BPF_FUNC_redirect)
-                .exit();
+    /** From a container's port to the TAP, or to another container. */
+    static BpfCode toTap(BpfMap macs, GuardCall guard) {
+        BpfAssembler asm = new BpfAssembler().mov(R6, R1);
+        findDestination(asm, macs);
+        asm.jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_TRACKED, "allowed");
+        PortDelivery.requireVerdict(asm, "pass");
+        asm.mov(R8, DatapathMaps.LOCAL_GUARDED)
+                .label("allowed")
+                .jumpIf(R7, EQUAL, TapBypass.BEHIND_TAP, "tap")
+                .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_GUARDED, "pass");
+        PortDelivery.fromContainer(asm, guard, "pass");
+        Snippets.clearTag(asm.label("tap"), R6);
+        asm.mov(R1, R9).mov(R2, 0).call(BPF_FUNC_redirect).exit();
         return pass(asm);
     }
 
-    /** From the TAP to a container. */
+    /** From the TAP to a container, unless its endpoint program has returned the frame. */
     static BpfCode fromTap(BpfMap macs, GuardCall guard) {
-        BpfAssembler asm = findDestination(macs);
-        asm.jumpIf(R7, EQUAL, DatapathMaps.LOCAL_PORT, "port")
-                .jumpIf(R7, EQUAL, DatapathMaps.LOCAL_GUARDED, "guarded")
-                .jumpIf(R7, NOT_EQUAL, DatapathMaps.LOCAL_PEER, "pass");
-        Snippets.deliver(asm, guard, R6, R9);
+        BpfAssembler asm =
+                new BpfAssembler()
+                        .mov(R6, R1)
+                        .load32(R1, R6, SkBuff.TC_INDEX_OFFSET)
+                        .jumpIf(R1, EQUAL, PortHandover.RETURNED, "pass");
+        findDestination(asm, macs);
+        PortDelivery.fromTap(asm, guard, "pass");
         return pass(asm);
     }
 
@@ -56,20 +64,20 @@ final class TapPrograms {
     }
 
     /**
-     * Checks the source and looks up the destination. Afterwards R6 is the context, R7 the
-     * destination's kind and R9 its interface.
+     * Checks the source and looks up the destination. Afterwards R7 is the destination's kind, R8
+     * the source's, and R9 the destination's interface.
      */
-    private static BpfAssembler findDestination(BpfMap macs) {
-        BpfAssembler asm = new BpfAssembler().mov(R6, R1);
+    private static void findDestination(BpfAssembler asm, BpfMap macs) {
         Snippets.ethernet(asm, R6, R9, "pass");
         Snippets.destinationMac(asm, R7, R9);
         Snippets.sourceMac(asm, R8, R9);
         Snippets.findMac(asm, macs, R8, "pass");
-        asm.load32(R1, R0, DatapathMaps.MAC_TARGET)
+        asm.load32(R8, R0, DatapathMaps.MAC_KIND)
+                .load32(R1, R0, DatapathMaps.MAC_TARGET)
                 .load32(R2, R6, SkBuff.IFINDEX_OFFSET)
                 .jumpIf(R1, NOT_EQUAL, R2, "pass");
         Snippets.findMac(asm, macs, R7, "pass");
-        return asm.load32(R7, R0, DatapathMaps.MAC_KIND).load32(R9, R0, DatapathMaps.MAC_TARGET);
+        asm.load32(R7, R0, DatapathMaps.MAC_KIND).load32(R9, R0, DatapathMaps.MAC_TARGET);
     }
 
     private static BpfCode pass(BpfAssembler asm) {

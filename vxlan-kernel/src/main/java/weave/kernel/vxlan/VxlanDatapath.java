@@ -135,7 +135,17 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
 
     @Override
     public void guardBy(BpfProgram guard) {
-        devices.guardBy(guard);
+        devices.guard().to(guard);
+    }
+
+    @Override
+    public void removeGuard() {
+        devices.guard().toPort();
+    }
+
+    @Override
+    public void guardsChanged() {
+        tasks.run(() -> bridgePorts.lookAtControl(TcConstants.TCM_IFINDEX_MAGIC_BLOCK));
     }
 
     /**
@@ -190,8 +200,8 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     }
 
     @Override
-    public void bypass(boolean allowed) {
-        bridgePorts.bypass(allowed);
+    public void bypass(BypassMode mode) {
+        bridgePorts.bypass(mode);
         // Before the start this is discarded; the start reads the links itself.
         tasks.run(this::lookAtLinks);
     }
@@ -199,7 +209,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     @Override
     public boolean lookForGuests() {
         if (tasks.isStarted() && controls.haveGuestsChanged()) {
-            tasks.run(() -> bridgePorts.lookAtControl(TcConstants.TCM_IFINDEX_MAGIC_BLOCK));
+            guardsChanged();
         }
         return controls.arePresent();
     }

@@ -43,11 +43,12 @@ class DirectSendingTest {
     private final MacEntries macs = new MacEntries(maps.macs());
     private final SettingsEntry settings = new SettingsEntry(maps.settings());
     private final TapBypass tap = new TapBypass();
+    private final GuardCall guard = new GuardCall();
     private final BpfProgram program =
             BpfProgram.load(
                     "weave_test",
                     BpfConstants.BPF_PROG_TYPE_SCHED_CLS,
-                    OutboundProgram.assembleForPort(maps, tap, (int) BpfTunnelKey.SIZE));
+                    OutboundProgram.assembleForPort(maps, tap, guard, (int) BpfTunnelKey.SIZE));
 
     DirectSendingTest() {
         settings.self(ID_SELF);
@@ -67,6 +68,7 @@ class DirectSendingTest {
     void close() {
         program.close();
         tap.close();
+        guard.close();
         settings.close();
         peers.close();
         macs.close();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import weave.linux.LinuxException;
@@ -113,7 +114,7 @@ class MacEntriesTest {
             successor.removeRemote(shortId -> shortId == 77);
             assertEquals(1, successor.count());
         }
-        assertEquals(0, macs.removeLocals());
+        assertEquals(0, macs.retainLocals(Set.of()));
         assertEquals(1, macs.count());
     }
 
@@ -157,7 +158,7 @@ class MacEntriesTest {
         }
         macs.putLocal(MAC, DatapathMaps.LOCAL_BRIDGE, 5);
         assertEquals(MANY, macs.count());
-        assertEquals(1, macs.removeLocals());
+        assertEquals(1, macs.retainLocals(Set.of()));
         assertEquals(MANY / 2 - 1, macs.removeRemoteOlder(MANY / 2));
         assertEquals(MANY / 2, macs.removeRemote(shortId -> true));
         assertEquals(0, macs.count());

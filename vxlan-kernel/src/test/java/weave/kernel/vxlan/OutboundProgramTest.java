@@ -1,6 +1,7 @@
 package weave.kernel.vxlan;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.lang.foreign.Arena;
@@ -9,11 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.overlay.OverlayTraffic;
+import weave.kernel.policy.PortHandover;
 import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.BpfTunnelKey;
+import weave.linux.bpf.SkBuff;
 import weave.linux.netlink.TcConstants;
 import weave.testkit.Privileged;
 
@@ -39,10 +44,13 @@ class OutboundProgramTest {
     private static final long UNKNOWN = 0x02_0000_0000_0FL;
 
     private final Arena arena = Arena.ofConfined();
+    private final MemorySegment context = arena.allocate(SkBuff.SIZE, Long.BYTES);
+    private final MemorySegment contextAfter = arena.allocate(2 * SkBuff.SIZE, Long.BYTES);
     private final DatapathMaps maps = DatapathMaps.create();
     private final PeerEntries peers = new PeerEntries(maps, ForwardingSnapshot.alone(SELF));
     private final MacEntries macs = new MacEntries(maps.macs());
     private final TapBypass tap = new TapBypass();
+    private final GuardCall guard = new GuardCall();
     private final List<BpfProgram> programs = new ArrayList<>();
     private final BpfProgram fromPort = load(true, (int) BpfTunnelKey.SIZE);
     private final BpfProgram fromBridge = load(false, (int) BpfTunnelKey.SIZE);
@@ -66,6 +74,7 @@ class OutboundProgramTest {
     void close() {
         programs.forEach(BpfProgram::close);
         tap.close();
+        guard.close();
         peers.close();
         macs.close();
         maps.close();
@@ -78,7 +87,7 @@ class OutboundProgramTest {
                         "weave_test",
                         BpfConstants.BPF_PROG_TYPE_SCHED_CLS,
                         isPort
-                                ? OutboundProgram.assembleForPort(maps, tap, keyLength)
+                                ? OutboundProgram.assembleForPort(maps, tap, guard, keyLength)
                                 : OutboundProgram.assembleForTap(maps, keyLength));
         programs.add(program);
         return program;
@@ -91,7 +100,8 @@ class OutboundProgramTest {
             frame.set(JAVA_BYTE, i, (byte) (destination >>> shift));
             frame.set(JAVA_BYTE, 6 + i, (byte) (source >>> shift));
         }
-        return program.testRun(frame, arena.allocate(FRAME_LENGTH)).result();
+        return program.testRun(frame, arena.allocate(FRAME_LENGTH), context, contextAfter, 1)
+                .result();
     }
 
     private OverlayTraffic sent() {
@@ -131,6 +141,42 @@ class OutboundProgramTest {
     void shouldPassWhatIsForHere() {
         macs.putLocal(UNKNOWN, DatapathMaps.LOCAL_PEER, ELSEWHERE_INDEX);
         assertPassed(UNKNOWN, HERE);
+    }
+
+    @Test
+    void shouldSendOnlyWithTheVerdictWhenTheSourceIsTracked() {
+        macs.putLocal(HERE, DatapathMaps.LOCAL_TRACKED, LOOPBACK_INDEX);
+        assertEquals(PASSED, run(fromPort, THERE, HERE));
+        assertEquals(REDIRECTED, run(fromBridge, THERE, HERE), "the bridge has seen it");
+
+        context.set(JAVA_INT, PortHandover.VERDICT, PortHandover.MAY_BYPASS);
+        assertEquals(REDIRECTED, run(fromPort, THERE, HERE));
+    }
+
+    @Test
+    void shouldPassAtThePortWhenTheSourceUsesTheBridge() {
+        macs.putLocal(HERE, DatapathMaps.LOCAL_BRIDGE, LOOPBACK_INDEX);
+        context.set(JAVA_INT, PortHandover.VERDICT, PortHandover.MAY_BYPASS);
+
+        assertEquals(PASSED, run(fromPort, THERE, HERE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {DatapathMaps.LOCAL_GUARDED, DatapathMaps.LOCAL_TRACKED})
+    void shouldDeliverLocallyWhenBothPortsAreGuardedAndTheVerdictAllows(int kind) {
+        macs.putLocal(HERE, kind, LOOPBACK_INDEX);
+        macs.putLocal(UNKNOWN, kind, ELSEWHERE_INDEX);
+        assertEquals(PASSED, run(fromPort, UNKNOWN, HERE));
+
+        context.set(JAVA_INT, PortHandover.VERDICT, PortHandover.MAY_BYPASS);
+        context.set(JAVA_INT, PortHandover.BRIDGE_ENTRY, -1);
+        assertEquals(REDIRECTED, run(fromPort, UNKNOWN, HERE));
+        assertEquals(ELSEWHERE_INDEX, contextAfter.get(JAVA_INT, PortHandover.PORT));
+        assertEquals(0, contextAfter.get(JAVA_INT, PortHandover.BRIDGE_ENTRY));
+
+        assertEquals(PASSED, run(fromPort, HERE, HERE), "hairpin");
+        macs.putLocal(UNKNOWN, DatapathMaps.LOCAL_BRIDGE, ELSEWHERE_INDEX);
+        assertEquals(PASSED, run(fromPort, UNKNOWN, HERE));
     }
 
     /** Only user space may decide that a container has moved. */

@@ -23,7 +23,7 @@ class ProgramsTest {
                 LifeSign daemon = new LifeSign(maps);
                 TapBypass tap = new TapBypass();
                 GuardCall guard = new GuardCall()) {
-            assertEquals(6, mapsOf(OutboundProgram.assembleForPort(maps, tap, keyLength)));
+            assertEquals(7, mapsOf(OutboundProgram.assembleForPort(maps, tap, guard, keyLength)));
             assertEquals(5, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
             assertEquals(6, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
             assertEquals(
@@ -39,7 +39,7 @@ class ProgramsTest {
                 assertEquals(3, program.description().mapIds().size());
             }
             try (BpfProgram program = load(DeliveryProgram.assemble(maps, guard))) {
-                assertEquals(3, program.description().mapIds().size());
+                assertEquals(5, program.description().mapIds().size());
             }
         }
     }

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.tools.daemon.ProcessMetrics;
 import weave.tools.daemon.findings.FindingMetrics;
+import weave.tools.datapath.BypassMetrics;
 import weave.tools.datapath.DataplaneMetrics;
 import weave.tools.datapath.FastDatapathMetrics;
 import weave.tools.datapath.uplink.UplinkMetrics;
@@ -26,6 +27,7 @@ public final class AllMetrics {
                     new MeshMetrics(() -> null),
                     new DataplaneMetrics(() -> null),
                     new FastDatapathMetrics(() -> null),
+                    new BypassMetrics(() -> null, () -> null),
                     new UplinkMetrics(() -> null),
                     new IpamMetrics(PeerName.NONE, () -> null),
                     new DnsMetrics(() -> 0, () -> 0, Optional.empty()),

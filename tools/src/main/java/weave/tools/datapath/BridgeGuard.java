@@ -1,0 +1,138 @@
+package weave.tools.datapath;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import weave.kernel.link.Link;
+import weave.kernel.link.Links;
+import weave.kernel.policy.AttachedPrograms;
+import weave.kernel.policy.PolicyEnforcer;
+import weave.linux.Errno;
+import weave.linux.LinuxException;
+
+/**
+ * Keeps one enforcer's programs on the links of a bridge. Its host program belongs wherever a frame
+ * leaves the bridge other than to a container: on the bridge device, the TAP, the stand-in, the
+ * veth to Open vSwitch and any interface that an operator has added. Used by one thread at a time.
+ */
+final class BridgeGuard {
+    private final PolicyEnforcer enforcer;
+
+    /** The indexes of the links that have this enforcer's host program. */
+    private final Set<Integer> exits = new HashSet<>();
+
+    /** The indexes of the ports that {@link #guardContainers} has served. */
+    private final Set<Integer> containers = new HashSet<>();
+
+    BridgeGuard(PolicyEnforcer enforcer) {
+        this.enforcer = enforcer;
+    }
+
+    /**
+     * Gives a link the predecessor's host program, before it joins the bridge: the containers'
+     * programs rely on it while no daemon runs, and until this one has its policies.
+     */
+    static void inherit(String bridge, String link) {
+        try (Links links = new Links();
+                AttachedPrograms programs = new AttachedPrograms()) {
+            Optional<Link> device = links.byName(bridge);
+            Optional<Link> port = links.byName(link);
+            if (device.isPresent() && port.isPresent()) {
+                programs.copyHostProgram(device.get(), port.get());
+            }
+        }
+    }
+
+    /** The bridge device, followed by its ports; empty if there is no bridge. */
+    static List<Link> linksOf(String bridge) {
+        try (Links links = new Links()) {
+            List<Link> all = links.all();
+            return all.stream()
+                    .filter(link -> link.name().equals(bridge))
+                    .flatMap(device ->
+                            Stream.concat(
+                                    Stream.of(device),
+                                    all.stream()
+                                            .filter(link -> link.masterIndex() == device.index())))
+                    .toList();
+        }
+    }
+
+    static boolean leadsToContainer(Link port) {
+        return port.peerNamespaceId() >= 0;
+    }
+
+    /** Whether any process has left the endpoint programs on a port. */
+    static boolean hasPrograms(List<Link> links) {
+        try (AttachedPrograms programs = new AttachedPrograms()) {
+            return links.stream().anyMatch(programs::isContainerPort);
+        }
+    }
+
+    /**
+     * Attaches the host program where it is missing.
+     *
+     * @param links of {@link #linksOf}
+     * @param keepsPredecessor whether a predecessor's program is to be used if there is one
+     */
+    void guardExits(List<Link> links, boolean keepsPredecessor) {
+        exits.retainAll(indexes(links));
+        try (AttachedPrograms programs = new AttachedPrograms()) {
+            // The bridge device comes first, as new links inherit its program.
+            for (Link link : links) {
+                unlessGone(() -> guardExit(programs, links.getFirst(), link, keepsPredecessor));
+            }
+        }
+    }
+
+    private void guardExit(
+            AttachedPrograms programs, Link bridge, Link link, boolean keepsPredecessor) {
+        // A veth of the Docker plugin joins the bridge before its other end moves to the container.
+        if (leadsToContainer(link) || programs.isContainerPort(link)) {
+            if (exits.remove(link.index())) {
+                programs.removeHostProgram(link);
+            }
+        } else if (!exits.contains(link.index())
+                && !(keepsPredecessor && programs.copyHostProgram(bridge, link))) {
+            enforcer.guardHost(link);
+            exits.add(link.index());
+        }
+    }
+
+    /**
+     * Attaches the programs to the containers' ports, in place of a predecessor's.
+     *
+     * @return whether any port was new
+     */
+    boolean guardContainers(List<Link> links) {
+        containers.retainAll(indexes(links));
+        int before = containers.size();
+        try (AttachedPrograms programs = new AttachedPrograms()) {
+            for (Link link : links) {
+                if (!containers.contains(link.index())
+                        && (leadsToContainer(link) || programs.isContainerPort(link))) {
+                    unlessGone(() -> enforcer.guard(link));
+                    containers.add(link.index());
+                }
+            }
+        }
+        return containers.size() > before;
+    }
+
+    private static Set<Integer> indexes(List<Link> links) {
+        return links.stream().map(Link::index).collect(Collectors.toSet());
+    }
+
+    private static void unlessGone(Runnable attach) {
+        try {
+            attach.run();
+        } catch (LinuxException refused) {
+            if (refused.errno() != Errno.ENODEV) {
+                throw refused;
+            }
+        }
+    }
+}

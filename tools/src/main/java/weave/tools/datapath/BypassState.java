@@ -1,0 +1,46 @@
+package weave.tools.datapath;
+
+import java.util.concurrent.atomic.AtomicReference;
+import weave.kernel.vxlan.BypassMode;
+import weave.tools.host.firewall.FilterVerdict;
+
+/** The current verdict on the host's netfilter rules, for the daemon's other parts. Any thread. */
+public final class BypassState {
+    /** The verdict while no watch runs, and so nothing bypasses the bridge. */
+    static final FilterVerdict UNWATCHED = FilterVerdict.foreign("the filter rules are not read");
+
+    private final AtomicReference<FilterVerdict> verdict;
+    private volatile Runnable listener = () -> {};
+
+    BypassState(FilterVerdict first) {
+        verdict = new AtomicReference<>(first);
+    }
+
+    static BypassMode modeFor(FilterVerdict verdict) {
+        return switch (verdict.rules()) {
+            case NONE -> BypassMode.ALL;
+            case STANDARD -> BypassMode.PER_CONNECTION;
+            case FOREIGN -> BypassMode.OFF;
+        };
+    }
+
+    BypassMode mode() {
+        return modeFor(verdict.get());
+    }
+
+    /** Why service addresses may not be translated; "" if they may. */
+    String translationObstacle() {
+        return verdict.get().translationObstacle();
+    }
+
+    void set(FilterVerdict next) {
+        if (!verdict.getAndSet(next).equals(next)) {
+            listener.run();
+        }
+    }
+
+    /** Sets the one listener, which must not block. */
+    void onChange(Runnable changed) {
+        listener = changed;
+    }
+}

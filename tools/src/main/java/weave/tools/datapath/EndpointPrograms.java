@@ -1,0 +1,257 @@
+package weave.tools.datapath;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import weave.kernel.link.Link;
+import weave.kernel.policy.ConnectionCounts;
+import weave.kernel.policy.Frontend;
+import weave.kernel.policy.PathTraffic;
+import weave.kernel.policy.PolicyEnforcer;
+import weave.kernel.vxlan.BypassMode;
+import weave.linux.Errno;
+import weave.linux.LinuxException;
+
+/**
+ * Owns the daemon's {@link PolicyEnforcer}. With network policy it is always open, and the policy
+ * service guards the containers' ports. Without policy it is open, and all ports are guarded here,
+ * only while the bypass works per connection or service addresses are translated.
+ *
+ * <p>May be used by any thread; methods block, and throw a {@link LinuxException} if the kernel
+ * refuses.
+ */
+final class EndpointPrograms implements AutoCloseable {
+    private static final Logger LOG = System.getLogger("weaved");
+
+    /** The interval of the check whether policy has taken over from a predecessor. */
+    private static final Duration TAKEOVER_POLL = Duration.ofMillis(100);
+
+    /** How long unneeded programs stay, so that a brief change of the rules loses no connection. */
+    private static final Duration LINGER = Duration.ofSeconds(30);
+
+    private final String bridge;
+    private final NodeBypass bypass;
+    private final Duration linger;
+
+    /** {@code null} while the programs are not in use. */
+    private volatile PolicyEnforcer enforcer;
+
+    private BridgeGuard guard;
+
+    /** Whether the policies are in the enforcer's tables; {@code null} without policy. */
+    private volatile BooleanSupplier isEnforcing;
+
+    private List<Frontend> frontends = List.of();
+
+    /** Whether the enforcer's frontends may be translated; empty if they are out of date. */
+    private Optional<Boolean> writtenAsTranslated = Optional.empty();
+
+    private boolean isAccelerated;
+    private boolean hasAdopted;
+    private boolean isClosed;
+
+    /** When the programs may next be removed, by {@link System#nanoTime}; empty while needed. */
+    private Optional<Long> removalNanos = Optional.of(System.nanoTime());
+
+    EndpointPrograms(String bridge, NodeBypass bypass, int timeScale) {
+        this.bridge = bridge;
+        this.bypass = bypass;
+        linger = LINGER.dividedBy(timeScale);
+    }
+
+    synchronized PolicyEnforcer openWithPolicy(BooleanSupplier hasPolicies) {
+        if (enforcer == null) {
+            use(PolicyEnforcer.open(bridge));
+        }
+        isEnforcing = hasPolicies;
+        return enforcer;
+    }
+
+    private void use(PolicyEnforcer opened) {
+        enforcer = opened;
+        guard = new BridgeGuard(opened);
+        writtenAsTranslated = Optional.empty();
+    }
+
+    boolean hasPolicy() {
+        return isEnforcing != null;
+    }
+
+    synchronized void services(List<Frontend> all) {
+        frontends = List.copyOf(all);
+        writtenAsTranslated = Optional.empty();
+        writeFrontends();
+    }
+
+    private void writeFrontends() {
+        boolean mayTranslate = bypass.state().translationObstacle().isEmpty();
+        if (enforcer != null && !writtenAsTranslated.equals(Optional.of(mayTranslate))) {
+            enforcer.services(
+                    mayTranslate
+                            ? frontends
+                            : frontends.stream().map(EndpointPrograms::untranslated).toList());
+            writtenAsTranslated = Optional.of(mayTranslate);
+        }
+    }
+
+    private static Frontend untranslated(Frontend frontend) {
+        return new Frontend(
+                frontend.address(), frontend.protocol(), frontend.port(), frontend.backends(), false);
+    }
+
+    /** Guards a port that is about to join the bridge, if the programs run without policy. */
+    void guardNew(Link port) {
+        if (!hasPolicy() && enforcer != null) {
+            synchronized (this) {
+                if (enforcer != null) {
+                    enforcer.guard(port);
+                }
+            }
+        }
+    }
+
+    /** Whether the bridge's links must be watched for {@link #reconcile}. */
+    synchronized boolean followsLinks() {
+        return enforcer != null || bypass.state().mode() == BypassMode.PER_CONNECTION;
+    }
+
+    /**
+     * Attaches or removes the programs as the links, the rules and the services require.
+     *
+     * @return the time after which it must be called again even if none of these changes
+     */
+    synchronized Optional<Duration> reconcile() {
+        if (isClosed) {
+            return Optional.empty();
+        }
+        List<Link> links = BridgeGuard.linksOf(bridge);
+        return hasPolicy() ? reconcileWithPolicy(links) : reconcileWithoutPolicy(links);
+    }
+
+    private Optional<Duration> reconcileWithPolicy(List<Link> links) {
+        // Until then the predecessor's programs enforce its policies, and ours have empty tables.
+        boolean hasTakenOver = isEnforcing.getAsBoolean();
+        guard.guardExits(links, !hasTakenOver);
+        writeFrontends();
+        if (!hasTakenOver) {
+            return Optional.of(TAKEOVER_POLL);
+        }
+        accelerate();
+        return Optional.empty();
+    }
+
+    private Optional<Duration> reconcileWithoutPolicy(List<Link> links) {
+        if (!hasAdopted) {
+            try {
+                adopt(links);
+            } catch (LinuxException refused) {
+                if (refused.errno() != Errno.EPERM && refused.errno() != Errno.EACCES) {
+                    throw refused;
+                }
+                // A daemon without CAP_BPF is a supported set-up.
+                LOG.log(Level.DEBUG, "cannot remove the previous policies: " + refused.getMessage());
+            }
+            hasAdopted = true;
+        }
+        boolean isNeeded = isNeeded(links);
+        if (isNeeded) {
+            removalNanos = Optional.empty();
+            if (enforcer == null) {
+                use(PolicyEnforcer.openWithoutPolicy(bridge));
+            }
+        } else if (enforcer == null || removeIfDue()) {
+            return Optional.empty();
+        }
+        writeFrontends();
+        guard.guardExits(links, false);
+        if (guard.guardContainers(links)) {
+            bypass.guardsChanged();
+        }
+        accelerate();
+        return removalNanos.map(due -> Duration.ofNanos(due - System.nanoTime()));
+    }
+
+    /** Takes over a predecessor's connections. Its policies end, whatever the kernel refuses. */
+    private void adopt(List<Link> links) {
+        if (!BridgeGuard.hasPrograms(links)) {
+            // A bridge without containers may still have the host program.
+            PolicyEnforcer.removeAll(bridge);
+            return;
+        }
+        bypass.wake();
+        try {
+            use(PolicyEnforcer.openWithoutPolicy(bridge));
+            LOG.log(Level.INFO, "network policy is off: no port is restricted");
+        } catch (RuntimeException refused) {
+            PolicyEnforcer.removeAll(bridge);
+            LOG.log(Level.WARNING, "cannot keep the tracked connections: " + refused.getMessage());
+        }
+    }
+
+    private boolean isNeeded(List<Link> links) {
+        BypassState state = bypass.state();
+        boolean translates =
+                state.translationObstacle().isEmpty()
+                        && frontends.stream().anyMatch(Frontend::isTranslated);
+        return translates
+                || state.mode() == BypassMode.PER_CONNECTION
+                        && links.stream().anyMatch(BridgeGuard::leadsToContainer);
+    }
+
+    /** Translated connections would break without the programs, so they are waited for. */
+    private boolean removeIfDue() {
+        long now = System.nanoTime();
+        if (removalNanos.filter(due -> due - now > 0).isPresent()) {
+            return false;
+        }
+        if (removalNanos.isEmpty() || enforcer.connections().translated() > 0) {
+            removalNanos = Optional.of(now + linger.toNanos());
+            return false;
+        }
+        bypass.removeGuard();
+        isAccelerated = false;
+        int count = PolicyEnforcer.removeAll(bridge);
+        bypass.guardsChanged();
+        closeEnforcer();
+        LOG.log(Level.INFO, "removed the endpoint programs from " + count + " interfaces");
+        return true;
+    }
+
+    private void accelerate() {
+        if (!isAccelerated) {
+            bypass.guardBy(enforcer.pastPort());
+            bypass.guardsChanged();
+            isAccelerated = true;
+        }
+    }
+
+    /** Whether the programs are in use. Does not block. */
+    boolean areInUse() {
+        return enforcer != null;
+    }
+
+    synchronized Optional<PathTraffic> traffic() {
+        return Optional.ofNullable(enforcer).map(PolicyEnforcer::traffic);
+    }
+
+    synchronized Optional<ConnectionCounts> connections() {
+        return Optional.ofNullable(enforcer).map(PolicyEnforcer::connections);
+    }
+
+    private void closeEnforcer() {
+        if (enforcer != null) {
+            enforcer.close();
+            enforcer = null;
+        }
+    }
+
+    /** The programs stay in the kernel. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        closeEnforcer();
+    }
+}
