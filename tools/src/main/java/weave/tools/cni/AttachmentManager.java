@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
@@ -223,6 +224,9 @@ final class AttachmentManager {
         }
         // The runtime does not wait for the gratuitous ARP: the container takes longer to start.
         try {
+            if (registry.protectsIdentities()) {
+                MacFollower.start(registry, spec.attachment(), namespace, port.index());
+            }
             host.awaitReady(port.index());
             inside.announce(addresses);
         } catch (LinuxException gone) {
@@ -243,17 +247,28 @@ final class AttachmentManager {
 
     /**
      * Takes over an attachment that an earlier daemon created, and confirms its addresses. The DNS
-     * service has kept its names.
+     * service has kept its names. The port scan may have found more: a MAC that a chained plugin
+     * has changed, and addresses outside the range, which the pool does not keep.
      */
     void adopt(Attachment attachment, Link port) {
         List<Cidr> addresses = pool.all(attachment.ident());
         addresses.forEach(cidr -> pool.adopt(attachment.ident(), cidr));
+        Optional<Workload.Interface> scanned =
+                registry.snapshot().localAt(port.index()).stream()
+                        .flatMap(one -> one.interfaces().stream())
+                        .filter(one -> one.port() == port.index())
+                        .findFirst();
+        Stream<Cidr> outside =
+                scanned.stream()
+                        .flatMap(one -> one.addresses().stream())
+                        .filter(cidr ->
+                                pool.range().filter(Cidr.ofOne(cidr.address())::isWithin).isEmpty());
         report(
                 attachment,
                 port.alias(),
                 port.index(),
-                Attachment.peerMac(port.mac()),
-                addresses,
+                scanned.map(Workload.Interface::mac).orElse(Attachment.peerMac(port.mac())),
+                Stream.concat(addresses.stream(), outside).distinct().toList(),
                 Set.of());
     }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -51,7 +52,7 @@ public final class ClusterPolicies implements PolicySource {
     private final Semaphore changes = new Semaphore(0);
     private final Interner interner = new Interner();
     private final ObjectCache<Workload, List<Workload>> pods =
-            new ObjectCache<>(pod -> !pod.addresses().isEmpty(), Stream::toList, changes::release);
+            new ObjectCache<>(_ -> true, Stream::toList, changes::release);
     private final ObjectCache<Map<String, String>, Map<String, Map<String, String>>> namespaces =
             new ObjectCache<>(_ -> true, ClusterPolicies::byName, changes::release);
     private final ObjectCache<ClusterPolicy, PolicyView> policies =
@@ -59,6 +60,9 @@ public final class ClusterPolicies implements PolicySource {
     private final List<ObjectWatch<?>> watches = new ArrayList<>();
     private final ClusterServices services;
     private Thread notifier;
+
+    private volatile UnaryOperator<List<Workload>> withAddresses =
+            all -> all.stream().filter(pod -> !pod.addresses().isEmpty()).toList();
 
     /** A {@link System#nanoTime} value. */
     private volatile long backoffUntilNanos = System.nanoTime();
@@ -86,6 +90,12 @@ public final class ClusterPolicies implements PolicySource {
         watches.add(new ObjectWatch<>(api, NamespaceParser.kind(interner), times, namespaces));
         watches.add(new ObjectWatch<>(api, ClusterPolicy.kind(interner), times, policies));
         services.addListener(changes::release);
+    }
+
+    /** Sets the function that corrects the pods' addresses, and omits the pods without any. */
+    public ClusterPolicies joinedBy(UnaryOperator<List<Workload>> join) {
+        withAddresses = join;
+        return this;
     }
 
     private static Map<String, Map<String, String>> byName(Stream<Map<String, String>> all) {
@@ -152,7 +162,10 @@ public final class ClusterPolicies implements PolicySource {
     public Snapshot snapshot() {
         return isReady()
                 ? new Snapshot(
-                        policies.view().all(), namespaces.view(), pods.view(), services.all())
+                        policies.view().all(),
+                        namespaces.view(),
+                        withAddresses.apply(pods.view()),
+                        services.all())
                 : Snapshot.EMPTY;
     }
 

@@ -27,6 +27,7 @@ final class PodParser {
     private final Interner interner;
     private final List<Workload.NamedPort> ports = new ArrayList<>();
     private final List<AddressPrefix> addresses = new ArrayList<>();
+    private String nodeName = "";
     private boolean isHostNetwork;
     private boolean isTerminated;
 
@@ -48,20 +49,30 @@ final class PodParser {
     /** Parses the pod at the current token. */
     static ObjectWatch.Item<Workload> read(JsonParser in, Interner interner) throws IOException {
         PodParser pod = new PodParser(interner);
-        ObjectMeta metadata =
-                ObjectMeta.ofObject(
-                        in,
-                        interner,
-                        field -> {
-                            switch (field) {
-                                case "spec" -> pod.spec(in);
-                                case "status" -> pod.status(in);
-                                default -> {
-                                    // Not needed.
-                                }
-                            }
-                        });
+        ObjectMeta metadata = pod.parse(in);
         return metadata.item(pod.workload(metadata));
+    }
+
+    /** Parses the pod at the current token; empty if it is ignored, or on another node. */
+    static Optional<Workload> readOnNode(JsonParser in, Interner interner, String node)
+            throws IOException {
+        PodParser pod = new PodParser(interner);
+        return pod.workload(pod.parse(in)).filter(_ -> pod.nodeName.equals(node));
+    }
+
+    private ObjectMeta parse(JsonParser in) throws IOException {
+        return ObjectMeta.ofObject(
+                in,
+                interner,
+                field -> {
+                    switch (field) {
+                        case "spec" -> spec(in);
+                        case "status" -> status(in);
+                        default -> {
+                            // Not needed.
+                        }
+                    }
+                });
     }
 
     private Optional<Workload> workload(ObjectMeta metadata) {
@@ -82,6 +93,7 @@ final class PodParser {
                 in,
                 field -> {
                     switch (field) {
+                        case "nodeName" -> nodeName = in.getValueAsString("");
                         case "hostNetwork" -> isHostNetwork = in.getValueAsBoolean();
                         case "containers" ->
                                 JsonFields.forEachElement(in, () -> container(in, false));

@@ -15,7 +15,8 @@ public final class Safeguards {
                     new Safeguard("http-read-only", "--http-read-only=true"),
                     new Safeguard("refuse-container-peers", "--refuse-container-peers=true"),
                     new Safeguard("min-protocol-version", "--min-protocol-version=2"),
-                    new Safeguard("address-annotations", "--address-annotations=range"));
+                    new Safeguard("address-annotations", "--address-annotations=range"),
+                    new Safeguard("strict-sources", "--strict-sources=true"));
 
     /** The record of an installation that begins with this release. */
     public static final String ALL = String.join(",", KNOWN.stream().map(Safeguard::name).toList());

@@ -13,6 +13,9 @@ import weave.tools.workload.Workload;
  * @param name {@code namespace/name} for a pod, otherwise the runtime's name; empty if unknown
  */
 public record LocalEndpoint(int port, String ident, String name, List<AddressPrefix> addresses) {
+    /** Stands for the namespace of a pod that is not identified. */
+    private static final String UNKNOWN_NAMESPACE = "?/";
+
     /** One for each interface of these workloads. */
     static List<LocalEndpoint> of(List<Workload> local) {
         return local.stream()
@@ -30,6 +33,15 @@ public record LocalEndpoint(int port, String ident, String name, List<AddressPre
         return addresses.stream()
                 .flatMap(cidr -> AddressPrefix.of(cidr.address().getAddress()).stream())
                 .toList();
+    }
+
+    /** The same as a pod whose namespace and name are unknown. */
+    LocalEndpoint asUnidentifiedPod(String portName) {
+        return new LocalEndpoint(port, ident, UNKNOWN_NAMESPACE + portName, addresses);
+    }
+
+    boolean isUnidentifiedPod() {
+        return name.startsWith(UNKNOWN_NAMESPACE);
     }
 
     boolean isPod() {

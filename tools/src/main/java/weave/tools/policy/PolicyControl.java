@@ -26,6 +26,7 @@ import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.Workload;
 import weave.kernel.link.Links;
 import weave.kernel.policy.PolicyEnforcer;
+import weave.kernel.policy.Sources;
 import weave.linux.LinuxException;
 import weave.tools.daemon.findings.Finding;
 
@@ -56,6 +57,7 @@ public final class PolicyControl implements AutoCloseable {
     private final PolicyEnforcer enforcer;
     private final List<PolicySource> sources;
     private final Supplier<List<LocalEndpoint>> local;
+    private final SourceOwners.Table sourceTable;
     private final Map<Integer, PortOccupant> occupants = new ConcurrentHashMap<>();
 
     /** New ports that may lack the policy programs, because another program attached them. */
@@ -88,11 +90,14 @@ public final class PolicyControl implements AutoCloseable {
     /**
      * @param sources queried in this order to identify a container
      * @param local the registry's current local workloads
+     * @param sourceTable supplies the owners of source addresses
      */
     PolicyControl(
             PolicyEnforcer enforcer,
             List<PolicySource> sources,
-            Supplier<List<LocalEndpoint>> local) {
+            Supplier<List<LocalEndpoint>> local,
+            SourceOwners.Table sourceTable) {
+        this.sourceTable = sourceTable;
         this.enforcer = enforcer;
         this.sources = List.copyOf(sources);
         this.local = local;
@@ -300,7 +305,8 @@ public final class PolicyControl implements AutoCloseable {
         Map<Integer, Sides> subjects = new HashMap<>();
         localByPort.forEach((port, one) -> subjects.put(port, tables.containers().get(one)));
         unknown.forEach(one -> subjects.put(one.port(), sidesOfUnknown(one, all)));
-        String trouble = enforce(tables, subjects, owners);
+        Sources verified = sourceTable.build(localByPort, unknown, workloads, desired.nodes());
+        String trouble = enforce(verified, tables, subjects, owners);
         if (!hasApplied) {
             guard(occupants.keySet());
             hasApplied = true;
@@ -328,6 +334,10 @@ public final class PolicyControl implements AutoCloseable {
      * An unidentified container is blocked in each direction that its namespace has a policy for.
      */
     private static Sides sidesOfUnknown(LocalEndpoint endpoint, List<NamespacePolicy> policies) {
+        if (endpoint.isUnidentifiedPod() && !policies.isEmpty()) {
+            // It may be in any namespace, and other hosts would take it for a plain container.
+            return new Sides(PolicyTables.CLOSED, PolicyTables.CLOSED);
+        }
         String namespace = endpoint.namespace();
         return new Sides(
                 sideOfUnknown(namespace, Direction.INGRESS, policies),
@@ -356,8 +366,12 @@ public final class PolicyControl implements AutoCloseable {
 
     /** Returns an error message, or {@code null} on success. */
     private String enforce(
-            PolicyTables tables, Map<Integer, Sides> subjects, Map<AddressPrefix, Integer> owners) {
+            Sources verified,
+            PolicyTables tables,
+            Map<Integer, Sides> subjects,
+            Map<AddressPrefix, Integer> owners) {
         try {
+            enforcer.sources(verified);
             enforcer.enforce(tables, subjects, owners);
             return null;
         } catch (LinuxException refused) {

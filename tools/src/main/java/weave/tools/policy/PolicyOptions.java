@@ -1,5 +1,7 @@
 package weave.tools.policy;
 
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Option;
 import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.Environment;
@@ -26,6 +28,24 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
                             + " --kubernetes.")
     boolean ofCluster;
 
+    @Option(
+            names = SourceRules.STRICT_FLAG,
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description =
+                    "With network policy: a container may send only from its own IP and MAC"
+                            + " addresses. [it may also use addresses without a known owner]")
+    boolean isStrict;
+
+    @Option(
+            names = SourceRules.EXEMPT_FLAG,
+            paramLabel = "<list>",
+            description =
+                    "With network policy: routers and VRRP members that may send from any address,"
+                            + " as <name> or <namespace>/<name>; * is a wildcard. [none]")
+    List<String> exempt = new ArrayList<>();
+
     @Override
     public PolicySettings settings(NodeConfig node, Environment environment) {
         String accepted = "the path of a file";
@@ -34,6 +54,8 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
         }
         // Weave Net's scripts pass --expect-npc without --kubernetes.
         return new PolicySettings(
-                Arguments.path("--policy", file, accepted), ofCluster && node.isKubernetesNode());
+                Arguments.path("--policy", file, accepted),
+                ofCluster && node.isKubernetesNode(),
+                SourceRules.parse(isStrict, exempt));
     }
 }

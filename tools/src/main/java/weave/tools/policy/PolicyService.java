@@ -50,6 +50,7 @@ public final class PolicyService implements Service, WorkloadListener {
     private final EndpointService endpoints;
     private final WorkloadRegistry registry;
     private final Optional<PolicySource> cluster;
+    private final Optional<InheritedPods> inherited;
     private volatile boolean hasBegun;
     private volatile boolean isClosed;
     private boolean isEnforcing;
@@ -59,7 +60,10 @@ public final class PolicyService implements Service, WorkloadListener {
             EndpointService endpoints,
             WorkloadRegistry registry,
             Optional<PolicySource> cluster,
+            Optional<InheritedPods> inherited,
+            SourceRules rules,
             List<PolicySource> sources) {
+        this.inherited = inherited;
         this.registry = registry;
         this.cluster = cluster;
         bridge = node.bridge();
@@ -73,9 +77,17 @@ public final class PolicyService implements Service, WorkloadListener {
         }
         control =
                 new PolicyControl(
-                        enforcer, sources, () -> LocalEndpoint.of(registry.snapshot().local()));
+                        enforcer,
+                        sources,
+                        this::localEndpoints,
+                        SourceOwners.table(rules, registry::snapshot));
         this.endpoints = endpoints;
         drops = new DropWatch(enforcer::drops, control::state);
+    }
+
+    private List<LocalEndpoint> localEndpoints() {
+        List<LocalEndpoint> all = LocalEndpoint.of(registry.snapshot().local());
+        return inherited.map(pods -> all.stream().map(pods::mark).toList()).orElse(all);
     }
 
     /**
@@ -83,6 +95,7 @@ public final class PolicyService implements Service, WorkloadListener {
      *
      * @param clusterSource creates the source of the cluster's policies; called only if they are
      *     enforced
+     * @param nodePods called only while pods that Weave Net attached are unidentified
      * @return empty if policy is off
      * @throws HostException if the policy file is invalid, or the kernel too old
      */
@@ -91,6 +104,7 @@ public final class PolicyService implements Service, WorkloadListener {
             NodeConfig node,
             EndpointService endpoints,
             Supplier<PolicySource> clusterSource,
+            InheritedPods.Lister nodePods,
             WorkloadRegistry registry,
             ControlLoop loop) {
         if (!settings.isOn()) {
@@ -105,9 +119,14 @@ public final class PolicyService implements Service, WorkloadListener {
         Optional<PolicySource> cluster =
                 settings.ofCluster() ? Optional.of(clusterSource.get()) : Optional.empty();
         cluster.ifPresent(all::add);
+        Optional<InheritedPods> inherited =
+                cluster.map(pods -> new InheritedPods(node.bridge(), registry, pods, nodePods));
+        inherited.ifPresent(all::add);
         all.add(new MeshSource(registry, loop, cluster));
         all.add(new HostSource(registry, cluster.isPresent()));
-        PolicyService service = new PolicyService(node, endpoints, registry, cluster, all);
+        PolicyService service =
+                new PolicyService(
+                        node, endpoints, registry, cluster, inherited, settings.sources(), all);
         registry.addListener(service);
         return Optional.of(service);
     }
@@ -146,6 +165,7 @@ public final class PolicyService implements Service, WorkloadListener {
     public void begin() {
         try {
             if (!isEnforcing) {
+                inherited.ifPresent(InheritedPods::findPorts);
                 registry.scanPorts();
                 control.begin(this::sourceChanged);
                 isEnforcing = true;

@@ -8,8 +8,9 @@ import java.util.Optional;
  *
  * @param file the policy file, if any
  * @param ofCluster whether the Kubernetes cluster's policies are enforced
+ * @param sources how source addresses are verified while policy is on
  */
-public record PolicySettings(Optional<Path> file, boolean ofCluster) {
+public record PolicySettings(Optional<Path> file, boolean ofCluster, SourceRules sources) {
     /** Whether network policy is enabled. */
     public boolean isOn() {
         return file.isPresent() || ofCluster;

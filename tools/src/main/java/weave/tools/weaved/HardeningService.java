@@ -10,6 +10,8 @@ import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.FindingReport;
 import weave.tools.docker.plugin.PluginSettings;
+import weave.tools.policy.PolicySettings;
+import weave.tools.policy.SourceRules;
 import weave.tools.support.http.HttpAddress;
 
 /**
@@ -21,6 +23,7 @@ final class HardeningService implements Service {
 
     private final NodeConfig config;
     private final Deployment deployment;
+    private final PolicySettings policy;
 
     /** Where the operator sets the daemon's flags and password. */
     private enum Deployment {
@@ -55,14 +58,16 @@ final class HardeningService implements Service {
         }
     }
 
-    HardeningService(NodeConfig config, Optional<PluginSettings> plugin) {
+    HardeningService(NodeConfig config, Optional<PluginSettings> plugin, PolicySettings policy) {
         this.config = config;
+        this.policy = policy;
         this.deployment = Deployment.of(config, plugin);
     }
 
     /** Also logs a missing password. The other settings are less urgent and stay out of the log. */
-    static HardeningService of(NodeConfig config, Optional<PluginSettings> plugin) {
-        HardeningService hardening = new HardeningService(config, plugin);
+    static HardeningService of(
+            NodeConfig config, Optional<PluginSettings> plugin, PolicySettings policy) {
+        HardeningService hardening = new HardeningService(config, plugin, policy);
         if (!config.isEncrypted()) {
             Finding finding = hardening.noPassword();
             LOG.log(Level.WARNING, finding.message() + ": " + finding.remedy());
@@ -109,6 +114,14 @@ final class HardeningService implements Service {
                             config.isEncrypted()
                                     ? "containers can reach this host's mesh and tunnel ports"
                                     : "containers can join the mesh through this host"));
+        }
+        if (policy.isOn() && !policy.sources().isStrict()) {
+            open.add(
+                    missingFlag(
+                            "ForeignSourcesAllowed",
+                            SourceRules.STRICT_FLAG,
+                            "containers can send from addresses without a known owner, such as"
+                                    + " those that an ipBlock allows"));
         }
         return open;
     }

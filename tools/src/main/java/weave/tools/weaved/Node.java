@@ -72,6 +72,7 @@ import weave.tools.mesh.PasswordService;
 import weave.tools.mesh.StartPeers;
 import weave.tools.mesh.diagnosis.NeighbourAddresses;
 import weave.tools.mesh.diagnosis.NodeFindings;
+import weave.tools.policy.PolicyOptions;
 import weave.tools.support.HostException;
 import weave.tools.support.Version;
 import weave.tools.support.metrics.MetricGroup;
@@ -288,9 +289,9 @@ public final class Node implements AutoCloseable {
     /** The services of what is open already, then those of the features. */
     private void addServices() {
         closer.add(services);
-        services.add(
-                "hardening",
-                () -> Optional.of(HardeningService.of(config, settings.of(PluginOptions.class))));
+        var plugin = settings.of(PluginOptions.class);
+        var policy = settings.of(PolicyOptions.class);
+        services.add("hardening", () -> Optional.of(HardeningService.of(config, plugin, policy)));
         services.require("passwords", () -> Optional.of(passwords));
         services.add("key log", () -> keyLog);
         host.uplink().addTo(services, datapathConfig);

@@ -1,5 +1,6 @@
 package weave.tools.weaved;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -7,6 +8,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import weave.core.dataplane.Dataplane;
+import weave.core.policy.Workload;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.mesh.MeshRouter;
@@ -41,6 +43,7 @@ import weave.tools.ipam.IpamSettings;
 import weave.tools.kubernetes.ClusterPolicies;
 import weave.tools.kubernetes.KubernetesOptions;
 import weave.tools.kubernetes.KubernetesService;
+import weave.tools.kubernetes.NodePods;
 import weave.tools.mesh.IdentityService;
 import weave.tools.mesh.PeersService;
 import weave.tools.mesh.diagnosis.NeighbourAddresses;
@@ -49,6 +52,7 @@ import weave.tools.observe.page.LinksService;
 import weave.tools.observe.page.PageService;
 import weave.tools.observe.trace.PlaceResolver;
 import weave.tools.observe.trace.ProbeService;
+import weave.tools.policy.PodAddresses;
 import weave.tools.policy.PolicyOptions;
 import weave.tools.policy.PolicyService;
 import weave.tools.policy.PolicySettings;
@@ -207,16 +211,22 @@ final class NodeServices {
 
     private Optional<PolicyService> policy() {
         PolicySettings settings = config.of(PolicyOptions.class);
+        host.datapath().ifPresent(_ -> workloads.protectIdentities(settings.isOn(), store));
         return host.datapath()
                 .map(NodeDatapath::endpoints)
                 .flatMap(programs ->
                         PolicyService.of(
-                                settings, node, programs, this::clusterPolicies, workloads, loop));
+                                settings, node, programs, this::clusterPolicies, this::nodePods, workloads, loop));
     }
 
     private PolicySource clusterPolicies() {
         return new ClusterPolicies(
-                KubernetesService.client(config.of(KubernetesOptions.class).orElseThrow()));
+                        KubernetesService.client(config.of(KubernetesOptions.class).orElseThrow()))
+                .joinedBy(new PodAddresses(workloads)::join);
+    }
+
+    private List<Workload> nodePods() throws IOException {
+        return NodePods.of(config.of(KubernetesOptions.class).orElseThrow()).list();
     }
 
     /** Services add ports only through this, so none can join the switch without network policy. */

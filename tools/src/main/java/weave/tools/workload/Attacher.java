@@ -120,9 +120,10 @@ public final class Attacher {
             AttachmentTracker.Place place = tracker.place(container, plug.portIfThere());
             List<Cidr> before = pool.all(place.keeper());
             List<Cidr> granted = granted(place.keeper(), requests, before);
+            List<Cidr> added;
             plumbing.lock();
             try {
-                plugIn(container, plug, granted, options);
+                added = plugIn(container, plug, granted, options);
                 tracker.attached(place, container, plug.port(), granted);
             } catch (LinuxException | AttachException refused) {
                 giveBack(place.keeper(), granted, before);
@@ -137,6 +138,7 @@ public final class Attacher {
                     place.ident(),
                     "",
                     attachment(link.peerIndex(), link.mac(), granted, options.ownName));
+            announce(plug, added);
             options.name.ifPresent(name ->
                     granted.forEach(cidr -> names.add(place.ident(), name, cidr.address())));
             plug.markReady();
@@ -149,7 +151,15 @@ public final class Attacher {
                 Source.ATTACH, port, mac, addresses, isNamed ? addresses : List.of(), Set.of());
     }
 
-    private void plugIn(
+    private static void announce(ContainerPlug plug, List<Cidr> added) {
+        try {
+            plug.announce(added);
+        } catch (LinuxException gone) {
+            LOG.log(Level.DEBUG, "no gratuitous ARP sent: {0}", gone.getMessage());
+        }
+    }
+
+    private List<Cidr> plugIn(
             Container container, ContainerPlug plug, List<Cidr> granted, Options options) {
         List<Cidr> added = plug.attach(granted, options.multicastRoute);
         if (options.concernHostsFile()) {
@@ -161,6 +171,7 @@ public final class Attacher {
                 throw refused;
             }
         }
+        return added;
     }
 
     /**
@@ -279,7 +290,7 @@ public final class Attacher {
 
     private void report(String ident, Attached at, Collection<Cidr> addresses, boolean isNamed) {
         Interface found = attachment(at.port(), at.mac(), List.copyOf(addresses), isNamed);
-        registry.attached(ident, "", found);
+        registry.observed(ident, "", found);
     }
 
     /** Looks who has ended, and puts those back on the bridge whose bridge was deleted. */

@@ -22,7 +22,7 @@ import weave.tools.workload.AttachException.Kind;
  * </pre>
  */
 final class ContainerPlug {
-    private static final String NAME = "ethwe";
+    static final String NAME = "ethwe";
 
     /** Looked for by {@code wait.c}. */
     private static final String READY = "weave";
@@ -46,7 +46,7 @@ final class ContainerPlug {
      * Plugs the container in unless it is, and gives it those addresses that it has not.
      *
      * @param multicastRoute whether multicast that the container sends goes to the switch
-     * @return the addresses that it had not
+     * @return the addresses that it had not, for {@link #announce}
      * @throws LinuxException if the kernel refuses; all is then as before
      */
     List<Cidr> attach(List<Cidr> addresses, boolean multicastRoute) {
@@ -60,7 +60,6 @@ final class ContainerPlug {
                                     multicastRoute ? List.of(ContainerRoute.MULTICAST) : List.of(),
                                     true));
             host.awaitReady(port());
-            member.announce(added);
             return added;
         } catch (LinuxException refused) {
             member.remove(added);
@@ -81,7 +80,12 @@ final class ContainerPlug {
                     }
                     return null;
                 });
-        attach(addresses, true);
+        announce(attach(addresses, true));
+    }
+
+    /** Sends gratuitous ARP. Source verification drops it unless the addresses are registered. */
+    void announce(List<Cidr> addresses) {
+        member.announce(addresses);
     }
 
     /** Has programs begin that wait in the container for all that belongs to its plug. */

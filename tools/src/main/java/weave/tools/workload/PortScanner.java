@@ -52,11 +52,12 @@ final class PortScanner {
         unknown.forEach(port -> unreported.merge(port, 1L, Long::sum));
         Set<Integer> due = unknown.stream().filter(this::isDue).collect(Collectors.toSet());
         for (Attached found : AttachedContainers.behind(due)) {
-            registry.attached(
+            registry.observed(
                     found.ident(),
                     all.get(found.port()).alias(),
                     new Interface(Source.DISCOVERED, found.port(), found.mac(), found.addresses()));
         }
+        registry.savePorts();
     }
 
     /** Identifying a port enters every network namespace, so further attempts back off. */

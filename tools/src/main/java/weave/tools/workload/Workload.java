@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
@@ -80,12 +82,16 @@ public record Workload(
             return source == Source.DISCOVERED && addresses.isEmpty();
         }
 
-        /** This report of a port, with the addresses of an earlier one. */
+        boolean isDiscovered() {
+            return source == Source.DISCOVERED;
+        }
+
+        /** This report of a port, with the MAC and the addresses of an earlier one. */
         Interface addedTo(Interface earlier) {
             return new Interface(
                     source,
                     port,
-                    mac,
+                    earlier.mac,
                     Stream.concat(earlier.addresses.stream(), addresses.stream())
                             .distinct()
                             .toList(),
@@ -93,13 +99,21 @@ public record Workload(
                     aliases);
         }
 
+        Interface withMac(long other) {
+            return new Interface(source, port, other, addresses, named, aliases);
+        }
+
         Interface without(Collection<Cidr> removed) {
+            return with(cidr -> !removed.contains(cidr));
+        }
+
+        Interface with(Predicate<Cidr> kept) {
             return new Interface(
                     source,
                     port,
                     mac,
-                    addresses.stream().filter(cidr -> !removed.contains(cidr)).toList(),
-                    named.stream().filter(cidr -> !removed.contains(cidr)).toList(),
+                    addresses.stream().filter(kept).toList(),
+                    named.stream().filter(kept).toList(),
                     aliases);
         }
     }
@@ -140,6 +154,14 @@ public record Workload(
 
     Workload with(List<Interface> others) {
         return new Workload(id, host, namespace, name, labels, others, container);
+    }
+
+    /** The workload with a change to its interface at a port. */
+    Workload at(int port, UnaryOperator<Interface> change) {
+        return with(
+                interfaces.stream()
+                        .map(own -> own.port == port ? change.apply(own) : own)
+                        .toList());
     }
 
     Workload with(RuntimeContainer known) {

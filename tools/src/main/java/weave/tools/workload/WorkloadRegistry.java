@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.store.StateStore;
 import weave.tools.support.KeyedSequencer;
 import weave.tools.workload.Workload.Interface;
 import weave.tools.workload.Workload.Source;
@@ -30,8 +31,8 @@ import weave.tools.workload.Workload.Source;
  * </pre>
  *
  * Any thread may read a {@link #snapshot}. Reports about local workloads return when the listeners
- * have run, so the control loop must not make them. The registry stores nothing: after a restart it
- * is rebuilt from the kernel and the runtime.
+ * have run, so the control loop must not make them. After a restart the registry is rebuilt from
+ * the kernel and the runtime, within the limits of the {@link PortRecord} if policy is on.
  */
 public final class WorkloadRegistry {
     private static final Logger LOG = System.getLogger("weaved.containers");
@@ -46,6 +47,7 @@ public final class WorkloadRegistry {
     private final KeyedSequencer reports = new KeyedSequencer();
 
     private volatile WorkloadSnapshot snapshot = WorkloadSnapshot.EMPTY;
+    private volatile Optional<PortRecord> portRecord = Optional.empty();
 
     /**
      * @param runtime provides the names and labels of containers; empty if there is none
@@ -59,6 +61,26 @@ public final class WorkloadRegistry {
 
     public WorkloadSnapshot snapshot() {
         return snapshot;
+    }
+
+    /**
+     * Sets whether addresses are identities, as they are in network policies. Those of each port
+     * are then stored, and a restart accepts no others. Must be called before the first report.
+     */
+    public void protectIdentities(boolean isOn, StateStore store) {
+        if (isOn) {
+            portRecord = Optional.of(new PortRecord(store));
+        } else {
+            PortRecord.discard(store);
+        }
+    }
+
+    public boolean protectsIdentities() {
+        return portRecord.isPresent();
+    }
+
+    void savePorts() {
+        portRecord.ifPresent(record -> record.save(() -> snapshot.localInterfaces()));
     }
 
     /** Adds a listener for the changes from now on. */
@@ -85,13 +107,67 @@ public final class WorkloadRegistry {
      * @param name {@code namespace/name} for a pod; empty if unknown, or if the runtime knows it
      */
     public void attached(String id, String name, Interface added) {
+        report(id, name, () -> added);
+        // CNI does not wait for the disk: its ports never gain addresses, and the scan saves them.
+        if (added.source() == Source.ATTACH) {
+            savePorts();
+        }
+    }
+
+    /** Reports an interface as read from inside its container, which may have reconfigured it. */
+    void observed(String id, String name, Interface found) {
+        report(id, name, () -> portRecord.map(record -> record.restrict(found)).orElse(found));
+    }
+
+    /** The interface is evaluated under the registry's lock. */
+    private void report(String id, String name, Supplier<Interface> added) {
         reports.run(
                 id,
                 () -> {
                     Optional<RuntimeContainer> container =
                             name.isEmpty() ? containerIfReachable(id) : Optional.empty();
-                    update(id, one -> attach(one, name, container, added));
+                    update(id, one -> attach(one, name, container, added.get()));
                 });
+    }
+
+    /**
+     * Reports that the workloads at a port are a pod.
+     *
+     * @param name {@code namespace/name}
+     * @param isOwn whether an address is the pod's; the port loses all others
+     */
+    public void identified(int port, String name, Predicate<Cidr> isOwn) {
+        List<Workload> sharers;
+        synchronized (this) {
+            sharers = snapshot.localAt(port);
+            List<Interface> verified =
+                    snapshot.localInterfaces().stream()
+                            .filter(own -> own.port() == port)
+                            .map(own -> own.with(isOwn))
+                            .toList();
+            portRecord.ifPresent(record -> record.limitTo(port, verified));
+        }
+        UnaryOperator<Workload> identify =
+                one -> named(one, name, Optional.empty()).at(port, own -> own.with(isOwn));
+        // A concurrent report may have replaced a workload under another id.
+        while (!sharers.isEmpty()) {
+            sharers.forEach(one -> reports.run(one.id(), () -> update(one.id(), identify)));
+            sharers =
+                    snapshot.localAt(port).stream()
+                            .filter(one -> !one.displayName().equals(name))
+                            .toList();
+        }
+        savePorts();
+    }
+
+    /** Reports an interface's new MAC. It is ignored if another workload has it. */
+    public void macChanged(String id, int port, long mac) {
+        UnaryOperator<Workload> change = one -> one.at(port, own -> withMacIfFree(own, mac));
+        reports.run(id, () -> update(id, change));
+    }
+
+    private Interface withMacIfFree(Interface own, long mac) {
+        return own.mac() == mac || snapshot.hasMac(mac) ? own : own.withMac(mac);
     }
 
     /** If the runtime does not respond, its next comparison supplies the name and the labels. */
@@ -107,7 +183,7 @@ public final class WorkloadRegistry {
     private static Workload named(Workload one, String name, Optional<RuntimeContainer> container) {
         int slash = name.indexOf('/');
         if (name.isEmpty()) {
-            return container.map(one::with).orElse(one);
+            return container.filter(_ -> !one.isPod()).map(one::with).orElse(one);
         }
         return one.called(
                 name.substring(0, Math.max(0, slash)), name.substring(slash + 1), Map.of());
@@ -120,11 +196,25 @@ public final class WorkloadRegistry {
         }
         List<Interface> interfaces = new ArrayList<>(one.interfaces());
         interfaces.removeIf(own -> own.port() == added.port() && own.source() != added.source());
-        interfaces.replaceAll(own -> own.port() == added.port() ? added.addedTo(own) : own);
+        interfaces.replaceAll(own ->
+                own.port() == added.port()
+                        ? withMacIfFree(added.addedTo(own), added.mac())
+                        : own);
         if (interfaces.stream().noneMatch(own -> own.port() == added.port())) {
             interfaces.add(added);
         }
-        return named(one, name, container).with(interfaces);
+        String known = name.isEmpty() ? discoveredPod(added) : name;
+        return named(one, known, container).with(interfaces);
+    }
+
+    /** The name of the discovered pod that a report replaces, perhaps under another id; or "". */
+    private String discoveredPod(Interface added) {
+        return snapshot.localAt(added.port()).stream()
+                .filter(Workload::isPod)
+                .filter(one -> one.interfaces().stream().allMatch(Interface::isDiscovered))
+                .map(Workload::displayName)
+                .findFirst()
+                .orElse("");
     }
 
     private boolean isIdentified(int port) {

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 import weave.tools.workload.Workload.Interface;
 import weave.tools.workload.Workload.Source;
@@ -69,6 +70,20 @@ public final class WorkloadSnapshot {
 
     List<Interface> localInterfaces() {
         return local.values().stream().flatMap(one -> one.interfaces().stream()).toList();
+    }
+
+    /** The local workloads that share a port. */
+    public List<Workload> localAt(int port) {
+        return local.values().stream()
+                .filter(one -> one.interfaces().stream().anyMatch(own -> own.port() == port))
+                .toList();
+    }
+
+    /** Whether a workload of any host has this MAC. */
+    boolean hasMac(long mac) {
+        return Stream.concat(local.values().stream(), gossiped().stream())
+                .flatMap(one -> one.interfaces().stream())
+                .anyMatch(own -> own.mac() == mac);
     }
 
     /** The local workload with this address, on the weave network or any other. */

@@ -34,6 +34,7 @@ import weave.core.policy.Protocol;
 import weave.core.policy.Selector;
 import weave.core.policy.Workload;
 import weave.kernel.policy.PolicyEnforcer;
+import weave.kernel.policy.Sources;
 import weave.linux.bpf.SkBuff;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
@@ -110,7 +111,8 @@ final class PolicyControlTest {
     private void onHost(List<PolicySource> sources, Work work) throws Exception {
         host.call(() -> {
             try (PolicyEnforcer enforcer = PolicyEnforcer.open("lo");
-                    PolicyControl control = new PolicyControl(enforcer, sources, () -> local)) {
+                    PolicyControl control =
+                            new PolicyControl(enforcer, sources, () -> local, (_, _, _, _) -> Sources.NONE)) {
                 work.run(enforcer, control);
             }
             return null;

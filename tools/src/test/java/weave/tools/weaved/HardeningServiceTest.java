@@ -13,12 +13,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.docker.plugin.PluginOptions;
+import weave.tools.policy.PolicyOptions;
 
 class HardeningServiceTest {
     private static List<Finding> findings(String flags) {
         Flags parsed = Flags.parse(flags.split(" "));
         DaemonConfig config = parsed.config(new Environment(Map.of(), "host1"));
-        return new HardeningService(config.node(), config.of(PluginOptions.class)).findings();
+        return new HardeningService(
+                        config.node(), config.of(PluginOptions.class), config.of(PolicyOptions.class))
+                .findings();
     }
 
     private static List<String> reasons(String flags) {
@@ -37,6 +40,8 @@ class HardeningServiceTest {
         "--password-file=/x --http-read-only, ProtocolVersion1Allowed ContainerPeersAllowed",
         "--http-addr=/run/weave.sock, NoPassword ContainerPeersAllowed",
         "--http-addr= --refuse-container-peers, NoPassword",
+        "--http-addr= --refuse-container-peers --policy=/p, NoPassword ForeignSourcesAllowed",
+        "--http-addr= --refuse-container-peers --policy=/p --strict-sources, NoPassword",
         "--http-read-only=false --refuse-container-peers, NoPassword ControlApiOpen"
     })
     void shouldWarnWhenASettingIsOpen(String flags, String expected) {

@@ -1,0 +1,100 @@
+package weave.tools.policy;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import weave.core.peer.PeerName;
+import weave.core.policy.AddressPrefix;
+import weave.core.policy.Workload;
+import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.WorkloadSnapshot;
+
+/**
+ * Joins the API server's pods with the addresses that the daemons have attached under their names.
+ * The API server learns an address only after the pod's init containers or postStart hook have
+ * begun, and keeps it for a while after the address is released. Thread-safe.
+ */
+public final class PodAddresses {
+    private final WorkloadRegistry registry;
+
+    /** The sandboxes whose addresses the API server has listed at some time. */
+    private final Set<Sandbox> confirmed = new HashSet<>();
+
+    /** One network namespace of a pod; a recreated pod has another. */
+    private record Sandbox(String pod, Optional<PeerName> host, String containerId) {}
+
+    public PodAddresses(WorkloadRegistry registry) {
+        this.registry = registry;
+    }
+
+    /**
+     * @param listed all pods of the API server, also those without addresses
+     * @return the pods that have addresses
+     */
+    public synchronized List<Workload> join(List<Workload> listed) {
+        Map<Sandbox, List<AddressPrefix>> sandboxes = sandboxes(registry.snapshot());
+        confirmed.retainAll(sandboxes.keySet());
+        Map<String, List<Sandbox>> byPod = new HashMap<>();
+        Set<AddressPrefix> attached = new HashSet<>();
+        sandboxes.forEach((sandbox, addresses) -> {
+            byPod.computeIfAbsent(sandbox.pod, _ -> new ArrayList<>()).add(sandbox);
+            attached.addAll(addresses);
+        });
+        List<Workload> joined = new ArrayList<>();
+        for (Workload pod : listed) {
+            List<Sandbox> own = byPod.getOrDefault(pod.fullName(), List.of());
+            List<AddressPrefix> addresses = List.copyOf(addresses(pod, own, sandboxes, attached));
+            if (!addresses.isEmpty()) {
+                joined.add(addresses.equals(pod.addresses()) ? pod : pod.at(addresses));
+            }
+        }
+        return List.copyOf(joined);
+    }
+
+    private Set<AddressPrefix> addresses(
+            Workload pod,
+            List<Sandbox> own,
+            Map<Sandbox, List<AddressPrefix>> sandboxes,
+            Set<AddressPrefix> attached) {
+        Set<AddressPrefix> addresses = new LinkedHashSet<>(pod.addresses());
+        List<Sandbox> agreeing =
+                own.stream()
+                        .filter(one -> !Collections.disjoint(sandboxes.get(one), pod.addresses()))
+                        .toList();
+        if (!agreeing.isEmpty()) {
+            confirmed.addAll(agreeing);
+            agreeing.forEach(one -> addresses.addAll(sandboxes.get(one)));
+            return addresses;
+        }
+        // A confirmed sandbox that is no longer listed belongs to a deleted pod of this name.
+        List<Sandbox> fresh = own.stream().filter(one -> !confirmed.contains(one)).toList();
+        if (fresh.size() == 1) {
+            return new LinkedHashSet<>(sandboxes.get(fresh.getFirst()));
+        }
+        addresses.removeIf(attached::contains);
+        return addresses;
+    }
+
+    private static Map<Sandbox, List<AddressPrefix>> sandboxes(WorkloadSnapshot snapshot) {
+        Map<Sandbox, List<AddressPrefix>> sandboxes = new HashMap<>();
+        Stream.of(snapshot.local(), snapshot.gossiped())
+                .flatMap(Collection::stream)
+                .filter(one -> one.isPod() && !one.addresses().isEmpty())
+                .forEach(one ->
+                        sandboxes
+                                .computeIfAbsent(
+                                        new Sandbox(
+                                                one.displayName(), one.host(), one.containerId()),
+                                        _ -> new ArrayList<>())
+                                .addAll(LocalEndpoint.prefixes(one.addresses())));
+        return sandboxes;
+    }
+}

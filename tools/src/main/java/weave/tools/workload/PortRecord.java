@@ -1,0 +1,136 @@
+package weave.tools.workload;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import weave.gossip.ipam.Cidr;
+import weave.gossip.store.StateStore;
+import weave.kernel.link.Link;
+import weave.kernel.link.Links;
+import weave.tools.workload.Workload.Interface;
+
+/**
+ * Stores the MAC and the addresses of each port. A starting daemon reads interfaces from inside
+ * their containers, so without this record a container could configure another's address and become
+ * its owner at the next restart. Thread-safe.
+ *
+ * <pre>
+ *   index/name/MAC of the port TAB container's MAC TAB cidr …
+ * </pre>
+ */
+final class PortRecord {
+    private static final String KEY = "port-addresses";
+    private static final String SEPARATOR = "\t";
+    private static final int HEX = 16;
+
+    private final StateStore store;
+
+    /** The limits for interfaces that are read from a container, by port index. */
+    private final Map<Integer, Entry> limits = new ConcurrentHashMap<>();
+
+    private record Entry(long mac, Set<Cidr> addresses) {
+        Entry plus(Entry other) {
+            List<Cidr> all = new ArrayList<>(addresses);
+            all.addAll(other.addresses);
+            return new Entry(mac, Set.copyOf(all));
+        }
+    }
+
+    /** Loads the entries of the ports that still exist. */
+    PortRecord(StateStore store) {
+        this.store = store;
+        Map<String, Integer> indexes = new HashMap<>();
+        links().forEach(link -> indexes.put(key(link), link.index()));
+        String text = new String(store.get(KEY).orElse(new byte[0]), StandardCharsets.UTF_8);
+        for (String line : text.lines().toList()) {
+            List<String> parts = Arrays.asList(line.split(SEPARATOR));
+            Integer port = indexes.get(parts.getFirst());
+            if (port != null) {
+                Set<Cidr> addresses =
+                        parts.stream().skip(2).map(Cidr::parse).collect(Collectors.toSet());
+                limits.put(port, new Entry(Long.parseLong(parts.get(1), HEX), addresses));
+            }
+        }
+    }
+
+    /** Deletes the record, which a daemon that does not maintain it would leave stale. */
+    static void discard(StateStore store) {
+        if (store.get(KEY).filter(text -> text.length > 0).isPresent()) {
+            store.putOrDefer(KEY, new byte[0]);
+        }
+    }
+
+    private static List<Link> links() {
+        try (Links links = new Links()) {
+            return links.all();
+        }
+    }
+
+    /** Indexes are reused after a reboot. The container can change none of the three parts. */
+    private static String key(Link port) {
+        return port.index() + "/" + port.name() + "/" + Long.toHexString(port.mac());
+    }
+
+    /** The interface with its recorded MAC and addresses only; unchanged if its port is new. */
+    Interface restrict(Interface observed) {
+        Entry limit = limits.get(observed.port());
+        if (limit == null) {
+            return observed;
+        }
+        List<Cidr> foreign = new ArrayList<>(observed.addresses());
+        foreign.removeAll(limit.addresses);
+        return observed.without(foreign).withMac(limit.mac);
+    }
+
+    /** Replaces the limit of a port. */
+    void limitTo(int port, List<Interface> verified) {
+        verified.stream()
+                .map(PortRecord::entry)
+                .reduce(Entry::plus)
+                .ifPresent(limit -> limits.put(port, limit));
+    }
+
+    private static Entry entry(Interface one) {
+        return new Entry(one.mac(), Set.copyOf(one.addresses()));
+    }
+
+    /**
+     * Stores the registry's interfaces if they have changed. A failed write is retried by the
+     * store, and reported in status.
+     */
+    synchronized void save(Supplier<List<Interface>> registered) {
+        List<Interface> interfaces = registered.get();
+        Map<Integer, Link> links = new HashMap<>();
+        if (!interfaces.isEmpty() || !limits.isEmpty()) {
+            links().forEach(link -> links.put(link.index(), link));
+        }
+        limits.keySet().retainAll(links.keySet());
+        Map<Integer, Entry> entries = new TreeMap<>();
+        interfaces.stream()
+                .filter(one -> !one.addresses().isEmpty() && links.containsKey(one.port()))
+                .forEach(one -> entries.merge(one.port(), entry(one), Entry::plus));
+        limits.forEach(entries::putIfAbsent);
+        byte[] text =
+                entries.entrySet().stream()
+                        .map(one -> line(links.get(one.getKey()), one.getValue()))
+                        .collect(Collectors.joining("\n"))
+                        .getBytes(StandardCharsets.UTF_8);
+        if (!Arrays.equals(text, store.get(KEY).orElse(new byte[0]))) {
+            store.putOrDefer(KEY, text);
+        }
+    }
+
+    private static String line(Link port, Entry entry) {
+        List<String> parts = new ArrayList<>(List.of(key(port), Long.toHexString(entry.mac)));
+        entry.addresses.stream().map(Cidr::toString).sorted().forEach(parts::add);
+        return String.join(SEPARATOR, parts);
+    }
+}

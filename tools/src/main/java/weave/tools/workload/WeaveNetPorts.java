@@ -1,0 +1,51 @@
+package weave.tools.workload;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import weave.kernel.link.Link;
+import weave.kernel.link.Links;
+import weave.tools.host.OwnLinks;
+import weave.tools.workload.AttachedContainers.Attached;
+
+/**
+ * Finds the ports that Weave Net's CNI plugin created. They share their prefix with the ports of
+ * {@code weave attach}, and have no alias that names the pod.
+ */
+public final class WeaveNetPorts {
+    /** The length of the container id's prefix in the name of such a port. */
+    private static final int ID_LENGTH = 7;
+
+    private WeaveNetPorts() {}
+
+    /**
+     * The names of those ports, by index. Blocks.
+     *
+     * @throws weave.linux.LinuxException if the kernel refuses
+     */
+    public static Map<Integer, String> unnamed(String bridge) {
+        Map<Integer, String> candidates = new HashMap<>();
+        try (Links links = new Links()) {
+            int master = links.byName(bridge).map(Link::index).orElse(-1);
+            links.all().stream()
+                    .filter(link -> link.masterIndex() == master && link.alias().isEmpty())
+                    .filter(link -> link.name().startsWith(OwnLinks.PORT_PREFIX))
+                    .forEach(link -> candidates.put(link.index(), link.name()));
+        }
+        Map<Integer, String> found = new TreeMap<>();
+        for (Attached attached : AttachedContainers.behind(candidates.keySet())) {
+            String name = candidates.get(attached.port());
+            if (isOfRuntime(attached, name.substring(OwnLinks.PORT_PREFIX.length()))) {
+                found.put(attached.port(), name);
+            }
+        }
+        return found;
+    }
+
+    /** A pod may rename its interface, but not its port. */
+    private static boolean isOfRuntime(Attached attached, String suffix) {
+        return !attached.name().equals(ContainerPlug.NAME)
+                || suffix.length() == ID_LENGTH
+                        && attached.containers().stream().anyMatch(id -> id.startsWith(suffix));
+    }
+}
