@@ -33,6 +33,7 @@ import weave.bench.carrier.References;
             "Examples:",
             "  weave-bench compare --json compare.json",
             "  weave-bench compare --only kernel-vxlan --measure tcp --pairs 15",
+            "  weave-bench compare --only kernel-vxlan --host-profile kubernetes",
             "  weave-bench compare --only fastd-crypt --variant sealed=--password=wh4tever",
             "  weave-bench compare --only kernel-vxlan --reference mine=/path/to/up.sh",
         })
@@ -62,6 +63,7 @@ final class CompareCommand implements Runnable {
     private List<String> further = List.of();
 
     @Mixin private TrafficOptions traffic;
+    @Mixin private HostProfileOption profile;
     @Mixin private OutputOptions output;
 
     @Override
@@ -84,7 +86,12 @@ final class CompareCommand implements Runnable {
         }
         List<Carrier> ours = weaved.carriers(WeavedOptions.SLEEVE, WeavedOptions.VXLAN);
         checkNames(ours, references);
-        TrafficMeasurements.run(traffic.plan(pairs, PAIRS), ours, references, notes, output);
+        TrafficMeasurements.run(
+                traffic.plan(pairs, PAIRS),
+                profile.apply(ours),
+                profile.apply(references),
+                notes,
+                output);
     }
 
     private List<Carrier> wanted() {

@@ -26,6 +26,7 @@ final class EndToEndCommand implements Runnable {
 
     @Mixin private WeavedOptions weaved;
     @Mixin private TrafficOptions traffic;
+    @Mixin private HostProfileOption profile;
     @Mixin private OutputOptions output;
 
     @Option(
@@ -38,7 +39,7 @@ final class EndToEndCommand implements Runnable {
     public void run() {
         TrafficMeasurements.run(
                 traffic.plan(rounds, ROUNDS),
-                weaved.carriers(WeavedOptions.SLEEVE),
+                profile.apply(weaved.carriers(WeavedOptions.SLEEVE)),
                 List.of(),
                 List.of(),
                 output);

@@ -113,6 +113,8 @@ class WeaveBenchTest {
                 "compare --weaved /bin/true --only raw-veth --variant raw-veth=",
                 "compare --weaved /bin/true --reference =up",
                 "compare --weaved /bin/true --pairs -1",
+                "compare --weaved /bin/true --host-profile docker",
+                "e2e --weaved /bin/true --host-profile docker",
                 "failover --weaved /nowhere/weaved",
                 "failover --weaved /bin/true --rounds 0",
                 "macs --addresses 0",

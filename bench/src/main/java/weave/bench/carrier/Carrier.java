@@ -37,4 +37,12 @@ public interface Carrier {
      * traffic need not flow yet. A {@link weave.bench.lab.BenchException} says why it never will.
      */
     Ends up(Lab lab);
+
+    /**
+     * Called after each measurement.
+     *
+     * @throws weave.bench.lab.BenchException if its traffic took another path than the one that
+     *     this carrier is meant to measure
+     */
+    default void verifyPath() {}
 }

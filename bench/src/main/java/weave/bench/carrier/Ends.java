@@ -1,13 +1,31 @@
 package weave.bench.carrier;
 
 import java.time.Duration;
+import java.util.List;
 import weave.bench.lab.Lab;
 import weave.bench.lab.Namespace;
 import weave.bench.lab.Patience;
 import weave.bench.lab.Side;
 
-/** The two network namespaces between which traffic is sent, and their addresses. */
-public record Ends(Namespace left, Namespace right, String leftIp, String rightIp) {
+/**
+ * The two network namespaces between which traffic is sent, and their addresses.
+ *
+ * @param services the service ports through which the left end also reaches the right one
+ */
+public record Ends(
+        Namespace left,
+        Namespace right,
+        String leftIp,
+        String rightIp,
+        List<ServicePort> services) {
+    public Ends(Namespace left, Namespace right, String leftIp, String rightIp) {
+        this(left, right, leftIp, rightIp, List.of());
+    }
+
+    public Ends withServices(List<ServicePort> ports) {
+        return new Ends(left, right, leftIp, rightIp, ports);
+    }
+
     /** Returns the ends for traffic between the two containers. */
     public static Ends containers(Lab lab) {
         return new Ends(

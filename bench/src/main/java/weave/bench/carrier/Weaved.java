@@ -118,14 +118,18 @@ public final class Weaved implements Carrier {
                 });
         if (isAttaching) {
             WeavedStatus.awaitAnswer(host);
-            host.output(
-                    Path.of(program).resolveSibling("weave").toString(),
-                    "--http-addr=127.0.0.1:" + WeavedStatus.HTTP_PORT,
-                    "attach",
-                    Lab.containerCidr(side),
-                    lab.container(side).path());
+            runCommand(host, "attach", Lab.containerCidr(side), lab.container(side).path());
         } else {
             lab.attach(side, BRIDGE, host.mtu(BRIDGE));
         }
+    }
+
+    /** Runs a command of {@code weave} against a host's daemon. It must succeed. */
+    public void runCommand(Namespace host, String... arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(program).resolveSibling("weave").toString());
+        command.add("--http-addr=127.0.0.1:" + WeavedStatus.HTTP_PORT);
+        command.addAll(List.of(arguments));
+        host.output(command.toArray(String[]::new));
     }
 }

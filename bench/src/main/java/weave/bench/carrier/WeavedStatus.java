@@ -1,5 +1,9 @@
 package weave.bench.carrier;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -11,7 +15,7 @@ import weave.bench.lab.Namespace;
 import weave.bench.lab.Patience;
 import weave.bench.lab.Side;
 
-/** Asks our daemons over HTTP about their connection to each other. */
+/** Reads the status of our daemons over HTTP. */
 public final class WeavedStatus {
     static final int HTTP_PORT = 6784;
 
@@ -19,6 +23,7 @@ public final class WeavedStatus {
             " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
     private static final Pattern CIPHER = Pattern.compile("\"cipher\" *: *\"([^\"]+)\"");
     private static final int TIMEOUT_MILLIS = 10_000;
+    private static final JsonMapper JSON = new JsonMapper();
 
     private WeavedStatus() {}
 
@@ -45,6 +50,26 @@ public final class WeavedStatus {
     static String cipher(Namespace host) {
         Matcher cipher = CIPHER.matcher(get(host, "/report"));
         return cipher.find() ? cipher.group(1) : "";
+    }
+
+    /** Returns a daemon's report; a missing node while the daemon does not respond. */
+    public static JsonNode report(Namespace host) {
+        String response = get(host, "/report");
+        try {
+            return JSON.readTree(response.substring(Math.max(0, response.indexOf('{'))));
+        } catch (JsonProcessingException _) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    /** Returns the status line on whether containers' frames bypass the bridge, and why not. */
+    public static String bridgeBypass(Namespace host) {
+        return get(host, "/status/dataplane")
+                .lines()
+                .map(String::strip)
+                .filter(line -> line.startsWith("Containers:"))
+                .findFirst()
+                .orElse("no line about containers");
     }
 
     /** Tells whether a page of connections has an established one by this overlay. */

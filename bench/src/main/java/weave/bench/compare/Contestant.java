@@ -15,15 +15,15 @@ import weave.bench.traffic.Probe;
 
 /** A carrier that is up in a lab of its own, and its values so far. */
 final class Contestant implements AutoCloseable {
-    private final String name;
+    private final Carrier carrier;
     private final boolean ours;
     private final Lab lab;
     private final Ends ends;
     private final Daemons daemons;
     private final Map<Metric, List<Double>> values = new LinkedHashMap<>();
 
-    private Contestant(String name, boolean ours, Lab lab, Ends ends) {
-        this.name = name;
+    private Contestant(Carrier carrier, boolean ours, Lab lab, Ends ends) {
+        this.carrier = carrier;
         this.ours = ours;
         this.lab = lab;
         this.ends = ends;
@@ -36,7 +36,7 @@ final class Contestant implements AutoCloseable {
         try {
             Ends ends = carrier.up(lab);
             ends.awaitReply(carrier.name(), Patience.SOON);
-            return new Contestant(carrier.name(), ours, lab, ends);
+            return new Contestant(carrier, ours, lab, ends);
         } catch (RuntimeException e) {
             lab.close();
             throw e;
@@ -44,7 +44,7 @@ final class Contestant implements AutoCloseable {
     }
 
     String name() {
-        return name;
+        return carrier.name();
     }
 
     boolean isOurs() {
@@ -55,6 +55,7 @@ final class Contestant implements AutoCloseable {
     Figures measure(Probe probe) {
         Figures figures = new Figures();
         probe.measure(ends, daemons, figures);
+        carrier.verifyPath();
         return figures;
     }
 

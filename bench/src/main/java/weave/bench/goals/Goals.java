@@ -2,10 +2,16 @@ package weave.bench.goals;
 
 import static weave.bench.goals.Wanted.BOXES;
 import static weave.bench.goals.Wanted.FAST;
+import static weave.bench.goals.Wanted.FAST_NODE;
+import static weave.bench.goals.Wanted.KUBE_PROXY;
+import static weave.bench.goals.Wanted.MANY_SERVICES;
+import static weave.bench.goals.Wanted.ONE_SERVICE;
 import static weave.bench.goals.Wanted.OVS;
 import static weave.bench.goals.Wanted.PLAIN;
 import static weave.bench.goals.Wanted.SEALED;
+import static weave.bench.goals.Wanted.VXLAN_NODE;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,10 +32,16 @@ import weave.bench.compare.Outcome;
 import weave.bench.compare.Plan;
 import weave.bench.compare.Schedule;
 import weave.bench.failover.Failover;
+import weave.bench.kubernetes.BypassingWeaved;
+import weave.bench.kubernetes.ClusterWeaved;
+import weave.bench.kubernetes.KubeProxyVxlan;
+import weave.bench.kubernetes.NodeProfile;
+import weave.bench.kubernetes.Services;
 import weave.bench.lab.BenchException;
 import weave.bench.macs.MacRace;
 import weave.bench.traffic.HeapProbe;
 import weave.bench.traffic.Probe;
+import weave.bench.traffic.ServiceProbe;
 import weave.bench.xdp.XdpRace;
 import weave.linux.LinuxException;
 
@@ -41,6 +53,7 @@ public final class Goals {
     private static final String KERNEL = "--datapath=vxlan";
     private static final String SLEEVE = "--datapath=sleeve";
     private static final List<Integer> UDP_LENGTHS = List.of(64);
+    private static final int SERVICES = 5000;
     private static final int MACS = 10_000;
     private static final int MAC_WARMUP_ROUNDS = 3;
     private static final double XDP_SECONDS = 1;
@@ -59,7 +72,7 @@ public final class Goals {
     private final String program;
     private final List<String> flags;
     private final double memorySeconds;
-    private final List<Carrier> ours;
+    private final List<Carrier> ours = new ArrayList<>();
     private final List<Carrier> references = new ArrayList<>();
     private final Set<String> notes = new LinkedHashSet<>();
 
@@ -95,17 +108,17 @@ public final class Goals {
         this.flags = flags;
         String password = "--password=wh4tever";
         // SEALED has whichever cipher two daemons negotiate by default.
-        ours =
-                Stream.<Carrier>of(
-                                new Weaved(PLAIN, program, with(flags, SLEEVE)),
-                                new Weaved(SEALED, program, with(flags, SLEEVE, password)),
-                                new Weaved(
-                                        BOXES,
-                                        program,
-                                        with(flags, SLEEVE, password, "--frame-cipher=secretbox")),
-                                Weaved.fast(FAST, program, with(flags, KERNEL, "--mtu=1450")))
-                        .filter(this::isNeeded)
-                        .toList();
+        List<String> kernelFlags = with(flags, KERNEL, "--mtu=1450");
+        Stream.of(
+                        new Weaved(PLAIN, program, with(flags, SLEEVE)),
+                        new Weaved(SEALED, program, with(flags, SLEEVE, password)),
+                        new Weaved(
+                                BOXES,
+                                program,
+                                with(flags, SLEEVE, password, "--frame-cipher=secretbox")),
+                        Weaved.fast(FAST, program, kernelFlags))
+                .filter(this::isNeeded)
+                .forEach(ours::add);
         Stream.of(
                         new KernelVxlan(),
                         new CPump(),
@@ -113,7 +126,31 @@ public final class Goals {
                         new WireguardGo(),
                         Fastd.encrypted())
                 .filter(this::isNeeded)
-                .forEach(this::consider);
+                .forEach(reference -> addIfInstalled(reference, references));
+        addNodes(kernelFlags);
+    }
+
+    /** Adds the carriers whose hosts are Kubernetes nodes. */
+    private void addNodes(List<String> kernelFlags) {
+        Services many = Services.of(SERVICES);
+        Stream.of(
+                        new NodeProfile(Weaved.fast(FAST_NODE, program, kernelFlags)),
+                        new ClusterWeaved(MANY_SERVICES, program, kernelFlags, many),
+                        new ClusterWeaved(ONE_SERVICE, program, kernelFlags, Services.single()))
+                .forEach(weaved -> addNode(new BypassingWeaved(weaved), ours));
+        addNode(new NodeProfile(VXLAN_NODE, new KernelVxlan()), references);
+        addNode(new KubeProxyVxlan(KUBE_PROXY, many), references);
+    }
+
+    private void addNode(Carrier carrier, List<Carrier> into) {
+        if (!isNeeded(carrier)) {
+            return;
+        }
+        if (NodeProfile.isSupported()) {
+            addIfInstalled(carrier, into);
+        } else {
+            notes.add(carrier.name() + ": the kernel module br_netfilter is not loaded");
+        }
     }
 
     private boolean isNeeded(Carrier carrier) {
@@ -126,12 +163,12 @@ public final class Goals {
         return all;
     }
 
-    private void consider(Carrier reference) {
-        List<String> missing = References.missing(reference);
+    private void addIfInstalled(Carrier carrier, List<Carrier> into) {
+        List<String> missing = References.missing(carrier);
         if (missing.isEmpty()) {
-            references.add(reference);
+            into.add(carrier);
         } else {
-            notes.add(reference.name() + ": not installed: " + String.join(" ", missing));
+            notes.add(carrier.name() + ": not installed: " + String.join(" ", missing));
         }
     }
 
@@ -202,6 +239,7 @@ public final class Goals {
         @Override
         public List<Probe> furtherProbes() {
             return List.of(
+                    new ServiceProbe(Duration.ofSeconds(plan.seconds())),
                     new HeapProbe(plan.seconds()),
                     new EngineProbe(memorySeconds),
                     new CipherProbe(UNDERLAY_MTU, memorySeconds));

@@ -7,11 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import weave.bench.macs.MacRace;
+import weave.bench.traffic.ServiceProbe;
 
 /** The goals of a run, and the measurements that they need. */
 public final class Selection {
     /** The name for sleeve's four speed goals together. */
     public static final String SPEED = "speed";
+
+    /** The name for the goals on Kubernetes nodes together. */
+    public static final String KUBERNETES = "kubernetes";
 
     static final String FAILOVER = "failover";
     static final String MACS = "MACs";
@@ -43,16 +47,19 @@ public final class Selection {
     public static Selection of(List<String> names) {
         return new Selection(
                 Wanted.GOALS.stream()
-                        .filter(goal ->
-                                names.isEmpty()
-                                        || names.contains(goal.id())
-                                        || names.contains(SPEED) && Wanted.SPEED.contains(goal))
+                        .filter(goal -> names.isEmpty() || isNamed(goal, names))
                         .toList());
     }
 
-    /** Returns {@link #SPEED} and the ids of all goals. */
+    private static boolean isNamed(Goal goal, List<String> names) {
+        return names.contains(goal.id())
+                || (names.contains(SPEED) && Wanted.SPEED.contains(goal))
+                || (names.contains(KUBERNETES) && Wanted.KUBERNETES.contains(goal));
+    }
+
+    /** Returns {@link #SPEED}, {@link #KUBERNETES} and the ids of all goals. */
     public static List<String> names() {
-        List<String> names = new ArrayList<>(List.of(SPEED));
+        List<String> names = new ArrayList<>(List.of(SPEED, KUBERNETES));
         Wanted.GOALS.forEach(goal -> names.add(goal.id()));
         return names;
     }
@@ -65,7 +72,7 @@ public final class Selection {
     private static String measurementOf(String metric) {
         return switch (metric) {
             case TCP, "tcp-cpu" -> TCP;
-            case "tcp-8", "udp-64" -> metric;
+            case "tcp-8", "udp-64", ServiceProbe.NAME -> metric;
             case "latency-typical", "latency-p50" -> "latency";
             case "loaded-p99.9" -> LOADED;
             case "idle-cpu" -> "idle";

@@ -7,6 +7,7 @@ import static weave.bench.goals.Goal.ratio;
 import java.util.List;
 import java.util.stream.Stream;
 import weave.bench.macs.MacRace;
+import weave.bench.traffic.ServiceProbe;
 import weave.bench.xdp.XdpRace;
 
 /** The goals in the order of the table, and the names of the carriers that they compare. */
@@ -20,6 +21,11 @@ final class Wanted {
     static final String OVS = "ovs-userspace-tso";
     static final String WIREGUARD = "wireguard-go";
     static final String FASTD = "fastd-crypt";
+    static final String FAST_NODE = "vxlan-node";
+    static final String VXLAN_NODE = "kernel-vxlan-node";
+    static final String MANY_SERVICES = "services-5000";
+    static final String ONE_SERVICE = "services-1";
+    static final String KUBE_PROXY = "kube-proxy-5000";
 
     /** The speed of sleeve, with which the performance page opens. */
     static final List<Goal> SPEED =
@@ -57,6 +63,28 @@ final class Wanted {
                                     3,
                                     ratio("tcp", SEALED, WIREGUARD))
                             .titled("Encrypted sleeve against wireguard-go: one TCP stream"));
+
+    /** The speed on hosts that have a Kubernetes node's rules. */
+    static final List<Goal> KUBERNETES =
+            List.of(
+                    Goal.atLeast(
+                            "node-tcp",
+                            "Kubernetes node, 1 TCP stream, against VXLAN with the same rules",
+                            1.2,
+                            1.4,
+                            ratio("tcp", FAST_NODE, VXLAN_NODE)),
+                    Goal.atLeast(
+                            "services-iptables",
+                            "5,000 services, new connections, against kube-proxy's iptables mode",
+                            2,
+                            3,
+                            ratio(ServiceProbe.NAME, MANY_SERVICES, KUBE_PROXY)),
+                    Goal.atLeast(
+                            "services-scale",
+                            "5,000 services, new connections, against one service",
+                            0.95,
+                            1.0,
+                            ratio(ServiceProbe.NAME, MANY_SERVICES, ONE_SERVICE)));
 
     private static final List<Goal> OTHERS =
             List.of(
@@ -202,7 +230,8 @@ final class Wanted {
                             20,
                             figure(EngineProbe.RATE.name(), PLAIN, "M frames/s")));
 
-    static final List<Goal> GOALS = Stream.concat(SPEED.stream(), OTHERS.stream()).toList();
+    static final List<Goal> GOALS =
+            Stream.of(SPEED, KUBERNETES, OTHERS).flatMap(List::stream).toList();
 
     private Wanted() {}
 }

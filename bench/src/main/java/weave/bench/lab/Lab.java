@@ -51,6 +51,7 @@ public final class Lab implements AutoCloseable {
 
     private final Map<Side, Namespace> hosts = new EnumMap<>(Side.class);
     private final Map<Side, Namespace> containers = new EnumMap<>(Side.class);
+    private final List<Runnable> closeActions = new ArrayList<>();
     private final Path folder;
     private boolean closed;
 
@@ -212,6 +213,11 @@ public final class Lab implements AutoCloseable {
         return pids;
     }
 
+    /** Registers an action that runs after the hosts' processes have ended. */
+    public synchronized void onClose(Runnable action) {
+        closeActions.add(action);
+    }
+
     /** Synchronised, so that a second caller waits until the first one is done. */
     @Override
     public synchronized void close() {
@@ -223,6 +229,7 @@ public final class Lab implements AutoCloseable {
         signal("CONT", currentPids());
         hosts.values().forEach(Namespace::close);
         containers.values().forEach(Namespace::close);
+        closeActions.forEach(Runnable::run);
         removeFolder();
         synchronized (OPEN) {
             OPEN.remove(this);

@@ -51,6 +51,17 @@ class GoalsTest {
     }
 
     @Test
+    void shouldMeasureOnlyOnNodesWhenKubernetesIsSelected() {
+        Selection nodes = Selection.of(List.of(Selection.KUBERNETES));
+        assertEquals(
+                List.of("node-tcp", "services-iptables", "services-scale"),
+                nodes.goals().stream().map(Goal::id).toList());
+        assertTrue(nodes.needs("tcp", "kernel-vxlan-node"));
+        assertTrue(nodes.needs("services", "kube-proxy-5000"));
+        assertFalse(nodes.needs("tcp", "services-1") || nodes.needsCarrier("kernel-vxlan"));
+    }
+
+    @Test
     void shouldMeasureThroughputTooWhenTheLoadDependsOnIt() {
         Selection loaded = Selection.of(List.of("sleeve-loaded"));
         assertTrue(loaded.needs("tcp", "plain") && loaded.needs("tcp", "kernel-vxlan"));
