@@ -29,7 +29,7 @@ iptables                        iptables            hosts demo cluster
 nft                             nftables            cluster
 ipset                           ipset               hosts
 conntrack                       conntrack           hosts cluster
-openssl                         openssl             cluster
+openssl                         openssl             hosts cluster
 dockerd                         docker.io           hosts
 docker                          docker-cli          docker-client
 docker-compose                  docker-compose      hosts

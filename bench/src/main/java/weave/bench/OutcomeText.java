@@ -21,7 +21,7 @@ final class OutcomeText {
     private static final Table FIGURES =
             new Table()
                     .text("carrier", 18)
-                    .text("metric", 17)
+                    .text("metric", 19)
                     .figure("median", 10, 3)
                     .figure("low", 10, 3)
                     .figure("high", 10, 3)

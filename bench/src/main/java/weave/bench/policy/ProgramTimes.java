@@ -2,164 +2,250 @@ package weave.bench.policy;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static weave.bench.policy.TcpFrames.ACK;
+import static weave.bench.policy.TcpFrames.CONTAINER_MAC;
+import static weave.bench.policy.TcpFrames.REMOTE_MAC;
+import static weave.bench.policy.TcpFrames.SYN;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntSupplier;
-import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import weave.bench.compare.Figure;
 import weave.bench.compare.Spread;
 import weave.bench.lab.BenchException;
 import weave.bench.lab.Namespace;
 import weave.bench.policy.ManyPolicies.Allowed;
+import weave.bench.policy.TcpFrames.Endpoint;
 import weave.bench.traffic.Metric;
+import weave.core.policy.AddressPrefix;
 import weave.core.policy.PolicyCompiler;
 import weave.core.policy.PolicyTables;
+import weave.core.policy.Protocol;
 import weave.core.policy.Workload;
+import weave.kernel.policy.Frontend;
 import weave.kernel.policy.PolicyEnforcer;
+import weave.kernel.policy.Sources;
 import weave.linux.bpf.SkBuff;
 
 /**
- * Measures how long the programs at a container's port take for a packet, by the kernel's own test
- * runs. The packets are those of TCP connections that the last policy allows, so every table is
- * asked.
+ * Measures the time per packet of the endpoint programs, with BPF_PROG_TEST_RUN. Every stage is on:
+ * source verification, connection tracking, 5,000 services, and policies of which the last for a
+ * subnet allows the packets.
  */
 public final class ProgramTimes implements AutoCloseable {
-    /** Test runs are on this interface, which is so the container's port. */
+    /** Test runs use this interface, so it acts as the container's port. */
     private static final int LOOPBACK = 1;
 
-    private static final int ELSEWHERE = 2;
+    private static final int OTHER_PORT = 2;
     private static final int PASSED = -1;
 
-    /** More than the kernel's context has. */
-    private static final int CONTEXT_ROOM = 512;
+    /** Larger than the kernel's context. */
+    private static final int CONTEXT_LENGTH_MAX = 512;
 
-    private static final int FRAME_LENGTH = 64;
-    private static final int SYN = 0x02;
-    private static final int ACK = 0x10;
-    private static final int FIRST_PORT = 1024;
-    private static final int PORTS = 60_000;
+    private static final int SINGLE_RUNS_MAX = 3000;
+    private static final int FIRST_CLIENT_PORT = 1024;
+    private static final int CLIENT_PORTS = 60_000;
+    private static final int HTTP_PORT = 80;
+    private static final int FIRST_REMOTE_HOST = 3;
+    private static final int REMOTE_HOSTS = 250;
 
-    private final ManyPolicies policies;
+    /** A multiple of {@link #REMOTE_HOSTS}, so a connection's number selects a matching pair. */
+    private static final int SERVICES = 5000;
+
+    private static final int FIRST_SERVICE = address("10.96.1.0");
+    private static final int CONTAINER = address(ManyPolicies.selected().getFirst());
+
     private final Arena arena = Arena.ofShared();
     private final PolicyEnforcer enforcer = PolicyEnforcer.open("weave");
     private final MemorySegment context = arena.allocate(SkBuff.LAYOUT);
-    private final MemorySegment contextAfter = arena.allocate(CONTEXT_ROOM, Long.BYTES);
-    private final MemorySegment packet = arena.allocate(FRAME_LENGTH, Long.BYTES);
-    private final MemorySegment after = arena.allocate(2 * FRAME_LENGTH);
-    private int connection;
+    private final MemorySegment contextAfter = arena.allocate(CONTEXT_LENGTH_MAX, Long.BYTES);
+    private final MemorySegment packet = arena.allocate(TcpFrames.LENGTH, Long.BYTES);
+    private final MemorySegment packetAfter = arena.allocate(2 * TcpFrames.LENGTH);
+    private final int remoteSubnet;
+    private final int serverPort;
+    private final int repeatedRuns;
+    private final int singleRuns;
+    private final Map<String, List<Double>> nanosByMetric = new LinkedHashMap<>();
+    private int connections;
 
-    private ProgramTimes(ManyPolicies policies) {
-        this.policies = policies;
-        context.set(JAVA_INT, SkBuff.INGRESS_IFINDEX_OFFSET, ELSEWHERE);
-        Workload container =
-                new Workload(
-                        ManyPolicies.NAMESPACE,
-                        "box",
-                        Map.of(),
-                        List.of(ManyPolicies.prefix(ManyPolicies.selected().getFirst())),
-                        List.of());
-        List<Workload> all = List.of(container);
-        PolicyTables tables = PolicyCompiler.compile(policies.model(), all, all);
-        enforcer.enforce(tables, Map.of(LOOPBACK, tables.containers().get(container)), Map.of());
+    /** The addresses of a connection's packets as they reach the programs. */
+    private record Connection(
+            boolean isOutbound, Endpoint container, Endpoint destination, Endpoint remote) {}
+
+    private ProgramTimes(ManyPolicies policies, int runs) {
+        Allowed allowed =
+                policies.all().stream()
+                        .filter(policy -> policy.kind() == ManyPolicies.Kind.SUBNET)
+                        .toList()
+                        .getLast();
+        remoteSubnet = address(allowed.cidr());
+        serverPort = allowed.port() == 0 ? HTTP_PORT : allowed.port();
+        repeatedRuns = runs;
+        singleRuns = Math.min(runs / 10, SINGLE_RUNS_MAX);
+        context.set(JAVA_INT, SkBuff.INGRESS_IFINDEX_OFFSET, OTHER_PORT);
     }
 
     /**
-     * Measures both programs, that for what the container sends and that for what it is sent, with
-     * packets of a connection that they know and with the first ones of new connections. Touches no
-     * port of this machine.
+     * Measures both programs with packets of known, new and translated connections. Attaches
+     * nothing to any interface.
      *
      * @param carrier the name under which the figures appear
-     * @param runs how many packets count in each figure of a known connection
+     * @param runs the number of packets in each figure of a known connection
      */
     public static List<Figure> measure(
             ManyPolicies policies, String carrier, int rounds, int runs) {
         try (Namespace own = Namespace.create("programs")) {
             return own.call(() -> {
-                try (ProgramTimes times = new ProgramTimes(policies)) {
-                    return times.figures(carrier, rounds, runs);
+                try (ProgramTimes times = new ProgramTimes(policies, runs)) {
+                    times.configure(policies);
+                    for (int round = 0; round < rounds; round++) {
+                        times.measureDirection(/* isOutbound= */ true);
+                        times.measureDirection(/* isOutbound= */ false);
+                    }
+                    return times.figures(carrier);
                 }
             });
         }
     }
 
-    private List<Figure> figures(String carrier, int rounds, int runs) {
-        List<Figure> figures = new ArrayList<>();
-        for (boolean isLeaving : new boolean[] {true, false}) {
-            double[] known = new double[rounds];
-            double[] opening = new double[rounds];
-            for (int round = 0; round < rounds; round++) {
-                known[round] = known(isLeaving, runs);
-                opening[round] = known[round] + excess(isLeaving, Math.min(runs, PORTS) / 10);
-            }
-            String way = isLeaving ? "-out" : "-in";
-            figures.add(figure(carrier, "known-flow" + way, known));
-            figures.add(figure(carrier, "new-flow" + way, opening));
-        }
-        return figures;
+    private void configure(ManyPolicies policies) {
+        AddressPrefix own = prefix(CONTAINER);
+        Workload container =
+                new Workload(ManyPolicies.NAMESPACE, "box", Map.of(), List.of(own), List.of());
+        List<Workload> all = List.of(container);
+        PolicyTables tables = PolicyCompiler.compile(policies.model(), all, all);
+        enforcer.sources(
+                new Sources(
+                        true, Map.of(own, LOOPBACK), Map.of(CONTAINER_MAC, LOOPBACK), Set.of()));
+        enforcer.services(IntStream.range(0, SERVICES).mapToObj(this::frontend).toList());
+        enforcer.enforce(tables, Map.of(LOOPBACK, tables.containers().get(container)));
     }
 
-    private static Figure figure(String carrier, String metric, double[] values) {
-        return new Figure(
-                carrier,
-                metric,
-                "ns",
-                Metric.LOWER,
-                Spread.of(values),
-                DoubleStream.of(values).boxed().toList());
-    }
-
-    private int known(boolean isLeaving, int runs) {
-        open(isLeaving);
-        return run(isLeaving, ACK, runs);
-    }
-
-    private int open(boolean isLeaving) {
-        connection++;
-        return run(isLeaving, SYN, 1);
+    private Frontend frontend(int index) {
+        var backend = new Frontend.Backend(prefix(remoteHost(index)), serverPort, REMOTE_MAC);
+        return new Frontend(
+                prefix(FIRST_SERVICE + index), Protocol.TCP, HTTP_PORT, List.of(backend), true);
     }
 
     /**
-     * Returns how much longer a first packet takes than a later one. It can be run only once, which
-     * by itself takes longer than one of many runs; so it is compared with single runs, too.
+     * A test run that repeats a packet does not restore it, so first and translated packets must
+     * run singly. A single run has a fixed overhead, which is found with the known connection.
      */
-    private double excess(boolean isLeaving, int runs) {
-        return median(runs, () -> open(isLeaving)) - median(runs, () -> run(isLeaving, ACK, 1));
+    private void measureDirection(boolean isOutbound) {
+        String suffix = isOutbound ? "-out" : "-in";
+        Connection known = establish(direct(isOutbound));
+        int knownNanos = run(known, isOutbound, ACK, repeatedRuns);
+        int overhead = median(() -> run(known, isOutbound, ACK, 1)) - knownNanos;
+        keep("known-flow" + suffix, knownNanos);
+        keep("new-flow" + suffix, median(() -> open(direct(isOutbound))) - overhead);
+        Connection translated = establish(toService());
+        keep(
+                "translated-flow" + suffix,
+                median(() -> run(translated, isOutbound, ACK, 1)) - overhead);
+        if (isOutbound) {
+            keep("new-translated-out", median(() -> open(toService())) - overhead);
+        }
     }
 
-    private static double median(int runs, IntSupplier nanos) {
-        int[] all = new int[runs];
-        Arrays.setAll(all, _ -> nanos.getAsInt());
-        Arrays.sort(all);
-        return all[runs / 2];
+    private Connection direct(boolean isOutbound) {
+        int number = connections++;
+        int clientPort = clientPort(number);
+        Endpoint container =
+                new Endpoint(CONTAINER_MAC, CONTAINER, isOutbound ? clientPort : serverPort);
+        Endpoint remote =
+                new Endpoint(REMOTE_MAC, remoteHost(number), isOutbound ? serverPort : clientPort);
+        return new Connection(isOutbound, container, remote, remote);
     }
 
-    private int run(boolean isLeaving, int flags, int count) {
-        MemorySegment.copy(frame(isLeaving, flags), 0, packet, JAVA_BYTE, 0, FRAME_LENGTH);
-        var run = enforcer.program(isLeaving).testRun(packet, after, context, contextAfter, count);
+    private Connection toService() {
+        Endpoint service =
+                new Endpoint(REMOTE_MAC, FIRST_SERVICE + connections % SERVICES, HTTP_PORT);
+        Connection toBackend = direct(/* isOutbound= */ true);
+        return new Connection(true, toBackend.container, service, toBackend.remote);
+    }
+
+    private int remoteHost(int number) {
+        return remoteSubnet + FIRST_REMOTE_HOST + number % REMOTE_HOSTS;
+    }
+
+    private static int clientPort(int number) {
+        return FIRST_CLIENT_PORT + number / REMOTE_HOSTS % CLIENT_PORTS;
+    }
+
+    private int open(Connection connection) {
+        return run(connection, connection.isOutbound, SYN, 1);
+    }
+
+    private Connection establish(Connection connection) {
+        open(connection);
+        run(connection, !connection.isOutbound, SYN | ACK, 1);
+        run(connection, connection.isOutbound, ACK, 1);
+        return connection;
+    }
+
+    /** Returns the mean time of {@code count} runs in nanoseconds. */
+    private int run(Connection connection, boolean isOutbound, int flags, int count) {
+        byte[] frame =
+                isOutbound
+                        ? TcpFrames.of(connection.container, connection.destination, flags)
+                        : TcpFrames.of(connection.remote, connection.container, flags);
+        MemorySegment.copy(frame, 0, packet, JAVA_BYTE, 0, frame.length);
+        var run =
+                enforcer.program(isOutbound)
+                        .testRun(packet, packetAfter, context, contextAfter, count);
         if (run.result() != PASSED) {
             throw new BenchException("policy: the BPF programs dropped an allowed packet");
+        }
+        boolean hasExpectedAddress =
+                isOutbound
+                        ? addressAt(TcpFrames.DESTINATION_OFFSET) == connection.remote.address()
+                        : addressAt(TcpFrames.SOURCE_OFFSET) == connection.destination.address();
+        if (!hasExpectedAddress) {
+            throw new BenchException("policy: the BPF programs did not translate a service");
         }
         return run.durationNanos();
     }
 
-    private byte[] frame(boolean isLeaving, int flags) {
-        Allowed last = policies.all().getLast();
-        int container = (int) ManyPolicies.prefix("10.32.0.1").low() + connection / PORTS;
-        int other = (int) ManyPolicies.prefix(last.cidr()).low();
-        ByteBuffer frame = ByteBuffer.allocate(FRAME_LENGTH);
-        frame.position(12);
-        frame.putShort((short) 0x0800).put((byte) 0x45).put((byte) 0).putShort((short) 40);
-        frame.putInt(0).put((byte) 64).put((byte) 6).putShort((short) 0);
-        frame.putInt(isLeaving ? container : other).putInt(isLeaving ? other : container);
-        frame.putShort((short) (FIRST_PORT + connection % PORTS)).putShort((short) last.port());
-        frame.putLong(0).put((byte) 0x50).put((byte) flags);
-        return frame.array();
+    private int addressAt(int offset) {
+        return packetAfter.asByteBuffer().order(ByteOrder.BIG_ENDIAN).getInt(offset);
+    }
+
+    private int median(IntSupplier nanos) {
+        int[] all = new int[singleRuns];
+        Arrays.setAll(all, _ -> nanos.getAsInt());
+        Arrays.sort(all);
+        return all[singleRuns / 2];
+    }
+
+    private void keep(String metric, double nanos) {
+        nanosByMetric.computeIfAbsent(metric, _ -> new ArrayList<>()).add(nanos);
+    }
+
+    private List<Figure> figures(String carrier) {
+        List<Figure> figures = new ArrayList<>();
+        nanosByMetric.forEach((metric, values) -> {
+            Spread spread = Spread.of(values.stream().mapToDouble(Double::doubleValue).toArray());
+            figures.add(new Figure(carrier, metric, "ns", Metric.LOWER, spread, values));
+        });
+        return figures;
+    }
+
+    private static int address(String cidr) {
+        return (int) ManyPolicies.prefix(cidr).low();
+    }
+
+    private static AddressPrefix prefix(int address) {
+        return AddressPrefix.of(ByteBuffer.allocate(Integer.BYTES).putInt(address).array())
+                .orElseThrow();
     }
 
     @Override

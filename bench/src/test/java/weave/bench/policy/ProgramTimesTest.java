@@ -13,11 +13,18 @@ import weave.testkit.Privileged;
 class ProgramTimesTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 1000})
-    void shouldTimeKnownAndNewConnectionsInBothDirections(int policies) {
+    void shouldTimeKnownNewAndTranslatedConnectionsWhenEveryStageIsOn(int policies) {
         List<Figure> figures =
                 ProgramTimes.measure(new ManyPolicies(policies), "policies", 3, 10_000);
         assertEquals(
-                List.of("known-flow-out", "new-flow-out", "known-flow-in", "new-flow-in"),
+                List.of(
+                        "known-flow-out",
+                        "new-flow-out",
+                        "translated-flow-out",
+                        "new-translated-out",
+                        "known-flow-in",
+                        "new-flow-in",
+                        "translated-flow-in"),
                 figures.stream().map(Figure::metric).toList());
         figures.forEach(figure -> assertTrue(figure.spread().median() > 0, figure::toString));
     }

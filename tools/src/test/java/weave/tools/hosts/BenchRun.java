@@ -70,6 +70,13 @@ final class BenchRun implements BeforeEachCallback, AfterEachCallback {
         return report;
     }
 
+    /** Waits for a measurement that must fail, and returns its output. */
+    String failure() throws InterruptedException {
+        assertTrue(bench.waitFor(END.toSeconds(), TimeUnit.SECONDS), this::output);
+        assertEquals(1, bench.exitValue(), this::output);
+        return output();
+    }
+
     /** The results of a run that nothing has spoilt, if need be of another one. */
     JsonNode results() throws Exception {
         JsonNode results = report().get("results");

@@ -81,6 +81,19 @@ class WeaveBenchIT {
                 versions::toString);
     }
 
+    @Test
+    void shouldFailWhenTheBypassIsOffOnANode() throws Exception {
+        bench.start("goals", "--small", "--only=node-tcp", "--flags=--no-bypass");
+        assertTrue(bench.failure().contains("do not bypass netfilter"), bench::output);
+    }
+
+    @Test
+    void shouldFailWhenServicesAreNotTranslated() throws Exception {
+        bench.start(
+                "goals", "--small", "--only=services-scale", "--flags=--service-translation=false");
+        assertTrue(bench.failure().contains("service translation is off"), bench::output);
+    }
+
     private static Set<String> unmeasured(JsonNode report) {
         Set<String> unmeasured = new HashSet<>();
         JsonNode goals = report.get("results").get("goals");
@@ -91,7 +104,7 @@ class WeaveBenchIT {
                 unmeasured.add(text);
             }
         }
-        assertEquals(27, goals.size());
+        assertEquals(30, goals.size());
         return unmeasured;
     }
 
