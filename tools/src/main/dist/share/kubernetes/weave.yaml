@@ -124,6 +124,11 @@ spec:
         env:
         # Network policies are enforced; "0" for everybody may talk to everybody.
         - {name: EXPECT_NPC, value: "1"}
+        # "1" or "0": whether a pod with egress isolation may reach its own node. Unset, it may only after a
+        # takeover from Weave Net.
+        # - {name: ALLOW_EGRESS_TO_NODE, value: "1"}
+        # "0" leaves new connections to ClusterIPs to kube-proxy. Set it and let the nodes drain before a rollback.
+        # - {name: SERVICE_TRANSLATION, value: "0"}
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
         # For older images, so that a rollback stays encrypted. This one reads the volume "passwords".

@@ -32,7 +32,7 @@ class FeatureDependenciesTest {
                     "docker", Set.of("workload"),
                     "cni", Set.of("workload"),
                     "policy", Set.of("datapath", "workload"),
-                    "kubernetes", Set.of("ipam", "mesh", "policy"),
+                    "kubernetes", Set.of("datapath", "ipam", "mesh", "policy", "workload"),
                     "observe", Set.of("workload"));
 
     @Test

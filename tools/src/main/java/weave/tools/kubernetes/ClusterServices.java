@@ -54,6 +54,14 @@ public final class ClusterServices implements AutoCloseable {
         listeners.add(changed);
     }
 
+    /** The watches end with their last listener. */
+    void removeListener(Runnable changed) {
+        listeners.remove(changed);
+        if (listeners.isEmpty()) {
+            close();
+        }
+    }
+
     /** Starts the watches, unless another user already has. */
     void start() {
         if (!isStarted.getAndSet(true)) {

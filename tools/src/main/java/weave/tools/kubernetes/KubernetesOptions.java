@@ -51,6 +51,16 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
                             + " the cluster was first installed. Flags given here override them.")
     boolean hasSafeguards;
 
+    @Option(
+            names = "--service-translation",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description =
+                    "Translate Kubernetes ClusterIPs at each pod's port. With false, kube-proxy"
+                            + " serves new connections, and translated ones continue. [true]")
+    Boolean translatesServices;
+
     /** Empty without {@code --kubernetes}. */
     @Override
     public Optional<KubernetesSettings> settings(NodeConfig node, Environment environment) {
@@ -64,6 +74,9 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
             if (hasSafeguards) {
                 throw new UsageException("--cluster-safeguards: requires --kubernetes");
             }
+            if (Boolean.TRUE.equals(translatesServices)) {
+                throw new UsageException("--service-translation: requires --kubernetes");
+            }
             return Optional.empty();
         }
         return Optional.of(
@@ -71,7 +84,8 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
                         Arguments.path(FILE, kubeconfig, "a path"),
                         Optional.ofNullable(environment.variable("NODE_NAME")),
                         reclaimAfter(reclaimAfter),
-                        hasSafeguards));
+                        hasSafeguards,
+                        !Boolean.FALSE.equals(translatesServices)));
     }
 
     /** A shorter time would reclaim the addresses of nodes that are merely rebooting. */

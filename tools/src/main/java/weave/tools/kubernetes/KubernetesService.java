@@ -35,6 +35,7 @@ public final class KubernetesService implements Service {
     private final NodeReconciler reconciler;
     private final FindingPoller events;
     private final ObjectWatch<ClusterNode> watch;
+    private final Optional<ServiceTranslation> translation;
     private volatile Map<String, ClusterNode> nodes = Map.of();
     private volatile Optional<ClusterNode> localNode = Optional.empty();
 
@@ -42,6 +43,7 @@ public final class KubernetesService implements Service {
      * @param range the allocation range; empty without IPAM
      * @param reclaim takes over the addresses of deleted nodes; empty without IPAM
      * @param enforcesPolicy whether the cluster's network policies are enforced
+     * @param translation is told which node this is, and is closed with this service
      * @param findings the daemon's list; called on the control loop
      * @throws HostException if the API server's address is unknown
      */
@@ -54,7 +56,9 @@ public final class KubernetesService implements Service {
             Optional<Cidr> range,
             Optional<AddressReclaim> reclaim,
             boolean enforcesPolicy,
+            Optional<ServiceTranslation> translation,
             Supplier<List<FindingReport>> findings) {
+        this.translation = translation;
         this.settings = settings;
         this.peers = new ClusterPeers(store, mesh, loop);
         this.api = client(settings);
@@ -117,6 +121,8 @@ public final class KubernetesService implements Service {
         Optional<ClusterNode> found = LocalNode.find(all, settings.node(), addresses);
         nodes = all;
         localNode = found;
+        translation.ifPresent(service ->
+                service.nodeChanged(found.map(own -> new BackendSelector(own.name(), ""))));
         peers.follow(LocalNode.peerAddresses(all, found, addresses));
         reconciler.nodesChanged(all, found);
         events.nodesChanged(all.size(), found);
@@ -163,6 +169,8 @@ public final class KubernetesService implements Service {
     /** Leaves the node's network condition as it is: pod traffic continues without a daemon. */
     @Override
     public void close() {
+        // It begins before the endpoint programs, but has to write to them when it closes.
+        translation.ifPresent(ServiceTranslation::close);
         events.close();
         reconciler.close();
         watch.close();

@@ -12,9 +12,11 @@ import java.util.Optional;
  * @param reclaimAfter how long a node may be not ready before its addresses are reclaimed; zero to
  *     reclaim only those of deleted nodes
  * @param hasSafeguards whether the cluster's installation record adds flags
+ * @param translatesServices whether new connections to ClusterIPs are translated at the port
  */
 public record KubernetesSettings(
         Optional<Path> kubeconfig,
         Optional<String> node,
         Duration reclaimAfter,
-        boolean hasSafeguards) {}
+        boolean hasSafeguards,
+        boolean translatesServices) {}

@@ -20,6 +20,7 @@ import weave.tools.cni.DnsListener;
 import weave.tools.daemon.Services;
 import weave.tools.daemon.StateService;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.datapath.EndpointService;
 import weave.tools.datapath.HostSide;
 import weave.tools.datapath.NodeDatapath;
 import weave.tools.dns.DnsConfig;
@@ -40,10 +41,13 @@ import weave.tools.host.SwitchPorts;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.ipam.IpamService;
 import weave.tools.ipam.IpamSettings;
+import weave.tools.kubernetes.ApiClient;
 import weave.tools.kubernetes.ClusterPolicies;
+import weave.tools.kubernetes.ClusterServices;
 import weave.tools.kubernetes.KubernetesOptions;
 import weave.tools.kubernetes.KubernetesService;
 import weave.tools.kubernetes.NodePods;
+import weave.tools.kubernetes.ServiceTranslation;
 import weave.tools.mesh.IdentityService;
 import weave.tools.mesh.PeersService;
 import weave.tools.mesh.diagnosis.NeighbourAddresses;
@@ -139,8 +143,9 @@ final class NodeServices {
         var dns = services.add("dns", this::dns);
         NameRegistry names = dns.map(DnsService::registry).orElse(NameRegistry.none());
         services.add("directory", this::directory);
+        var translation = services.add(ServiceTranslation.NAME, this::translation);
         services.require("endpoints", () -> host.datapath().map(NodeDatapath::endpoints));
-        var policy = services.require("policy", this::policy);
+        var policy = services.require("policy", () -> policy(translation));
         Optional<LocalSwitch> target = localSwitch(policy);
         var attach = services.require("containers", () -> attach(target, pool, names));
         services.add("cni", () -> attach.map(here -> cni(target.orElseThrow(), here, pool, dns)));
@@ -149,7 +154,7 @@ final class NodeServices {
         services.add("proxy", () -> autoAttach.flatMap(this::proxy));
         services.add("docker events", () -> monitor);
         services.add("peers", () -> Optional.of(new PeersService(mesh, store)));
-        services.require("kubernetes", () -> kubernetes(ipam, findings));
+        services.require("kubernetes", () -> kubernetes(ipam, translation, findings));
         services.add("probes", () -> attach.map(here -> probes(here, dns, ring)));
         var links = services.add("links", this::links);
         var sources =
@@ -209,20 +214,32 @@ final class NodeServices {
         return Optional.of(DirectoryService.join(mesh, loop, workloads));
     }
 
-    private Optional<PolicyService> policy() {
+    /** It begins before the endpoint programs, whose predecessors may be translating. */
+    private Optional<ServiceTranslation> translation() {
+        Optional<EndpointService> programs = host.datapath().map(NodeDatapath::endpoints);
+        return config.of(KubernetesOptions.class)
+                .flatMap(settings ->
+                        programs.map(own -> new ServiceTranslation(settings, workloads, own)));
+    }
+
+    private Optional<PolicyService> policy(Optional<ServiceTranslation> translation) {
+        Supplier<PolicySource> cluster = () -> clusterPolicies(translation);
         PolicySettings settings = config.of(PolicyOptions.class);
         host.datapath().ifPresent(_ -> workloads.protectIdentities(settings.isOn(), store));
         return host.datapath()
                 .map(NodeDatapath::endpoints)
                 .flatMap(programs ->
                         PolicyService.of(
-                                settings, node, programs, this::clusterPolicies, this::nodePods, workloads, loop));
+                                settings, node, programs, cluster, this::nodePods, workloads, loop));
     }
 
-    private PolicySource clusterPolicies() {
-        return new ClusterPolicies(
-                        KubernetesService.client(config.of(KubernetesOptions.class).orElseThrow()))
-                .joinedBy(new PodAddresses(workloads)::join);
+    private PolicySource clusterPolicies(Optional<ServiceTranslation> translation) {
+        ApiClient api = KubernetesService.client(config.of(KubernetesOptions.class).orElseThrow());
+        ClusterServices shared =
+                translation
+                        .map(ServiceTranslation::services)
+                        .orElseGet(() -> new ClusterServices(api));
+        return new ClusterPolicies(api, shared).joinedBy(new PodAddresses(workloads)::join);
     }
 
     private List<Workload> nodePods() throws IOException {
@@ -309,7 +326,9 @@ final class NodeServices {
     }
 
     private Optional<KubernetesService> kubernetes(
-            Optional<IpamService> ipam, NodeFindings findings) {
+            Optional<IpamService> ipam,
+            Optional<ServiceTranslation> translation,
+            NodeFindings findings) {
         return config.of(KubernetesOptions.class)
                 .map(settings ->
                         new KubernetesService(
@@ -321,6 +340,7 @@ final class NodeServices {
                                 range,
                                 ipam.map(IpamService::reclaim),
                                 config.of(PolicyOptions.class).ofCluster(),
+                                translation,
                                 findings::list));
     }
 

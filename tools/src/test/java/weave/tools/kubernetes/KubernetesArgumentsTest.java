@@ -1,11 +1,13 @@
 package weave.tools.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -33,11 +35,20 @@ class KubernetesArgumentsTest {
         assertEquals(Duration.ofDays(1), settings.reclaimAfter());
     }
 
+    @Test
+    void shouldTranslateServicesWhenNotSwitchedOff() {
+        assertTrue(read("--kubernetes").orElseThrow().translatesServices());
+        for (String off : List.of("--service-translation=false", "--service-translation=0")) {
+            assertFalse(read("--kubernetes", off).orElseThrow().translatesServices());
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "--kubeconfig=/x,",
         "--reclaim-after=24h,",
         "--cluster-safeguards,",
+        "--service-translation,",
         "--kubernetes,--reclaim-after=9m",
         "--kubernetes,--reclaim-after=soon"
     })

@@ -15,6 +15,7 @@ import weave.tools.datapath.uplink.UplinkMetrics;
 import weave.tools.dns.DnsMetrics;
 import weave.tools.ipam.IpamMetrics;
 import weave.tools.kubernetes.ClusterMetrics;
+import weave.tools.kubernetes.TranslationMetrics;
 import weave.tools.mesh.MeshMetrics;
 import weave.tools.policy.PolicyMetrics;
 import weave.tools.workload.ContainerMetrics;
@@ -32,6 +33,7 @@ public final class AllMetrics {
                     new IpamMetrics(PeerName.NONE, () -> null),
                     new DnsMetrics(() -> 0, () -> 0, Optional.empty()),
                     new ClusterMetrics(() -> null),
+                    new TranslationMetrics(() -> null),
                     new PolicyMetrics(() -> null),
                     new ContainerMetrics(List::of),
                     new ProcessMetrics());

@@ -1,0 +1,50 @@
+package weave.tools.kubernetes;
+
+import java.net.InetAddress;
+import java.util.HashSet;
+import java.util.Set;
+import weave.core.policy.AddressPrefix;
+import weave.kernel.link.Addresses;
+import weave.kernel.link.Link;
+import weave.kernel.link.LinkAddress;
+import weave.kernel.link.Links;
+
+/**
+ * The addresses on this node's interfaces.
+ *
+ * @param all a ClusterIP among them is served by the node itself, as by NodeLocal DNSCache or IPVS
+ * @param withNodePorts those at which a pod may reach a NodePort
+ */
+record HostAddresses(Set<AddressPrefix> all, Set<AddressPrefix> withNodePorts) {
+    static final HostAddresses NONE = new HostAddresses(Set.of(), Set.of());
+
+    /** In IPVS mode, kube-proxy assigns every service address to this link. */
+    private static final String IPVS_LINK = "kube-ipvs0";
+
+    /**
+     * Reads them from the kernel.
+     *
+     * @throws weave.linux.LinuxException if the kernel refuses
+     */
+    static HostAddresses read() {
+        Set<AddressPrefix> all = new HashSet<>();
+        Set<AddressPrefix> withNodePorts = new HashSet<>();
+        try (Links links = new Links();
+                Addresses addresses = new Addresses()) {
+            int ipvs = links.byName(IPVS_LINK).map(Link::index).orElse(0);
+            for (LinkAddress own : addresses.all()) {
+                InetAddress address = own.address();
+                AddressPrefix prefix = AddressPrefix.of(address.getAddress()).orElseThrow();
+                boolean isPerLink = !prefix.isIpv4() && address.isLinkLocalAddress();
+                if (isPerLink) {
+                    continue;
+                }
+                all.add(prefix);
+                if (own.linkIndex() != ipvs && !address.isLoopbackAddress()) {
+                    withNodePorts.add(prefix);
+                }
+            }
+        }
+        return new HostAddresses(Set.copyOf(all), Set.copyOf(withNodePorts));
+    }
+}

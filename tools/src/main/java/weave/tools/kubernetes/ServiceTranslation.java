@@ -1,0 +1,340 @@
+package weave.tools.kubernetes;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import weave.kernel.policy.Frontend;
+import weave.tools.daemon.Service;
+import weave.tools.daemon.report.Report;
+import weave.tools.datapath.EndpointService;
+import weave.tools.kubernetes.FrontendTable.Conditions;
+import weave.tools.kubernetes.FrontendTable.Content;
+import weave.tools.support.metrics.MetricGroup;
+import weave.tools.workload.Workload;
+import weave.tools.workload.WorkloadListener;
+import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.WorkloadSnapshot;
+
+/**
+ * Keeps the endpoint programs' table of services current. Whenever that table might differ from
+ * kube-proxy's, new connections are left to kube-proxy, and translated ones continue.
+ *
+ * <pre>
+ *   ClusterServices ───────────────────┐
+ *   registry ─▶ OverlayBindings ───────┼─▶ FrontendTable ─▶ TranslationDatapath
+ *   own node, addresses, netfilter ────┘
+ * </pre>
+ */
+public final class ServiceTranslation implements Service {
+    public static final String NAME = "service-translation";
+
+    private static final Logger LOG = System.getLogger("weaved.kubernetes");
+
+    /** How long the start waits for the services; the mesh connects only afterwards. */
+    private static final Duration FIRST_LIST_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration COALESCE_INTERVAL = Duration.ofMillis(20);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration COUNT_PAUSE = Duration.ofSeconds(1);
+
+    private final boolean isEnabled;
+    private final ClusterServices services;
+    private final WorkloadRegistry registry;
+    private final TranslationDatapath datapath;
+    private final FrontendTable table = new FrontendTable();
+    private final CountDownLatch firstResponse = new CountDownLatch(1);
+    private final AtomicBoolean areAddressesStale = new AtomicBoolean(true);
+
+    private final Runnable servicesListener = this::servicesChanged;
+    private final CoalescingTask writer =
+            new CoalescingTask("weaved-frontends", COALESCE_INTERVAL, this::publish);
+
+    /** Indexing a large mesh takes longer than an endpoint change may wait. */
+    private final CoalescingTask indexer =
+            new CoalescingTask("weaved-bindings", COALESCE_INTERVAL, this::indexBindings);
+
+    private final CoalescingTask counter =
+            new CoalescingTask("weaved-translated", COUNT_PAUSE, this::countConnections);
+
+    private volatile Optional<BackendSelector> selector = Optional.empty();
+    private volatile OverlayBindings bindings = OverlayBindings.NONE;
+    private volatile Status status = new Status(Optional.of("starting"), Content.EMPTY);
+    private volatile Optional<String> writeError = Optional.empty();
+    private volatile int connections = TranslationReport.NOT_COUNTED;
+    private volatile boolean isStopping;
+    private Optional<AddressNotifier> addressNotifier = Optional.empty();
+
+    // Guarded by this.
+    private HostAddresses addresses = HostAddresses.NONE;
+    private long addressesReadNanos;
+    private long retryNanos;
+
+    /** What the kernel has; {@code null} if that is unknown. */
+    private List<Frontend> written;
+
+    /**
+     * The result of the last write.
+     *
+     * @param obstacle why nothing is translated; empty if translation is on
+     */
+    private record Status(Optional<String> obstacle, Content content) {}
+
+    /**
+     * @throws weave.tools.support.HostException if the API server's address is unknown
+     */
+    public ServiceTranslation(
+            KubernetesSettings settings, WorkloadRegistry registry, EndpointService programs) {
+        this(
+                settings.translatesServices(),
+                new ClusterServices(KubernetesService.client(settings)),
+                registry,
+                TranslationDatapath.of(programs));
+    }
+
+    /**
+     * @param isEnabled false to list the services without translating new connections
+     */
+    ServiceTranslation(
+            boolean isEnabled,
+            ClusterServices services,
+            WorkloadRegistry registry,
+            TranslationDatapath datapath) {
+        this.isEnabled = isEnabled;
+        this.services = services;
+        this.registry = registry;
+        this.datapath = datapath;
+        services.addListener(servicesListener);
+        if (isEnabled) {
+            datapath.addListener(writer::request);
+        }
+        registry.addListener(
+                new WorkloadListener() {
+                    @Override
+                    public void localChanged(Optional<Workload> before, Optional<Workload> after) {
+                        indexer.request();
+                    }
+
+                    @Override
+                    public void remoteChanged() {
+                        indexer.request();
+                    }
+                });
+    }
+
+    /** The watches that network policy shares. */
+    public ClusterServices services() {
+        return services;
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    /** Returns when the frontends are written, so that the port programs may be replaced. */
+    @Override
+    public void begin() {
+        services.start();
+        addressNotifier = Optional.of(new AddressNotifier(this::addressesChanged));
+        indexBindings();
+        try {
+            if (!firstResponse.await(FIRST_LIST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.log(Level.WARNING, "starting before the API server has listed the services");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        publish();
+        writer.start();
+        indexer.start();
+    }
+
+    /** An earlier count would miss the predecessor's connections, which are not adopted yet. */
+    @Override
+    public void awaitReady() {
+        counter.start();
+    }
+
+    /** Reports which node this host is; empty if it matches none. */
+    void nodeChanged(Optional<BackendSelector> node) {
+        if (!node.equals(selector)) {
+            selector = node;
+            writer.request();
+        }
+    }
+
+    private void servicesChanged() {
+        if (services.isFailing() || services.trouble().isEmpty()) {
+            firstResponse.countDown();
+        }
+        writer.request();
+    }
+
+    private void addressesChanged() {
+        areAddressesStale.set(true);
+        writer.request();
+    }
+
+    private Duration indexBindings() {
+        WorkloadSnapshot workloads = registry.snapshot();
+        OverlayBindings current = OverlayBindings.of(workloads.local(), workloads.gossiped());
+        if (!current.equals(bindings)) {
+            bindings = current;
+            writer.request();
+        }
+        return REFRESH_INTERVAL;
+    }
+
+    private Optional<String> obstacle() {
+        if (!isEnabled) {
+            return Optional.of("--service-translation=false");
+        }
+        if (isStopping) {
+            return Optional.of("the daemon is stopping");
+        }
+        return datapath.obstacle()
+                .or(() -> services.trouble().map(why -> "cannot watch services: " + why));
+    }
+
+    private synchronized Duration publish() {
+        long untilRetry = retryNanos - System.nanoTime();
+        if (writeError.isPresent() && untilRetry > 0) {
+            return Duration.ofNanos(untilRetry);
+        }
+        Content content = status.content();
+        try {
+            refreshAddresses();
+            Optional<String> obstacle = obstacle();
+            List<ClusterService> known = services.isSynced() ? services.list() : List.of();
+            var conditions = new Conditions(obstacle.isEmpty(), selector, bindings, addresses);
+            content = table.update(known, conditions);
+            if (!content.frontends().equals(written)) {
+                datapath.write(content.frontends());
+                written = content.frontends();
+            }
+            writeError = Optional.empty();
+            setStatus(new Status(obstacle, content));
+            return REFRESH_INTERVAL;
+        } catch (RuntimeException failure) {
+            writeFailed(failure, content);
+            return RETRY_INTERVAL;
+        }
+    }
+
+    /** Changes of IPv6 addresses are not notified; they only affect NodePorts. */
+    private void refreshAddresses() {
+        long now = System.nanoTime();
+        if (areAddressesStale.getAndSet(false)
+                || writeError.isPresent()
+                || now - addressesReadNanos > REFRESH_INTERVAL.toNanos()) {
+            addresses = HostAddresses.read();
+            addressesReadNanos = now;
+        }
+    }
+
+    /** Replaces the kernel's stale table with a smaller one that translates nothing. */
+    private void writeFailed(RuntimeException failure, Content wanted) {
+        String error = "cannot update the service table: " + failure.getMessage();
+        LOG.log(Level.DEBUG, error, failure);
+        written = null;
+        retryNanos = System.nanoTime() + RETRY_INTERVAL.toNanos();
+        List<Frontend> bare =
+                wanted.frontends().stream()
+                        .map(one ->
+                                FrontendTable.untranslated(
+                                        one.address(), one.protocol(), one.port()))
+                        .toList();
+        if (!tryWrite(bare) && !tryWrite(List.of())) {
+            error += "; stale backends may be in use";
+        }
+        writeError = Optional.of(error);
+        setStatus(new Status(writeError, new Content(bare, wanted.services(), 0)));
+    }
+
+    private boolean tryWrite(List<Frontend> frontends) {
+        try {
+            datapath.write(frontends);
+            return true;
+        } catch (RuntimeException failure) {
+            LOG.log(Level.DEBUG, "cannot withdraw the service table", failure);
+            return false;
+        }
+    }
+
+    private void setStatus(Status now) {
+        if (!now.obstacle().equals(status.obstacle()) && !isStopping) {
+            LOG.log(
+                    writeError.isPresent() ? Level.WARNING : Level.INFO,
+                    "service translation is "
+                            + now.obstacle().map(why -> "off: " + why).orElse("on"));
+            counter.request();
+        }
+        status = now;
+    }
+
+    private Duration countConnections() {
+        try {
+            connections = datapath.translatedConnections();
+        } catch (RuntimeException failure) {
+            connections = TranslationReport.NOT_COUNTED;
+            throw failure;
+        }
+        boolean isDraining = status.obstacle().isPresent() && connections > 0;
+        return isDraining ? COUNT_PAUSE : REFRESH_INTERVAL;
+    }
+
+    /** The current status with the last count of connections. Does not block. */
+    TranslationReport report() {
+        Status now = status;
+        return new TranslationReport(
+                now.obstacle().isEmpty(),
+                now.obstacle().orElse(""),
+                now.content().services(),
+                now.content().translated(),
+                connections);
+    }
+
+    /** Also starts a count, for the next reader. */
+    @Override
+    public Report addTo(Report report) {
+        counter.request();
+        return report.with(report());
+    }
+
+    @Override
+    public List<MetricGroup> metrics() {
+        return List.of(new TranslationMetrics(this::report));
+    }
+
+    /** The other obstacles are no faults of this service, and kube-proxy serves meanwhile. */
+    @Override
+    public Optional<String> trouble() {
+        return writeError;
+    }
+
+    /**
+     * Leaves new connections to kube-proxy, because the table goes stale without a daemon. Must be
+     * called while the datapath is still open; later calls do nothing.
+     */
+    @Override
+    public void close() {
+        if (isStopping) {
+            return;
+        }
+        isStopping = true;
+        addressNotifier.ifPresent(AddressNotifier::close);
+        counter.close();
+        indexer.close();
+        writer.close();
+        if (status.obstacle().isEmpty()) {
+            publish();
+        }
+        services.removeListener(servicesListener);
+    }
+}
