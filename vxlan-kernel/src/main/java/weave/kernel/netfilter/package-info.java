@@ -1,2 +1,2 @@
-/** The rules of the packet filter, as far as the kernel tells of them in one answer. COLD. */
+/** Reads the rules and settings of netfilter from the kernel. COLD. */
 package weave.kernel.netfilter;

@@ -12,82 +12,190 @@ import static weave.linux.netlink.NetfilterConstants.NF_INET_POST_ROUTING;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_PRE_ROUTING;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import weave.gossip.ipam.Cidr;
+import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.netfilter.BaseChain;
 import weave.kernel.netfilter.BridgeNetfilter;
 import weave.linux.LinuxException;
+import weave.tools.host.firewall.analysis.AddressSpan;
+import weave.tools.host.firewall.analysis.EntryChain;
+import weave.tools.host.firewall.analysis.HostFacts;
+import weave.tools.host.firewall.analysis.Traffic;
 
 /**
- * Finds out whether anybody filters frames that a bridge passes on. Then they must pass it; if
- * nobody does, nobody misses them there. Rules for what comes to the host itself do not count, as
- * that passes the bridge in any case.
+ * Classifies the rules that frames meet when a bridge forwards them. Rules for the host's own
+ * traffic do not count: that always crosses the bridge.
  *
  * <pre>
- *   nftables    family bridge; netdev and ingress on a bridge, a veth or a TAP
- *   ebtables    of the older kind
- *   if bridge-nf-call-iptables is on     PREROUTING, FORWARD and POSTROUTING of IPv4, but for the
- *                                        daemon's own rules, which let such frames pass
+ *   nftables    family bridge; netdev and ingress on a bridge, a veth or a TAP: always foreign
+ *   ebtables    legacy: always foreign
+ *   if bridge-nf-call-iptables is on     PREROUTING, FORWARD and POSTROUTING of IPv4, by content;
+ *                                        family inet is always foreign
  *   if bridge-nf-call-ip6tables is on    the same of IPv6
- *   if bridge-nf-call-arptables is on    FORWARD of ARP
+ *   if bridge-nf-call-arptables is on    FORWARD of ARP: always foreign
  * </pre>
  *
- * <p>What cannot be read is taken for a filter. One thread.
+ * <p>Unreadable rules count as foreign. One thread.
  */
 public final class BridgeFilters implements WatchedFilters {
     private static final long MULTIPLIER = 1_000_003;
     private static final Set<Integer> BRIDGED =
             Set.of(NF_INET_PRE_ROUTING, NF_INET_FORWARD, NF_INET_POST_ROUTING);
-    private static final List<String> CHAINS = List.of("PREROUTING", "FORWARD", "POSTROUTING");
+    private static final Path TCP_LOOSE = Path.of("/proc/sys/net/netfilter/nf_conntrack_tcp_loose");
+    private static final String STRICT_CONNTRACK =
+            "net.netfilter.nf_conntrack_tcp_loose is 0, so a TCP connection that bypassed the"
+                    + " bridge could not return to it";
 
     private final String bridge;
     private final String dockerBridge;
+    private final Optional<AddressSpan> range;
+    private final ConfirmedVerdict verdict = new ConfirmedVerdict(this::read, RulesMark::now);
+
+    /** For a host without address allocation. */
+    public BridgeFilters(String bridge, String dockerBridge) {
+        this(bridge, dockerBridge, Optional.empty());
+    }
 
     /**
      * @param bridge ours
      * @param dockerBridge the name that Docker's bridge has if there is one
+     * @param range from which containers' addresses are allocated
      */
-    public BridgeFilters(String bridge, String dockerBridge) {
+    public BridgeFilters(String bridge, String dockerBridge, Optional<Cidr> range) {
         this.bridge = bridge;
         this.dockerBridge = dockerBridge;
+        this.range = range.map(cidr -> AddressSpan.of(cidr.address(), cidr.prefixLength()));
     }
 
     @Override
-    public String reason() {
-        try (Links links = new Links()) {
-            if (links.byName(bridge).isEmpty()) {
-                return UNREADABLE + "bridge " + bridge + " is gone";
-            }
-            BridgeNetfilter calls = BridgeNetfilter.of(bridge);
-            return ofFrames(links)
-                    .or(() -> calls.iptables() ? ofIpv4() : Optional.empty())
-                    .or(() -> calls.ip6tables() ? ofIpv6() : Optional.empty())
-                    .or(() -> calls.arptables() ? ofArp() : Optional.empty())
-                    .orElse("");
-        } catch (LinuxException | FirewallException | IOException unknown) {
-            return UNREADABLE + unknown.getMessage();
-        }
+    public FilterVerdict verdict() {
+        return verdict.read();
     }
 
     @Override
     public long mark(long rules) {
         try {
-            return BridgeNetfilter.of(bridge).hashCode() * MULTIPLIER + rules;
+            long settings = BridgeNetfilter.of(bridge).hashCode() * 2L + (isStrict() ? 1 : 0);
+            return (settings * MULTIPLIER + HostInspector.mark()) * MULTIPLIER + rules;
         } catch (LinuxException | IOException unknown) {
             // Then everything is looked at each time.
             return System.nanoTime();
         }
     }
 
+    /** The mark of legacy IPv4 tables misses a rule that is replaced by one of the same size. */
     @Override
     public boolean hasUnmarked() {
-        return !Iptables.legacyTablesOfIpv6().isEmpty()
+        return (verdict.isStandard() && RulesMark.hasSilent())
+                || !Iptables.legacyTablesOfIpv6().isEmpty()
                 || !Iptables.legacyTablesOfArp().isEmpty()
                 || LegacyEbtables.isLoaded();
+    }
+
+    private FilterVerdict read() {
+        try (Links links = new Links()) {
+            Optional<Link> link = links.byName(bridge);
+            if (link.isEmpty()) {
+                return FilterVerdict.foreign(UNREADABLE + "bridge " + bridge + " is gone");
+            }
+            BridgeNetfilter calls = BridgeNetfilter.of(bridge);
+            Optional<String> reason =
+                    ofFrames(links).or(() -> calls.arptables() ? ofArp() : Optional.empty());
+            if (reason.isPresent()) {
+                return FilterVerdict.foreign(reason.get());
+            }
+            HostFacts facts = HostInspector.read(links, link.get(), range);
+            return ofPackets(calls, facts);
+        } catch (LinuxException | FirewallException | IOException unknown) {
+            return FilterVerdict.foreign(UNREADABLE + unknown.getMessage());
+        }
+    }
+
+    private FilterVerdict ofPackets(BridgeNetfilter calls, HostFacts facts)
+            throws IOException {
+        FilterVerdict ipv4 =
+                calls.iptables()
+                        ? ofFamily(false, facts)
+                        : FilterVerdict.NONE.withTranslationObstacle(ofRoutedServices(facts));
+        FilterVerdict both = ipv4;
+        if (calls.ip6tables() && ipv4.rules() != BridgeRules.FOREIGN) {
+            FilterVerdict ipv6 = ofFamily(true, facts);
+            if (ipv6.rules() == BridgeRules.FOREIGN) {
+                return ipv6;
+            }
+            if (ipv6.rules() == BridgeRules.STANDARD) {
+                both = ipv6.withTranslationObstacle(ipv4.translationObstacle());
+            }
+        }
+        return both.rules() == BridgeRules.STANDARD && isStrict()
+                ? FilterVerdict.foreign(STRICT_CONNTRACK)
+                : both;
+    }
+
+    private FilterVerdict ofFamily(boolean isIpv6, HostFacts facts) {
+        String setting = "bridge-nf-call-" + (isIpv6 ? "ip6" : "ip") + "tables is on, and ";
+        Optional<String> inet = ofInet();
+        if (inet.isPresent()) {
+            return FilterVerdict.foreign(setting + inet.get());
+        }
+        try (HostRuleset rules = new HostRuleset(isIpv6, facts, BridgeFilters::isBridged)) {
+            Optional<String> obstacle = rules.obstacle(Traffic.CONTAINERS);
+            if (obstacle.isPresent()) {
+                return FilterVerdict.foreign(setting + obstacle.get());
+            }
+            boolean isOurs = rules.chains().stream().allMatch(this::hasOnlyOurRules);
+            FilterVerdict found = isOurs ? FilterVerdict.NONE : FilterVerdict.STANDARD;
+            // Only IPv4 ClusterIPs are translated.
+            return isIpv6
+                    ? found
+                    : found.withTranslationObstacle(rules.obstacle(Traffic.SERVICES).orElse(""));
+        }
+    }
+
+    /** The host routes packets for a ClusterIP, so they meet its rules without br_netfilter too. */
+    private static String ofRoutedServices(HostFacts facts) {
+        try (HostRuleset rules = new HostRuleset(false, facts, BridgeFilters::isBridged)) {
+            return ofInet().or(() -> rules.obstacle(Traffic.SERVICES)).orElse("");
+        } catch (LinuxException | FirewallException unknown) {
+            return UNREADABLE + unknown.getMessage();
+        }
+    }
+
+    /** Any daemon's rules let all bridged frames pass, whatever conntrack knows of them. */
+    private boolean hasOnlyOurRules(HostRuleset.Chain chain) {
+        Optional<SavedRules> saved = chain.table().saved();
+        if (saved.isEmpty()) {
+            return false;
+        }
+        String name = chain.entry().name();
+        Set<String> ours = HostRules.ours(saved.get(), chain.table().name(), name, dockerBridge);
+        return saved.get().rules(name).stream()
+                .allMatch(rule -> ours.contains(rule) || ContainerPeerRules.isJump(rule));
+    }
+
+    private static boolean isBridged(EntryChain chain) {
+        return BRIDGED.contains(chain.hook());
+    }
+
+    /** Whether conntrack refuses to pick up a TCP connection whose handshake it has not seen. */
+    private static boolean isStrict() throws IOException {
+        try {
+            return Files.readString(TCP_LOOSE).strip().equals("0");
+        } catch (NoSuchFileException withoutConntrack) {
+            return false;
+        }
+    }
+
+    private static Optional<String> ofInet() {
+        return decidingIn(NFPROTO_INET).map(chain -> text(chain) + " has rules");
     }
 
     private static Optional<String> ofFrames(Links links) {
@@ -119,63 +227,6 @@ public final class BridgeFilters implements WatchedFilters {
                 .isPresent();
     }
 
-    private Optional<String> ofIpv4() {
-        String setting = "bridge-nf-call-iptables is on, and ";
-        return decidingIn(NFPROTO_INET)
-                .map(BridgeFilters::text)
-                .or(this::ofIptablesNft)
-                .or(() -> ofTables("iptables-legacy", Iptables.legacyTables()))
-                .map(where -> setting + where + " has rules");
-    }
-
-    /** Where rules of ours may be, which only the program shows in a form that we know. */
-    private Optional<String> ofIptablesNft() {
-        Set<String> tables = new TreeSet<>();
-        for (BaseChain chain : BaseChain.of(NFPROTO_IPV4)) {
-            if (chain.decides() && BRIDGED.contains(chain.hook())) {
-                boolean mayBeOurs =
-                        isNamed(chain, "filter", "FORWARD")
-                                || isNamed(chain, "nat", "POSTROUTING")
-                                || mayRefusePeers(chain);
-                if (!mayBeOurs) {
-                    return Optional.of(text(chain));
-                }
-                tables.add(chain.table());
-            }
-        }
-        return ofTables("iptables-nft", List.copyOf(tables));
-    }
-
-    private Optional<String> ofIp6tablesNft() {
-        List<String> tables = new ArrayList<>();
-        for (BaseChain chain : BaseChain.of(NFPROTO_IPV6)) {
-            if (chain.decides() && BRIDGED.contains(chain.hook())) {
-                if (!mayRefusePeers(chain)) {
-                    return Optional.of(text(chain));
-                }
-                tables.add(chain.table());
-            }
-        }
-        return ofTables("ip6tables-nft", tables);
-    }
-
-    private static boolean mayRefusePeers(BaseChain chain) {
-        return isNamed(chain, ContainerPeerRules.TABLE, "FORWARD");
-    }
-
-    private static boolean isNamed(BaseChain chain, String table, String name) {
-        return chain.table().equals(table) && chain.name().equals(name);
-    }
-
-    private Optional<String> ofIpv6() {
-        String setting = "bridge-nf-call-ip6tables is on, and ";
-        return decidingIn(NFPROTO_INET)
-                .map(BridgeFilters::text)
-                .or(this::ofIp6tablesNft)
-                .or(() -> ofTables("ip6tables-legacy", Iptables.legacyTablesOfIpv6()))
-                .map(where -> setting + where + " has rules");
-    }
-
     private static Optional<String> ofArp() {
         String setting = "bridge-nf-call-arptables is on, and ";
         return decidingIn(NFPROTO_ARP)
@@ -191,28 +242,6 @@ public final class BridgeFilters implements WatchedFilters {
         return BaseChain.of(family).stream()
                 .filter(chain -> chain.decides() && BRIDGED.contains(chain.hook()))
                 .findFirst();
-    }
-
-    /** The first chain in which there is something that is not ours. */
-    private Optional<String> ofTables(String program, List<String> tables) {
-        for (String table : tables) {
-            SavedRules saved = Iptables.saved(program, table);
-            for (String chain : CHAINS) {
-                Set<String> ours = HostRules.ours(saved, table, chain, dockerBridge);
-                boolean isForeign =
-                        saved.rules(chain).stream()
-                                .anyMatch(rule ->
-                                        !ours.contains(rule) && !ContainerPeerRules.isJump(rule));
-                boolean drops =
-                        saved.drops(chain)
-                                && !saved.rules(chain).contains(HostRules.accepting(bridge));
-                if (isForeign || drops) {
-                    return Optional.of(
-                            "chain " + chain + " of table " + table + " (" + program + ")");
-                }
-            }
-        }
-        return Optional.empty();
     }
 
     static String text(BaseChain chain) {

@@ -63,11 +63,6 @@ record EspRuleSet(String bridge, Collection<Flow> flows, Map<String, List<String
                 .anyMatch(rule -> !HostRules.whose(rule).equals(bridge));
     }
 
-    /** Whether a rule of a chain OUTPUT is of such a kind, any daemon's: it is not about clear. */
-    static boolean isOfOutput(String rule) {
-        return rule.endsWith("-j " + OUT) || rule.contains("--pol none -m mark --mark " + MASKED);
-    }
-
     private WantedTable mangle() {
         Map<String, List<String>> chains = new LinkedHashMap<>();
         String marking = rule("", "MARK --set-xmark " + MASKED);

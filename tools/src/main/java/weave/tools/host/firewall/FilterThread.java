@@ -28,6 +28,7 @@ public final class FilterThread implements AutoCloseable {
     private final BooleanSupplier other;
     private final List<FilterWatch> watches;
     private final RuleNotices notices = new RuleNotices();
+    private final ReadBudget budget = new ReadBudget(INTERVAL);
     private final Thread thread;
 
     private FilterThread(BooleanSupplier other, List<FilterWatch> watches) {
@@ -63,7 +64,10 @@ public final class FilterThread implements AutoCloseable {
                     notices.haveCome();
                 }
                 lookedNanos = System.nanoTime();
-                if (isTold || hasSilent || lookedNanos - rulesNanos >= UNHEARD_NANOS) {
+                if (budget.isExhausted()) {
+                    // The postponed reading is made up for without another notification.
+                    hasSilent = true;
+                } else if (isTold || hasSilent || lookedNanos - rulesNanos >= UNHEARD_NANOS) {
                     rulesNanos = lookedNanos;
                     hasSilent = lookAtRules();
                 }
@@ -77,7 +81,7 @@ public final class FilterThread implements AutoCloseable {
     /** Whether there are rules that may change unheard, or could not be read. */
     private boolean lookAtRules() {
         long rules = RulesMark.now();
-        watches.forEach(watch -> watch.guardedLook(rules));
+        budget.spend(() -> watches.forEach(watch -> watch.guardedLook(rules)));
         return RulesMark.hasSilent() || watches.stream().anyMatch(FilterWatch::isRestless);
     }
 

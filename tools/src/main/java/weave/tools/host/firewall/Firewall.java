@@ -3,6 +3,7 @@ package weave.tools.host.firewall;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.Inet4Address;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -24,8 +25,12 @@ import weave.tools.host.firewall.HostRules.ExposedNetwork;
  * mark; only then are the rules read, and mended where they differ.
  */
 public final class Firewall {
+    /** About as long as the time between two calls of {@link #look}. */
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
     private static final Logger LOG = System.getLogger("weaved.host");
 
+    private final ReadBudget budget = new ReadBudget(CHECK_INTERVAL);
     private final String bridge;
     private final int controlPort;
     private final String dockerBridge;
@@ -104,8 +109,10 @@ public final class Firewall {
     /** Looks whether the rules are as they shall be, and mends them; trouble goes to the log. */
     public synchronized void look() {
         try {
-            if (isStale || !callees.get().equals(unmasqueraded) || iptables.mark() != mark) {
+            if (isStale || !callees.get().equals(unmasqueraded)) {
                 restore();
+            } else if (iptables.mark() != mark && !budget.isExhausted()) {
+                budget.spend(this::restore);
             }
             lastTrouble = "";
         } catch (FirewallException | LinuxException e) {

@@ -1,12 +1,9 @@
 package weave.tools.host.firewall;
 
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_INET;
-import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV4;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_LOCAL_OUT;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_POST_ROUTING;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import weave.core.fastdp.EspKernel;
@@ -14,34 +11,44 @@ import weave.kernel.netfilter.BaseChain;
 import weave.kernel.xfrm.Xfrm;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
+import weave.tools.host.firewall.analysis.EntryChain;
+import weave.tools.host.firewall.analysis.Traffic;
 
 /**
- * Finds out whether anything can befall VXLAN that the host sends to a neighbour in clear, on its
- * way through IP: rules, or a policy of IPsec. Then it must go that way. Whether a rule would apply
- * is not asked.
+ * Checks whether unencrypted VXLAN must pass the host's IP stack because a rule or an IPsec policy
+ * may apply to it. The verdict is never {@link BridgeRules#STANDARD}: such rules count as none.
  *
  * <pre>
- *   IPsec      any policy for what leaves, but for those that want our mark
- *   nftables   OUTPUT and POSTROUTING of IPv4 and inet, but for the daemons' own rules about what
- *   iptables   is to be encrypted, and for NAT: who receives VXLAN does not look where it is from
+ *   IPsec      any outbound policy, except those that require our mark
+ *   nftables   OUTPUT and POSTROUTING of IPv4 and inet, except the standard rules of kubelet,
+ *   iptables   kube-proxy and weaved, and except NAT: the receiver ignores the source address
  * </pre>
  *
- * <p>What cannot be read is taken for a filter. One thread.
+ * <p>Unreadable rules count as foreign. One thread.
  */
 public final class OutputFilters implements WatchedFilters {
-    private static final String NAT = "nat";
     private static final Set<Integer> LEAVING = Set.of(NF_INET_LOCAL_OUT, NF_INET_POST_ROUTING);
-    private static final List<String> CHAINS = List.of("OUTPUT", "POSTROUTING");
+
+    private final ConfirmedVerdict verdict = new ConfirmedVerdict(this::read, RulesMark::now);
+
+    /** Whether the last reading found rules, and all of them standard. */
+    private boolean hasStandardRules;
 
     @Override
-    public String reason() {
+    public FilterVerdict verdict() {
+        return verdict.read();
+    }
+
+    private FilterVerdict read() {
+        hasStandardRules = false;
         try {
             return ofIpsec()
-                    .or(OutputFilters::ofNftables)
-                    .or(() -> ofTables("iptables-legacy", Iptables.legacyTables()))
-                    .orElse("");
+                    .or(OutputFilters::ofInet)
+                    .or(this::ofIpv4)
+                    .map(FilterVerdict::foreign)
+                    .orElse(FilterVerdict.NONE);
         } catch (LinuxException | FirewallException unknown) {
-            return UNREADABLE + unknown.getMessage();
+            return FilterVerdict.foreign(UNREADABLE + unknown.getMessage());
         }
     }
 
@@ -57,7 +64,7 @@ public final class OutputFilters implements WatchedFilters {
 
     @Override
     public boolean hasUnmarked() {
-        return false;
+        return hasStandardRules && RulesMark.hasSilent();
     }
 
     private static Optional<String> ofIpsec() {
@@ -75,44 +82,24 @@ public final class OutputFilters implements WatchedFilters {
         }
     }
 
-    private static Optional<String> ofNftables() {
-        List<BaseChain> chains = new ArrayList<>(BaseChain.of(NFPROTO_INET));
-        chains.addAll(BaseChain.of(NFPROTO_IPV4));
-        List<String> tables = new ArrayList<>();
-        for (BaseChain chain : chains) {
-            if (chain.decides() && LEAVING.contains(chain.hook()) && !chain.type().equals(NAT)) {
-                if (!mayBeOurs(chain)) {
-                    return Optional.of(BridgeFilters.text(chain) + " has rules");
-                }
-                tables.add(chain.table());
-            }
-        }
-        return ofTables("iptables-nft", tables);
+    private static Optional<String> ofInet() {
+        return BaseChain.of(NFPROTO_INET).stream()
+                .filter(chain -> chain.decides() && LEAVING.contains(chain.hook()))
+                .filter(chain -> !chain.type().equals("nat"))
+                .findFirst()
+                .map(chain -> BridgeFilters.text(chain) + " has rules");
     }
 
-    /** Only the program shows its rules in a form that we know. */
-    private static boolean mayBeOurs(BaseChain chain) {
-        return chain.family() == NFPROTO_IPV4
-                && chain.name().equals("OUTPUT")
-                && EspRuleSet.TABLES.contains(chain.table());
+    private Optional<String> ofIpv4() {
+        try (HostRuleset rules =
+                new HostRuleset(false, HostInspector.withoutBridge(), OutputFilters::applies)) {
+            Optional<String> obstacle = rules.obstacle(Traffic.VXLAN);
+            hasStandardRules = obstacle.isEmpty() && !rules.chains().isEmpty();
+            return obstacle;
+        }
     }
 
-    /** The first chain in which there is something that is not ours. */
-    private static Optional<String> ofTables(String program, List<String> tables) {
-        for (String table : tables) {
-            if (table.equals(NAT)) {
-                continue;
-            }
-            SavedRules saved = Iptables.saved(program, table);
-            for (String chain : CHAINS) {
-                boolean isForeign =
-                        saved.rules(chain).stream().anyMatch(rule -> !EspRuleSet.isOfOutput(rule));
-                if (isForeign || saved.drops(chain)) {
-                    return Optional.of(
-                            "chain %s of table %s (%s) has rules".formatted(chain, table, program));
-                }
-            }
-        }
-        return Optional.empty();
+    private static boolean applies(EntryChain chain) {
+        return LEAVING.contains(chain.hook()) && !chain.isNat();
     }
 }

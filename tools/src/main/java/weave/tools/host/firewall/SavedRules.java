@@ -89,6 +89,11 @@ public final class SavedRules {
         return Collections.unmodifiableSet(chains.keySet());
     }
 
+    /** The rules of all chains, as {@link #rules} returns them. */
+    Map<String, List<String>> byChain() {
+        return Collections.unmodifiableMap(chains);
+    }
+
     /** The rules of a chain, in order, without its name; empty if there is none of that name. */
     public List<String> rules(String chain) {
         return chains.getOrDefault(chain, List.of());

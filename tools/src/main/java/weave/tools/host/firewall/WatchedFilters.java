@@ -5,16 +5,16 @@ interface WatchedFilters {
     /** How {@link #reason} begins if it could not be found out; it is asked for again soon. */
     String UNREADABLE = "cannot read the filter rules: ";
 
-    /** Who filters, in an operator's words; empty if nobody does. */
-    String reason();
+    /** Reads the rules. */
+    FilterVerdict verdict();
 
-    default FilterVerdict verdict() {
-        String reason = reason();
-        return reason.isEmpty() ? FilterVerdict.NONE : FilterVerdict.foreign(reason);
+    /** Reads the rules and returns {@link FilterVerdict#reason}. */
+    default String reason() {
+        return verdict().reason();
     }
 
     /**
-     * Stays the same as long as {@link #reason} does, but for what {@link #hasUnmarked} tells.
+     * Stays the same as long as {@link #verdict} does, but for what {@link #hasUnmarked} tells.
      *
      * @param rules {@link RulesMark#now}
      */

@@ -92,9 +92,10 @@ class FilterWatchTest {
         private boolean isMade;
 
         @Override
-        public String reason() {
+        public FilterVerdict verdict() {
             questions++;
-            return (reasons.size() > 1 ? reasons.poll() : reasons.peek()).get();
+            String reason = (reasons.size() > 1 ? reasons.poll() : reasons.peek()).get();
+            return reason.isEmpty() ? FilterVerdict.NONE : FilterVerdict.foreign(reason);
         }
 
         @Override

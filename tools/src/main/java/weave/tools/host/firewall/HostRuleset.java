@@ -1,0 +1,214 @@
+package weave.tools.host.firewall;
+
+import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV4;
+import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV6;
+import static weave.linux.netlink.NetfilterConstants.NF_INET_FORWARD;
+import static weave.linux.netlink.NetfilterConstants.NF_INET_LOCAL_OUT;
+import static weave.linux.netlink.NetfilterConstants.NF_INET_POST_ROUTING;
+import static weave.linux.netlink.NetfilterConstants.NF_INET_PRE_ROUTING;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import weave.kernel.netfilter.BaseChain;
+import weave.kernel.netfilter.NftablesReader;
+import weave.tools.host.firewall.analysis.EntryChain;
+import weave.tools.host.firewall.analysis.HostFacts;
+import weave.tools.host.firewall.analysis.Obstacle;
+import weave.tools.host.firewall.analysis.RuleTable;
+import weave.tools.host.firewall.analysis.TableAnalysis;
+import weave.tools.host.firewall.analysis.Traffic;
+
+/**
+ * One reading of the host's IPv4 or IPv6 rules: iptables of both variants through {@code
+ * iptables-save}, and other nftables tables through netlink. Each table is read at most once.
+ */
+final class HostRuleset implements AutoCloseable {
+    private static final String NAT = "nat";
+    private static final Set<String> IPTABLES_TABLES =
+            Set.of("filter", NAT, "mangle", "raw", "security");
+    private static final Map<Integer, String> IPTABLES_CHAINS =
+            Map.of(
+                    NF_INET_PRE_ROUTING, "PREROUTING",
+                    NF_INET_FORWARD, "FORWARD",
+                    NF_INET_LOCAL_OUT, "OUTPUT",
+                    NF_INET_POST_ROUTING, "POSTROUTING");
+
+    private final boolean isIpv6;
+    private final HostFacts facts;
+    private final List<NftablesReader> readers = new ArrayList<>();
+    private final List<Chain> chains = new ArrayList<>();
+
+    /**
+     * A chain at a hook that has rules or a drop policy.
+     *
+     * @param description for the operator
+     */
+    record Chain(Table table, EntryChain entry, String description) {
+        /** Why the traffic must pass this chain, if it must. */
+        Optional<String> obstacle(Traffic traffic) {
+            return table.analysis().obstacle(entry, traffic).map(this::describe);
+        }
+
+        private String describe(Obstacle obstacle) {
+            if (obstacle.isMasquerade()) {
+                return "kube-proxy masquerades connections from pods to ClusterIPs: it runs with"
+                        + " --masquerade-all, or its --cluster-cidr does not cover"
+                        + " --ipalloc-range";
+            }
+            boolean isHere = obstacle.chain().equals(entry.name());
+            return description + " has rules" + (isHere ? "" : ", in chain " + obstacle.chain());
+        }
+    }
+
+    /** Reads its rules when they are first needed. */
+    final class Table {
+        private final String name;
+
+        /** Such as {@code iptables-nft}; empty for a table that only nftables can read. */
+        private final String program;
+
+        private final List<EntryChain> entries = new ArrayList<>();
+        private SavedRules saved;
+        private TableAnalysis analysis;
+
+        private Table(String name, String program) {
+            this.name = name;
+            this.program = program;
+        }
+
+        String name() {
+            return name;
+        }
+
+        /** Empty if it is not a table of iptables. */
+        Optional<SavedRules> saved() {
+            if (saved == null && !program.isEmpty()) {
+                SavedRules read = Iptables.saved(program, name);
+                // iptables-nft-save skips a table with rules that only nft can express.
+                if (!entries.stream().map(EntryChain::name).allMatch(read::hasChain)) {
+                    throw new FirewallException(program + " cannot list table " + name);
+                }
+                saved = read;
+            }
+            return Optional.ofNullable(saved);
+        }
+
+        private TableAnalysis analysis() {
+            if (analysis == null) {
+                RuleTable rules =
+                        saved().map(text -> RuleTable.ofIptables(text.byChain()))
+                                .orElseGet(this::openNftables);
+                analysis = new TableAnalysis(facts, rules, entries);
+            }
+            return analysis;
+        }
+
+        private RuleTable openNftables() {
+            NftablesReader reader = new NftablesReader(family(), name);
+            readers.add(reader);
+            return RuleTable.ofNftables(reader, isIpv6);
+        }
+    }
+
+    /**
+     * @param isRelevant selects the chains for {@link #chains}
+     * @throws FirewallException or {@link weave.linux.LinuxException}, here or later, if the rules
+     *     cannot be read
+     */
+    HostRuleset(boolean isIpv6, HostFacts facts, Predicate<EntryChain> isRelevant) {
+        this.isIpv6 = isIpv6;
+        this.facts = facts;
+        addNftables();
+        addLegacy(isRelevant);
+        chains.removeIf(chain -> !isRelevant.test(chain.entry));
+    }
+
+    List<Chain> chains() {
+        return chains;
+    }
+
+    /** The first reason why the traffic must pass these rules. */
+    Optional<String> obstacle(Traffic traffic) {
+        return chains.stream()
+                .map(chain -> chain.obstacle(traffic))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    private void addNftables() {
+        Map<List<String>, Table> tables = new LinkedHashMap<>();
+        for (BaseChain base : BaseChain.of(family())) {
+            if (!base.decides()) {
+                continue;
+            }
+            boolean isIptables =
+                    IPTABLES_TABLES.contains(base.table())
+                            && base.name().equals(IPTABLES_CHAINS.get(base.hook()));
+            String program = isIptables ? program("nft") : "";
+            Table table =
+                    tables.computeIfAbsent(
+                            List.of(base.table(), program), _ -> new Table(base.table(), program));
+            add(
+                    table,
+                    new EntryChain(base.name(), base.hook(), base.type().equals(NAT), base.drops()),
+                    isIptables && holdsOurRules(base)
+                            ? describe(base.name(), table)
+                            : BridgeFilters.text(base));
+        }
+    }
+
+    /** Status names the chains that weaved writes to as iptables does, the others as nft does. */
+    private boolean holdsOurRules(BaseChain base) {
+        return switch (base.table() + " " + base.name()) {
+            case "mangle FORWARD" -> true;
+            case "filter FORWARD", "filter OUTPUT", "mangle OUTPUT", "nat POSTROUTING" -> !isIpv6;
+            default -> false;
+        };
+    }
+
+    private void addLegacy(Predicate<EntryChain> isRelevant) {
+        List<Integer> hooks = IPTABLES_CHAINS.keySet().stream().sorted().toList();
+        for (String name : isIpv6 ? Iptables.legacyTablesOfIpv6() : Iptables.legacyTables()) {
+            Table table = new Table(name, program("legacy"));
+            boolean isNat = name.equals(NAT);
+            for (int hook : hooks) {
+                String chain = IPTABLES_CHAINS.get(hook);
+                if (!isRelevant.test(new EntryChain(chain, hook, isNat, false))) {
+                    continue;
+                }
+                SavedRules saved = table.saved().orElseThrow();
+                if (saved.drops(chain) || !saved.rules(chain).isEmpty()) {
+                    EntryChain entry = new EntryChain(chain, hook, isNat, saved.drops(chain));
+                    add(table, entry, describe(chain, table));
+                }
+            }
+        }
+    }
+
+    private void add(Table table, EntryChain entry, String description) {
+        table.entries.add(entry);
+        chains.add(new Chain(table, entry, description));
+    }
+
+    private static String describe(String chain, Table table) {
+        return "chain %s of table %s (%s)".formatted(chain, table.name, table.program);
+    }
+
+    private String program(String variant) {
+        return (isIpv6 ? "ip6tables-" : "iptables-") + variant;
+    }
+
+    private int family() {
+        return isIpv6 ? NFPROTO_IPV6 : NFPROTO_IPV4;
+    }
+
+    @Override
+    public void close() {
+        readers.forEach(NftablesReader::close);
+    }
+}

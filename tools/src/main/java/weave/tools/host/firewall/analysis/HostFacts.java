@@ -1,0 +1,33 @@
+package weave.tools.host.firewall.analysis;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The host's configuration, as far as the meaning of rules depends on it.
+ *
+ * @param bridge ours
+ * @param range the allocator's, if there is one
+ * @param exposed the subnets of the bridge's own addresses
+ * @param localAddresses of all interfaces
+ * @param isBridge whether a bridge of that name exists
+ */
+public record HostFacts(
+        String bridge,
+        Optional<AddressSpan> range,
+        List<AddressSpan> exposed,
+        Set<AddressSpan> localAddresses,
+        Predicate<String> isBridge) {
+    /**
+     * Containers can be attached with any address, so this is never enough to dismiss a rule: the
+     * rule must also have a standard form.
+     */
+    boolean isOutsideOverlay(List<AddressSpan> spans) {
+        return spans.stream()
+                .noneMatch(span ->
+                        range.filter(span::overlaps).isPresent()
+                                || exposed.stream().anyMatch(span::overlaps));
+    }
+}

@@ -1,0 +1,202 @@
+package weave.tools.host.firewall.analysis;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import weave.tools.host.firewall.analysis.Match.Side;
+
+/** Parses one rule as {@code iptables-save} prints it. Stops at the first unknown word. */
+final class IptablesParser {
+    /** Modules that have no side effect, or whose options below account for it. */
+    private static final Set<String> MODULES =
+            Set.of(
+                    "tcp", "udp", "sctp", "multiport", "comment", "conntrack", "state", "mark",
+                    "addrtype", "physdev", "set", "policy", "statistic", "recent", "nfacct");
+
+    /** Options that only narrow a rule, with the number of their arguments. */
+    private static final Map<String, Integer> NARROWING =
+            Map.ofEntries(
+                    Map.entry("--sport", 1),
+                    Map.entry("--sports", 1),
+                    Map.entry("--dports", 1),
+                    Map.entry("--tcp-flags", 2),
+                    Map.entry("--match-set", 2),
+                    Map.entry("--dir", 1),
+                    Map.entry("--pol", 1),
+                    Map.entry("--physdev-in", 1),
+                    Map.entry("--physdev-out", 1),
+                    Map.entry("--physdev-is-in", 0),
+                    Map.entry("--physdev-is-out", 0),
+                    Map.entry("--physdev-is-bridged", 0));
+
+    /** Parameters of the modules statistic and recent, with the number of their arguments. */
+    private static final Map<String, Integer> PARAMETERS =
+            Map.of(
+                    "--probability", 1, "--seconds", 1, "--name", 1, "--mask", 1, "--reap", 0,
+                    "--rsource", 0);
+
+    private static final Pattern MARK = Pattern.compile("0x\\p{XDigit}+(/0x\\p{XDigit}+)?");
+    private static final Pattern ZERO = Pattern.compile("0x0+(/.*)?");
+
+    private final List<String> words;
+    private final List<Match> matches = new ArrayList<>();
+    private String comment = "";
+    private int position;
+
+    private IptablesParser(List<String> words) {
+        this.words = words;
+    }
+
+    /**
+     * @param chains of the rule's table
+     */
+    static Rule parse(String rule, Set<String> chains) {
+        IptablesParser parser = new IptablesParser(split(rule));
+        Target target = parser.readRule(chains);
+        return new Rule(parser.matches, target, parser.comment);
+    }
+
+    private Target readRule(Set<String> chains) {
+        while (position < words.size()) {
+            String word = next();
+            if (word.equals("-j") || word.equals("-g")) {
+                return readTarget(word.equals("-j"), chains);
+            }
+            boolean isNegated = word.equals("!");
+            if (!readOption(isNegated ? next() : word, isNegated)) {
+                break;
+            }
+        }
+        return Target.Kind.OTHER;
+    }
+
+    /** Returns whether the option is known. */
+    private boolean readOption(String option, boolean isNegated) {
+        switch (option) {
+            case "-m" -> {
+                return MODULES.contains(next());
+            }
+            case "--comment" -> comment = next();
+            case "-s" -> matches.add(address(Side.SOURCE, isNegated));
+            case "-d" -> matches.add(address(Side.DESTINATION, isNegated));
+            case "-i" -> matches.add(device(Side.SOURCE, isNegated));
+            case "-o" -> matches.add(device(Side.DESTINATION, isNegated));
+            case "-p" -> add(!next().isEmpty() && !isNegated, Match.Kind.PROTOCOL);
+            case "--dport" -> add(!next().contains(":") && !isNegated, Match.Kind.DESTINATION_PORT);
+            case "--src-type" -> add(next().equals("LOCAL") && !isNegated, Match.Kind.LOCAL_SOURCE);
+            case "--dst-type" ->
+                    add(next().equals("LOCAL") && !isNegated, Match.Kind.LOCAL_DESTINATION);
+            case "--ctstate", "--state" -> matches.add(state(next(), isNegated));
+            case "--ctorigdst", "--ctorigdstport", "--ctreplsrc", "--ctreplsrcport" ->
+                    add(!next().isEmpty(), Match.Kind.CONNECTION_TUPLE);
+            case "--mark" -> matches.add(mark(next(), isNegated));
+            case "--mode" -> add(next().equals("random"), Match.Kind.RANDOM);
+            case "--rcheck", "--set" -> matches.add(Match.Kind.AFFINITY);
+            case "--nfacct-name" -> {
+                next();
+                matches.add(Match.Kind.COUNTER);
+            }
+            default -> {
+                return skip(option);
+            }
+        }
+        return true;
+    }
+
+    private boolean skip(String option) {
+        if (NARROWING.containsKey(option)) {
+            matches.add(Match.Kind.OTHER);
+            position += NARROWING.get(option);
+            return true;
+        }
+        position += PARAMETERS.getOrDefault(option, 0);
+        return PARAMETERS.containsKey(option);
+    }
+
+    private void add(boolean isOfKind, Match.Kind kind) {
+        matches.add(isOfKind ? kind : Match.Kind.OTHER);
+    }
+
+    private Match address(Side side, boolean isNegated) {
+        return AddressSpan.parse(next())
+                .<Match>map(span -> new Match.Address(side, isNegated, List.of(span)))
+                .orElse(Match.Kind.OTHER);
+    }
+
+    private Match device(Side side, boolean isNegated) {
+        String name = next();
+        boolean isPrefix = name.endsWith("+");
+        return new Match.Device(
+                side, isNegated, isPrefix ? name.substring(0, name.length() - 1) : name, isPrefix);
+    }
+
+    private static Match state(String states, boolean isNegated) {
+        if (isNegated) {
+            return Match.Kind.OTHER;
+        }
+        return switch (states) {
+            case "INVALID" -> Match.Kind.INVALID;
+            case "DNAT" -> Match.Kind.TRANSLATED;
+            default -> Match.Kind.OTHER;
+        };
+    }
+
+    private static Match mark(String operand, boolean isNegated) {
+        return MARK.matcher(operand).matches()
+                ? new Match.Mark(ZERO.matcher(operand).matches() != isNegated)
+                : Match.Kind.OTHER;
+    }
+
+    private Target readTarget(boolean returns, Set<String> chains) {
+        String name = next();
+        if (position == words.size() && chains.contains(name)) {
+            return new Target.Jump(name, returns);
+        }
+        return switch (name) {
+            case "ACCEPT" -> Target.Kind.ACCEPT;
+            case "RETURN" -> Target.Kind.RETURN;
+            case "DROP", "REJECT" -> Target.Kind.DROP;
+            case "MASQUERADE", "SNAT" -> Target.Kind.SNAT;
+            case "MARK" -> new Target.SetMark(words.getLast());
+            case "DNAT" -> new Target.Dnat(dnatAddress());
+            default -> Target.Kind.OTHER;
+        };
+    }
+
+    /** Only IPv4 services are translated, so an IPv6 address is not needed. */
+    private Optional<AddressSpan> dnatAddress() {
+        return next().equals("--to-destination")
+                ? AddressSpan.parse(next().split(":", 2)[0])
+                : Optional.empty();
+    }
+
+    /** Empty after the last word. */
+    private String next() {
+        return position < words.size() ? words.get(position++) : "";
+    }
+
+    /** A word that begins with a double quote extends to the next unescaped one. */
+    private static List<String> split(String rule) {
+        List<String> words = new ArrayList<>();
+        int at = 0;
+        while (at < rule.length()) {
+            char first = rule.charAt(at);
+            if (first == ' ') {
+                at++;
+                continue;
+            }
+            boolean isQuoted = first == '"';
+            int start = isQuoted ? at + 1 : at;
+            int end = start;
+            while (end < rule.length() && rule.charAt(end) != (isQuoted ? '"' : ' ')) {
+                end += isQuoted && rule.charAt(end) == '\\' ? 2 : 1;
+            }
+            words.add(rule.substring(start, Math.min(end, rule.length())));
+            at = end + 1;
+        }
+        return words;
+    }
+}

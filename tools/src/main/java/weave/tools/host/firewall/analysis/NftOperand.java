@@ -1,0 +1,213 @@
+package weave.tools.host.firewall.analysis;
+
+import static weave.linux.netlink.NetfilterConstants.NFTA_CT_KEY;
+import static weave.linux.netlink.NetfilterConstants.NFTA_FIB_FLAGS;
+import static weave.linux.netlink.NetfilterConstants.NFTA_FIB_F_DADDR;
+import static weave.linux.netlink.NetfilterConstants.NFTA_FIB_F_SADDR;
+import static weave.linux.netlink.NetfilterConstants.NFTA_FIB_RESULT;
+import static weave.linux.netlink.NetfilterConstants.NFTA_META_KEY;
+import static weave.linux.netlink.NetfilterConstants.NFTA_PAYLOAD_BASE;
+import static weave.linux.netlink.NetfilterConstants.NFTA_PAYLOAD_LEN;
+import static weave.linux.netlink.NetfilterConstants.NFTA_PAYLOAD_OFFSET;
+import static weave.linux.netlink.NetfilterConstants.NFT_CT_STATE;
+import static weave.linux.netlink.NetfilterConstants.NFT_CT_STATUS;
+import static weave.linux.netlink.NetfilterConstants.NFT_FIB_RESULT_ADDRTYPE;
+import static weave.linux.netlink.NetfilterConstants.NFT_META_IIFNAME;
+import static weave.linux.netlink.NetfilterConstants.NFT_META_L4PROTO;
+import static weave.linux.netlink.NetfilterConstants.NFT_META_MARK;
+import static weave.linux.netlink.NetfilterConstants.NFT_META_OIFNAME;
+import static weave.linux.netlink.NetfilterConstants.NFT_PAYLOAD_NETWORK_HEADER;
+import static weave.linux.netlink.NetfilterConstants.NFT_PAYLOAD_TRANSPORT_HEADER;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import weave.kernel.netfilter.NftExpression;
+import weave.tools.host.firewall.analysis.Match.Side;
+
+/**
+ * The content of an nftables register, in terms of the packet.
+ *
+ * @param mask the bits of the field that the register holds; as long as the field
+ */
+record NftOperand(Field field, byte[] mask) {
+    private static final int IPV4_SOURCE_OFFSET = 12;
+    private static final int IPV6_SOURCE_OFFSET = 8;
+    private static final int PORT_BYTES = 2;
+    private static final int NAME_BYTES = 16;
+
+    // RTN_LOCAL, the state bit of an invalid packet, and IPS_DST_NAT.
+    private static final int LOCAL_ROUTE = 2;
+    private static final int INVALID_STATE = 1;
+    private static final int DNAT_STATUS = 0x20;
+
+    static final NftOperand UNKNOWN = of(Field.OTHER, Integer.BYTES);
+
+    enum Field {
+        SOURCE,
+        DESTINATION,
+
+        /** nft merges tests of the adjacent IPv4 addresses into one. */
+        BOTH_ADDRESSES,
+
+        PROTOCOL,
+        DESTINATION_PORT,
+        INPUT_NAME,
+        OUTPUT_NAME,
+        MARK,
+        STATE,
+        STATUS,
+        CONNECTION_TUPLE,
+        SOURCE_TYPE,
+        DESTINATION_TYPE,
+        RANDOM,
+        OTHER
+    }
+
+    static NftOperand of(Field field, int length) {
+        byte[] mask = new byte[length];
+        Arrays.fill(mask, (byte) -1);
+        return new NftOperand(field, mask);
+    }
+
+    /** For a prefix of whole bytes, nft loads only that part of the address. */
+    static NftOperand ofPayload(NftExpression load, NftSets sets) {
+        int base = load.number(NFTA_PAYLOAD_BASE);
+        int offset = load.number(NFTA_PAYLOAD_OFFSET);
+        int length = load.number(NFTA_PAYLOAD_LEN);
+        if (base == NFT_PAYLOAD_TRANSPORT_HEADER && offset == PORT_BYTES && length == PORT_BYTES) {
+            return of(Field.DESTINATION_PORT, length);
+        }
+        int source = sets.isIpv6() ? IPV6_SOURCE_OFFSET : IPV4_SOURCE_OFFSET;
+        int size = sets.addressLength();
+        if (base != NFT_PAYLOAD_NETWORK_HEADER || length <= 0) {
+            return UNKNOWN;
+        }
+        if (offset == source && length == 2 * size) {
+            return of(Field.BOTH_ADDRESSES, length);
+        }
+        if (length <= size && (offset == source || offset == source + size)) {
+            return of(offset == source ? Field.SOURCE : Field.DESTINATION, length);
+        }
+        return UNKNOWN;
+    }
+
+    static NftOperand ofMeta(NftExpression load) {
+        return switch (load.number(NFTA_META_KEY)) {
+            case NFT_META_L4PROTO -> of(Field.PROTOCOL, 1);
+            case NFT_META_MARK -> of(Field.MARK, Integer.BYTES);
+            case NFT_META_IIFNAME -> of(Field.INPUT_NAME, NAME_BYTES);
+            case NFT_META_OIFNAME -> of(Field.OUTPUT_NAME, NAME_BYTES);
+            default -> UNKNOWN;
+        };
+    }
+
+    static NftOperand ofConntrack(NftExpression load) {
+        Field field =
+                switch (load.number(NFTA_CT_KEY)) {
+                    case NFT_CT_STATE -> Field.STATE;
+                    case NFT_CT_STATUS -> Field.STATUS;
+                    default -> Field.CONNECTION_TUPLE;
+                };
+        return of(field, Integer.BYTES);
+    }
+
+    static NftOperand ofRoute(NftExpression load) {
+        if (load.number(NFTA_FIB_RESULT) != NFT_FIB_RESULT_ADDRTYPE) {
+            return UNKNOWN;
+        }
+        return switch (load.number(NFTA_FIB_FLAGS)) {
+            case NFTA_FIB_F_SADDR -> of(Field.SOURCE_TYPE, Integer.BYTES);
+            case NFTA_FIB_F_DADDR -> of(Field.DESTINATION_TYPE, Integer.BYTES);
+            default -> UNKNOWN;
+        };
+    }
+
+    /** The result of a {@code bitwise} expression; known only if that is a plain mask. */
+    NftOperand masked(byte[] and, byte[] xor) {
+        if (!isWhole() || and.length != mask.length || !isZero(xor)) {
+            return field == Field.CONNECTION_TUPLE ? this : UNKNOWN;
+        }
+        return new NftOperand(field, and);
+    }
+
+    boolean isWhole() {
+        return BitSet.valueOf(mask).cardinality() == mask.length * Byte.SIZE;
+    }
+
+    /** The conditions that a comparison with a constant amounts to. */
+    List<Match> compare(boolean isEqual, byte[] value, int addressLength) {
+        if (field == Field.BOTH_ADDRESSES && isEqual && isWhole() && value.length == mask.length) {
+            NftOperand half = of(field, addressLength);
+            byte[] source = Arrays.copyOf(value, addressLength);
+            byte[] destination = Arrays.copyOfRange(value, addressLength, value.length);
+            return List.of(
+                    half.address(Side.SOURCE, true, source, addressLength),
+                    half.address(Side.DESTINATION, true, destination, addressLength));
+        }
+        return List.of(
+                switch (field) {
+                    case SOURCE -> address(Side.SOURCE, isEqual, value, addressLength);
+                    case DESTINATION -> address(Side.DESTINATION, isEqual, value, addressLength);
+                    case INPUT_NAME -> device(Side.SOURCE, isEqual, value);
+                    case OUTPUT_NAME -> device(Side.DESTINATION, isEqual, value);
+                    case MARK -> new Match.Mark(isZero(value) == isEqual);
+                    case PROTOCOL -> kind(isEqual, Match.Kind.PROTOCOL);
+                    case DESTINATION_PORT -> kind(isEqual, Match.Kind.DESTINATION_PORT);
+                    case SOURCE_TYPE -> kind(isLocal(isEqual, value), Match.Kind.LOCAL_SOURCE);
+                    case DESTINATION_TYPE ->
+                            kind(isLocal(isEqual, value), Match.Kind.LOCAL_DESTINATION);
+                    case STATE -> kind(tests(INVALID_STATE, isEqual, value), Match.Kind.INVALID);
+                    case STATUS -> kind(tests(DNAT_STATUS, isEqual, value), Match.Kind.TRANSLATED);
+                    case CONNECTION_TUPLE -> Match.Kind.CONNECTION_TUPLE;
+                    case BOTH_ADDRESSES, RANDOM, OTHER -> Match.Kind.OTHER;
+                });
+    }
+
+    private Match address(Side side, boolean isEqual, byte[] value, int addressLength) {
+        byte[] fullMask = Arrays.copyOf(mask, addressLength);
+        int length = BitSet.valueOf(mask).cardinality();
+        AddressSpan prefixMask = AddressSpan.of(of(field, addressLength).mask, length);
+        if (value.length != mask.length
+                || !prefixMask.first().equals(AddressSpan.of(fullMask).first())) {
+            return Match.Kind.OTHER;
+        }
+        AddressSpan span = AddressSpan.of(Arrays.copyOf(value, addressLength), length);
+        return new Match.Address(side, !isEqual, List.of(span));
+    }
+
+    /** A name without its terminating zero is a prefix. */
+    private Match device(Side side, boolean isEqual, byte[] value) {
+        if (!isWhole()) {
+            return Match.Kind.OTHER;
+        }
+        String name = new String(value, StandardCharsets.UTF_8);
+        int end = name.indexOf('\0');
+        return new Match.Device(side, !isEqual, end < 0 ? name : name.substring(0, end), end < 0);
+    }
+
+    private boolean isLocal(boolean isEqual, byte[] value) {
+        return isEqual && isWhole() && is(value, LOCAL_ROUTE);
+    }
+
+    /** Whether the comparison holds exactly if one flag is set. */
+    private boolean tests(int flag, boolean isEqual, byte[] value) {
+        return is(mask, flag) && !isEqual && isZero(value);
+    }
+
+    private static Match kind(boolean isOfKind, Match.Kind kind) {
+        return isOfKind ? kind : Match.Kind.OTHER;
+    }
+
+    private static boolean is(byte[] value, int number) {
+        return value.length == Integer.BYTES
+                && ByteBuffer.wrap(value).order(ByteOrder.nativeOrder()).getInt() == number;
+    }
+
+    private static boolean isZero(byte[] value) {
+        return BitSet.valueOf(value).isEmpty();
+    }
+}

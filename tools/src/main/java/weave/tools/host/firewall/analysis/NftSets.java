@@ -1,0 +1,124 @@
+package weave.tools.host.firewall.analysis;
+
+import static weave.linux.netlink.NetfilterConstants.NFT_GOTO;
+import static weave.linux.netlink.NetfilterConstants.NFT_JUMP;
+import static weave.linux.netlink.NetfilterConstants.NFT_RETURN;
+import static weave.linux.netlink.NetfilterConstants.NF_ACCEPT;
+import static weave.linux.netlink.NetfilterConstants.NF_DROP;
+
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import weave.kernel.netfilter.NftData;
+import weave.kernel.netfilter.NftElement;
+
+/** Interprets the sets and verdict maps of one nftables table. */
+final class NftSets {
+    private static final int IPV4_BYTES = 4;
+    private static final int IPV6_BYTES = 16;
+
+    private final Function<String, List<NftElement>> source;
+    private final int addressLength;
+    private final Map<String, Optional<List<AddressSpan>>> addressSets = new HashMap<>();
+
+    NftSets(Function<String, List<NftElement>> source, boolean isIpv6) {
+        this.source = source;
+        addressLength = isIpv6 ? IPV6_BYTES : IPV4_BYTES;
+    }
+
+    /** In bytes. */
+    int addressLength() {
+        return addressLength;
+    }
+
+    boolean isIpv6() {
+        return addressLength == IPV6_BYTES;
+    }
+
+    /** Empty if the keys are not addresses. */
+    Optional<List<AddressSpan>> addresses(String set) {
+        return addressSets.computeIfAbsent(set, name -> spans(source.apply(name)));
+    }
+
+    private Optional<List<AddressSpan>> spans(List<NftElement> elements) {
+        if (elements.stream().anyMatch(one -> one.key().length != addressLength || one.isRange())) {
+            return Optional.empty();
+        }
+        if (elements.stream().noneMatch(NftElement::isIntervalEnd)) {
+            return Optional.of(elements.stream().map(one -> AddressSpan.of(one.key())).toList());
+        }
+        // Where one interval ends and the next begins, the end comes first.
+        List<NftElement> sorted = new ArrayList<>(elements);
+        sorted.sort(
+                Comparator.comparing(NftElement::key, Arrays::compareUnsigned)
+                        .thenComparing(one -> !one.isIntervalEnd()));
+        AddressSpan all = AddressSpan.of(new byte[addressLength], 0);
+        List<AddressSpan> spans = new ArrayList<>();
+        for (int i = 0; i < sorted.size(); i++) {
+            if (!sorted.get(i).isIntervalEnd()) {
+                BigInteger last =
+                        i + 1 < sorted.size()
+                                ? number(sorted.get(i + 1)).subtract(BigInteger.ONE)
+                                : all.last();
+                spans.add(new AddressSpan(all.bits(), number(sorted.get(i)), last));
+            }
+        }
+        return Optional.of(spans);
+    }
+
+    private static BigInteger number(NftElement element) {
+        return new BigInteger(1, element.key());
+    }
+
+    /** Whether every key begins with the same address twice. */
+    boolean hasOnlyHairpins(String set) {
+        int length = addressLength;
+        return source.apply(set).stream()
+                .allMatch(one ->
+                        !one.isRange()
+                                && one.key().length >= 2 * length
+                                && Arrays.equals(
+                                        one.key(), 0, length, one.key(), length, 2 * length));
+    }
+
+    /** For a verdict map whose keys begin with an address. */
+    Target serviceMap(String map) {
+        List<Target.Service> services = new ArrayList<>();
+        for (NftElement element : source.apply(map)) {
+            if (element.isRange() || element.key().length < addressLength) {
+                return Target.Kind.OTHER;
+            }
+            AddressSpan address = AddressSpan.of(Arrays.copyOf(element.key(), addressLength));
+            services.add(new Target.Service(address, verdict(element)));
+        }
+        return new Target.ServiceMap(services);
+    }
+
+    Target randomMap(String map) {
+        return new Target.RandomMap(source.apply(map).stream().map(NftSets::verdict).toList());
+    }
+
+    private static Target verdict(NftElement element) {
+        return element.data().map(NftSets::verdict).orElse(Target.Kind.OTHER);
+    }
+
+    static Target verdict(NftData data) {
+        if (!(data instanceof NftData.Verdict(int code, String chain))) {
+            return Target.Kind.OTHER;
+        }
+        return switch (code) {
+            case NF_ACCEPT -> Target.Kind.ACCEPT;
+            case NF_DROP -> Target.Kind.DROP;
+            case NFT_RETURN -> Target.Kind.RETURN;
+            case NFT_JUMP -> new Target.Jump(chain, true);
+            case NFT_GOTO -> new Target.Jump(chain, false);
+            default -> Target.Kind.OTHER;
+        };
+    }
+}

@@ -1,0 +1,46 @@
+package weave.tools.host.firewall.analysis;
+
+import java.util.List;
+import java.util.Optional;
+import weave.tools.host.firewall.analysis.Match.Side;
+
+/**
+ * A rule of iptables or nftables. If it was understood only in part, the matches are those before
+ * that part and the target is {@link Target.Kind#OTHER}.
+ *
+ * @param matches in the order in which the kernel evaluates them
+ * @param comment of an iptables rule; otherwise empty
+ */
+record Rule(List<Match> matches, Target target, String comment) {
+    boolean has(Match.Kind kind) {
+        return matches.contains(kind);
+    }
+
+    /** The addresses that the source or destination must be among. */
+    Optional<List<AddressSpan>> addresses(Side side) {
+        return addresses(side, false);
+    }
+
+    /** The addresses that the source or destination must not be among. */
+    Optional<List<AddressSpan>> excludedAddresses(Side side) {
+        return addresses(side, true);
+    }
+
+    /** The one address that the source or destination must be. */
+    Optional<AddressSpan> address(Side side) {
+        return addresses(side)
+                .filter(spans -> spans.size() == 1 && spans.getFirst().isSingle())
+                .map(List::getFirst);
+    }
+
+    private Optional<List<AddressSpan>> addresses(Side side, boolean isNegated) {
+        for (Match match : matches) {
+            if (match instanceof Match.Address address
+                    && address.side() == side
+                    && address.isNegated() == isNegated) {
+                return Optional.of(address.spans());
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,106 @@
+package weave.tools.host.firewall.analysis;
+
+import static weave.linux.netlink.NetfilterConstants.NF_INET_PRE_ROUTING;
+
+import java.util.List;
+import java.util.Optional;
+import weave.core.fastdp.EspKernel;
+import weave.tools.host.firewall.analysis.Match.Side;
+
+/**
+ * Recognises the rules of Docker, portmap and weaved, and kube-proxy's for invalid packets, that
+ * {@link PacketMatcher} cannot dismiss because only their addresses keep containers out of them.
+ */
+record StandardForms(HostFacts host, RuleTable table, EntryChain entry) {
+    private static final String ESP_MARK = "0x%1$x/0x%1$x".formatted(EspKernel.MARK);
+    private static final List<AddressSpan> MULTICAST =
+            List.of(AddressSpan.parse("224.0.0.0/4").orElseThrow());
+
+    boolean isStandardOnBridge(Rule rule) {
+        return switch (rule.target()) {
+            case Target.Kind.DROP -> dropsInvalid(rule) || protectsDockerContainer(rule);
+            case Target.Kind.SNAT -> isHairpin(rule) || masqueradesDockerNetwork(rule);
+            case Target.Dnat _ -> isHostPort(rule);
+            default -> false;
+        };
+    }
+
+    private static boolean dropsInvalid(Rule rule) {
+        return rule.matches().equals(List.of(Match.Kind.INVALID))
+                || rule.matches().equals(List.of(Match.Kind.INVALID, Match.Kind.COUNTER));
+    }
+
+    /** Docker 28: {@code -t raw -d 172.17.0.2 ! -i docker0 -j DROP}. */
+    private boolean protectsDockerContainer(Rule rule) {
+        return entry.hook() == NF_INET_PRE_ROUTING
+                && rule.address(Side.DESTINATION).isPresent()
+                && isOutsideOverlay(rule, Side.DESTINATION)
+                && excludesOtherBridge(rule, Side.SOURCE);
+    }
+
+    /** {@code -s 172.17.0.0/16 ! -o docker0 -j MASQUERADE}. */
+    private boolean masqueradesDockerNetwork(Rule rule) {
+        return rule.matches().size() == 2
+                && isOutsideOverlay(rule, Side.SOURCE)
+                && excludesOtherBridge(rule, Side.DESTINATION);
+    }
+
+    private static boolean isHairpin(Rule rule) {
+        Optional<AddressSpan> source = rule.address(Side.SOURCE);
+        return rule.has(Match.Kind.HAIRPIN)
+                || (source.isPresent() && source.equals(rule.address(Side.DESTINATION)));
+    }
+
+    /** portmap's nftables backend, for a port on one of the host's addresses. */
+    private boolean isHostPort(Rule rule) {
+        return rule.has(Match.Kind.DESTINATION_PORT)
+                && rule.address(Side.DESTINATION)
+                        .filter(host.localAddresses()::contains)
+                        .isPresent();
+    }
+
+    private boolean isOutsideOverlay(Rule rule, Side side) {
+        return rule.addresses(side).filter(host::isOutsideOverlay).isPresent();
+    }
+
+    private boolean excludesOtherBridge(Rule rule, Side side) {
+        return rule.matches().stream()
+                .anyMatch(match ->
+                        match instanceof Match.Device device
+                                && device.side() == side
+                                && device.isNegated()
+                                && device.holdsFor(host.bridge())
+                                && host.isBridge().test(device.name()));
+    }
+
+    /** The subnet, if this is the first of the three rules that {@code weave expose} adds. */
+    static Optional<List<AddressSpan>> exposedSubnet(Rule rule) {
+        boolean exemptsMulticast =
+                rule.target() == Target.Kind.RETURN
+                        && rule.addresses(Side.DESTINATION).equals(Optional.of(MULTICAST));
+        return exemptsMulticast ? rule.addresses(Side.SOURCE) : Optional.empty();
+    }
+
+    /** Whether a rule masquerades only packets that enter or leave that subnet. */
+    static boolean masqueradesAtBorder(Rule rule, Optional<List<AddressSpan>> subnet) {
+        return subnet.isPresent()
+                && rule.target() == Target.Kind.SNAT
+                && (crosses(rule, subnet, Side.SOURCE, Side.DESTINATION)
+                        || crosses(rule, subnet, Side.DESTINATION, Side.SOURCE));
+    }
+
+    private static boolean crosses(
+            Rule rule, Optional<List<AddressSpan>> subnet, Side inside, Side outside) {
+        return rule.addresses(inside).equals(subnet)
+                && rule.excludedAddresses(outside).equals(subnet);
+    }
+
+    /** weaved marks VXLAN for the peers that it encrypts to, which is never sent directly. */
+    boolean marksForEncryption(Rule rule) {
+        return rule.address(Side.DESTINATION).isPresent()
+                && rule.has(Match.Kind.DESTINATION_PORT)
+                && table.markSetBy(rule.target())
+                        .filter(mark -> mark.operand().equals(ESP_MARK))
+                        .isPresent();
+    }
+}

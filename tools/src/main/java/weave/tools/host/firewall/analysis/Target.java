@@ -1,0 +1,51 @@
+package weave.tools.host.firewall.analysis;
+
+import java.util.List;
+import java.util.Optional;
+
+/** What a rule does with a packet that matches. */
+sealed interface Target {
+    /**
+     * @param returns false for a goto
+     */
+    record Jump(String chain, boolean returns) implements Target {}
+
+    /**
+     * @param operand as iptables prints it; empty in nftables
+     */
+    record SetMark(String operand) implements Target {}
+
+    /**
+     * @param address empty if it is not a constant
+     */
+    record Dnat(Optional<AddressSpan> address) implements Target {}
+
+    /** A verdict map whose key is the destination address, protocol and port. */
+    record ServiceMap(List<Service> services) implements Target {}
+
+    record Service(AddressSpan address, Target target) {}
+
+    /** A verdict map whose key is a random number. */
+    record RandomMap(List<Target> targets) implements Target {}
+
+    /** Targets whose operands do not matter. */
+    enum Kind implements Target {
+        ACCEPT,
+        RETURN,
+
+        /** Drop or reject. */
+        DROP,
+
+        /** SNAT or masquerade. */
+        SNAT,
+
+        /** A verdict map whose key is the protocol and destination port. */
+        PORT_MAP,
+
+        /** Adds the packet's source to a set. */
+        REMEMBER_SOURCE,
+
+        /** Anything else: a rule that logs, queues or only counts, or was not understood. */
+        OTHER
+    }
+}

@@ -1,0 +1,179 @@
+package weave.tools.host.firewall;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.tools.host.firewall.RulesHost.resource;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import weave.testkit.Privileged;
+
+/** Rules of Kubernetes and Docker in a real kernel, alone and with an operator's. */
+@Privileged
+@Timeout(120)
+class StandardRulesTest {
+    private static final String KUBE = "kube-1.34-ipv4.rules";
+    private static final String KUBE_NFT = "kube-1.34.nft";
+    private static final String FLUSH = "flush ruleset\n";
+
+    private final RulesHost host = new RulesHost();
+
+    @AfterEach
+    void close() {
+        host.close();
+    }
+
+    private void assertStandard() throws Exception {
+        assertEquals(FilterVerdict.STANDARD, host.bridgeVerdict());
+        assertEquals(FilterVerdict.NONE, host.outputVerdict());
+    }
+
+    private static void assertForeign(FilterVerdict verdict, String where, String rule) {
+        assertEquals(BridgeRules.FOREIGN, verdict.rules(), rule);
+        assertFalse(verdict.mayTranslateServices(), rule);
+        assertTrue(verdict.reason().contains(where), verdict.reason());
+    }
+
+    private void assertOnlyTranslationStops(String cause, String rule) throws Exception {
+        FilterVerdict verdict = host.bridgeVerdict();
+        assertEquals(BridgeRules.STANDARD, verdict.rules(), rule);
+        assertTrue(verdict.translationObstacle().contains(cause), rule + ": " + verdict);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nft", "legacy"})
+    void shouldBeStandardWhenKubeProxyUsesIptables(String variant) throws Exception {
+        host.restore("iptables-" + variant, resource(KUBE));
+        host.restore("ip6tables-" + variant, resource("kube-1.34-ipv6.rules"));
+        assertStandard();
+        assertEquals(variant.equals("legacy"), host.namespace.call(host.output::hasUnmarked));
+
+        host.restore("iptables-" + variant, resource("kube-1.17.rules"));
+        assertStandard();
+
+        host.run("iptables-" + variant + " -I KUBE-FIREWALL -p udp --dport 6784 -j DROP");
+        assertForeign(host.outputVerdict(), "in chain KUBE-FIREWALL", variant);
+        host.run("ip6tables-" + variant + " -A KUBE-FORWARD -d fd00::5 -j DROP");
+        assertForeign(host.bridgeVerdict(), "in chain KUBE-FORWARD", variant);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {KUBE_NFT, "kube-later.nft"})
+    void shouldBeStandardWhenKubeProxyUsesNftables(String rules) throws Exception {
+        host.nft(resource(rules));
+        assertStandard();
+
+        host.nft(FLUSH + resource(rules).replace(" ip saddr != 10.32.0.0/12", ""));
+        assertOnlyTranslationStops("--masquerade-all", rules);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"docker-20.rules", "docker-28.rules"})
+    void shouldBeStandardWhenDockerUserIsUnused(String rules) throws Exception {
+        host.restore("iptables", resource(rules));
+        assertForeign(host.bridgeVerdict(), "chain FORWARD", "the policy drops");
+        host.run("iptables -A FORWARD -i weave -o weave -j ACCEPT");
+        assertStandard();
+
+        host.run("iptables -I DOCKER-USER -i eth0 -s 203.0.113.0/24 -j DROP");
+        assertStandard();
+        host.run("iptables -I DOCKER-USER -s 203.0.113.0/24 -j DROP");
+        assertForeign(host.bridgeVerdict(), "in chain DOCKER-USER", rules);
+    }
+
+    @Test
+    void shouldBeForeignWhenAnOperatorAddsToKubeProxysTable() throws Exception {
+        for (String change :
+                List.of(
+                        "add rule ip kube-proxy filter-forward ip daddr 10.32.0.5 drop",
+                        "add rule ip kube-proxy filter-forward counter",
+                        "add rule ip kube-proxy filter-forward counter iifname eth0 drop",
+                        "add rule ip kube-proxy filter-forward iifname \"wea*\" log",
+                        "add rule ip kube-proxy firewall-check ip daddr 10.96.0.8 drop",
+                        "add rule ip kube-proxy services ip daddr 10.96.0.8 tcp dport 80 redirect",
+                        "add rule ip kube-proxy cluster-ips-check ip daddr 10.0.0.0/8 drop",
+                        "add rule ip kube-proxy cluster-ips-check"
+                                + " ip daddr { 10.0.0.0/16, 10.47.255.0/24 } drop",
+                        "add element ip kube-proxy cluster-ips { 10.32.0.5 }",
+                        "add element ip kube-proxy service-ips { 10.32.0.5 . tcp . 80 : drop }",
+                        "add element ip kube-proxy hairpin-connections"
+                                + " { 10.32.0.3 . 10.32.0.4 . tcp . 80 }\n"
+                                + "add rule ip kube-proxy masquerading ip saddr . ip daddr"
+                                + " . meta l4proto . th dport @hairpin-connections masquerade",
+                        "flush chain ip kube-proxy nat-prerouting")) {
+            host.nft(FLUSH + resource("kube-later.nft") + change + "\n");
+            assertForeign(host.bridgeVerdict(), "table ip kube-proxy", change);
+        }
+        host.nft("add rule ip kube-proxy filter-output udp dport 6784 counter\n");
+        assertForeign(host.outputVerdict(), "table ip kube-proxy", "a counter");
+    }
+
+    @Test
+    void shouldStopTranslationWhenAnOperatorChangesAServiceInNftables() throws Exception {
+        for (String change :
+                List.of(
+                        "insert rule ip kube-proxy service-MGA6RQVU-demo/plain/tcp/t log",
+                        "insert rule ip kube-proxy service-MGA6RQVU-demo/plain/tcp/t"
+                                + " dnat to 10.32.0.9",
+                        "add rule ip kube-proxy mark-for-masquerade log",
+                        "insert rule ip kube-proxy services ip daddr 10.96.0.10 accept",
+                        "add element ip kube-proxy firewall-ips { 10.96.0.10 . udp . 53 : drop }")) {
+            host.nft(FLUSH + resource(KUBE_NFT) + change + "\n");
+            assertOnlyTranslationStops("table ip kube-proxy has rules", change);
+        }
+    }
+
+    @Test
+    void shouldBeForeignWhenConntrackCannotPickUpConnections() throws Exception {
+        host.restore("iptables", resource(KUBE));
+        long mark = host.namespace.call(() -> host.bridge.mark(0));
+        host.run("sysctl -qw net.netfilter.nf_conntrack_tcp_loose=0");
+        assertForeign(host.bridgeVerdict(), "nf_conntrack_tcp_loose", "strict");
+        assertTrue(mark != host.namespace.call(() -> host.bridge.mark(0)));
+    }
+
+    @Test
+    void shouldStopTranslationWhenRulesApplyOnlyToRoutedPackets() throws Exception {
+        host.restore("iptables", resource(KUBE));
+        host.run("sysctl -qw net.bridge.bridge-nf-call-iptables=0");
+        assertEquals(FilterVerdict.NONE, host.bridgeVerdict());
+        host.run("iptables -t raw -A PREROUTING -d 10.96.0.10 -p udp --dport 53 -j NOTRACK");
+        FilterVerdict verdict = host.bridgeVerdict();
+        assertEquals(BridgeRules.NONE, verdict.rules());
+        assertFalse(verdict.mayTranslateServices());
+    }
+
+    @Test
+    void shouldBeForeignWhenIptablesCannotListItsTable() throws Exception {
+        host.restore("iptables-nft", resource(KUBE));
+        host.nft("add rule ip filter FORWARD numgen random mod 2 vmap { 0 : drop, 1 : accept }\n");
+        assertEquals(BridgeRules.FOREIGN, host.bridgeVerdict().rules());
+    }
+
+    @Test
+    void shouldStayStandardWhenKubeProxyKeepsReplacingItsRules() throws Exception {
+        host.nft(resource(KUBE_NFT));
+        assertStandard();
+        String script = FLUSH + resource(KUBE_NFT);
+        Process updates =
+                host.namespace.start(
+                        "sh",
+                        "-ec",
+                        "for i in $(seq 20); do echo \"$0\" | nft -f -; sleep 0.1; done",
+                        script);
+        try {
+            while (updates.isAlive()) {
+                assertStandard();
+            }
+        } finally {
+            updates.waitFor(1, TimeUnit.MINUTES);
+        }
+        assertEquals(0, updates.exitValue());
+    }
+}
