@@ -50,7 +50,8 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
             DatapathConfig config, BridgeBypass bypass, BypassState state) {
         FilterWatch bridge =
                 FilterWatch.of(
-                        new BridgeFilters(config.bridge(), config.node().dockerBridge()),
+                        new BridgeFilters(
+                                config.bridge(), config.node().dockerBridge(), config.range()),
                         verdict -> heedBridge(bypass, state, verdict));
         FilterVerdict first = bridge.verdict();
         if (!first.reason().isEmpty()) {

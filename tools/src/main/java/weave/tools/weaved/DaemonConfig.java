@@ -9,6 +9,8 @@ import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.datapath.DatapathConfig;
 import weave.tools.datapath.DatapathOptions;
+import weave.tools.ipam.IpamOptions;
+import weave.tools.ipam.IpamSettings;
 import weave.tools.datapath.TuningOptions;
 
 /** The validated command line: the shared settings, and those of every {@link FlagGroup}. */
@@ -42,6 +44,10 @@ public final class DaemonConfig {
     }
 
     DatapathConfig datapath() {
-        return new DatapathConfig(node, of(DatapathOptions.class), of(TuningOptions.class));
+        return new DatapathConfig(
+                node,
+                of(DatapathOptions.class),
+                of(TuningOptions.class),
+                of(IpamOptions.class).map(IpamSettings::range));
     }
 }

@@ -12,6 +12,7 @@ import weave.kernel.xfrm.Xfrm;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.host.firewall.analysis.EntryChain;
+import weave.tools.host.firewall.analysis.HostFacts;
 import weave.tools.host.firewall.analysis.Traffic;
 
 /**
@@ -91,8 +92,8 @@ public final class OutputFilters implements WatchedFilters {
     }
 
     private Optional<String> ofIpv4() {
-        try (HostRuleset rules =
-                new HostRuleset(false, HostInspector.withoutBridge(), OutputFilters::applies)) {
+        HostFacts facts = HostInspector.withoutBridge();
+        try (HostRuleset rules = new HostRuleset(false, facts, OutputFilters::applies)) {
             Optional<String> obstacle = rules.obstacle(Traffic.VXLAN);
             hasStandardRules = obstacle.isEmpty() && !rules.chains().isEmpty();
             return obstacle;

@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.tools.host.firewall.RulesHost.resource;
 
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +92,27 @@ class StandardRulesTest {
     }
 
     @Test
+    void shouldBeStandardWhenWeavedPublishesAPort() throws Exception {
+        // The daemon's state under /run is named after the bridge.
+        String name = "pub" + ProcessHandle.current().pid();
+        host.run("ip link add " + name + " type bridge");
+        PublishedPorts ports = new PublishedPorts(name);
+        InetAddress container = InetAddress.ofLiteral("10.32.0.5");
+        Files.createDirectories(Path.of("/run/weave"));
+        var mapping = new PublishedPorts.Mapping("tcp", Optional.empty(), 8080, 80);
+        FilterVerdict verdict =
+                host.namespace.call(() -> {
+                    try {
+                        ports.publish("veth0", container, List.of(mapping));
+                        return new BridgeFilters(name, "docker0").verdict();
+                    } finally {
+                        ports.clear();
+                    }
+                });
+        assertEquals(BridgeRules.STANDARD, verdict.rules());
+    }
+
+    @Test
     void shouldBeForeignWhenAnOperatorAddsToKubeProxysTable() throws Exception {
         for (String change :
                 List.of(
@@ -95,7 +120,7 @@ class StandardRulesTest {
                         "add rule ip kube-proxy filter-forward counter",
                         "add rule ip kube-proxy filter-forward counter iifname eth0 drop",
                         "add rule ip kube-proxy filter-forward iifname \"wea*\" log",
-                        "add rule ip kube-proxy firewall-check ip daddr 10.96.0.8 drop",
+                        "add rule ip kube-proxy services ip daddr 10.96.0.8 drop",
                         "add rule ip kube-proxy services ip daddr 10.96.0.8 tcp dport 80 redirect",
                         "add rule ip kube-proxy cluster-ips-check ip daddr 10.0.0.0/8 drop",
                         "add rule ip kube-proxy cluster-ips-check"
@@ -123,7 +148,8 @@ class StandardRulesTest {
                                 + " dnat to 10.32.0.9",
                         "add rule ip kube-proxy mark-for-masquerade log",
                         "insert rule ip kube-proxy services ip daddr 10.96.0.10 accept",
-                        "add element ip kube-proxy firewall-ips { 10.96.0.10 . udp . 53 : drop }")) {
+                        "add element ip kube-proxy firewall-ips"
+                                + " { 10.96.0.10 . udp . 53 : drop }")) {
             host.nft(FLUSH + resource(KUBE_NFT) + change + "\n");
             assertOnlyTranslationStops("table ip kube-proxy has rules", change);
         }
