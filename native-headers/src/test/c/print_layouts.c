@@ -493,6 +493,9 @@ static void print_linux_bpf(void)
     CONSTANT(XDP_TX);
     CONSTANT(XDP_REDIRECT);
     CONSTANT(BPF_F_RECOMPUTE_CSUM);
+    CONSTANT(BPF_F_PSEUDO_HDR);
+    CONSTANT(BPF_F_MARK_MANGLED_0);
+    CONSTANT(BPF_F_INGRESS);
     CONSTANT(BPF_ADJ_ROOM_MAC);
     CONSTANT(BPF_ADJ_ROOM_ENCAP_L2_SHIFT);
     CONSTANT(BPF_F_ADJ_ROOM_FIXED_GSO);
@@ -509,6 +512,8 @@ static void print_linux_bpf(void)
     CONSTANT(BPF_FUNC_get_prandom_u32);
     CONSTANT(BPF_FUNC_get_smp_processor_id);
     CONSTANT(BPF_FUNC_skb_store_bytes);
+    CONSTANT(BPF_FUNC_l3_csum_replace);
+    CONSTANT(BPF_FUNC_l4_csum_replace);
     CONSTANT(BPF_FUNC_tail_call);
     CONSTANT(BPF_FUNC_clone_redirect);
     CONSTANT(BPF_FUNC_skb_get_tunnel_key);
@@ -521,6 +526,7 @@ static void print_linux_bpf(void)
     CONSTANT(BPF_FUNC_skb_change_head);
     CONSTANT(BPF_FUNC_skb_adjust_room);
     CONSTANT(BPF_FUNC_xdp_adjust_head);
+    CONSTANT(BPF_FUNC_set_hash);
     CONSTANT(BPF_FUNC_redirect_map);
     CONSTANT(BPF_FUNC_sk_lookup_udp);
     CONSTANT(BPF_FUNC_sk_release);

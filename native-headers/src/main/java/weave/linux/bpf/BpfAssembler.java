@@ -30,21 +30,20 @@ import static weave.linux.socket.SockFilter.BPF_LD;
 import static weave.linux.socket.SockFilter.BPF_W;
 import static weave.linux.socket.SockFilter.BPF_X;
 
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
  * Writes a BPF program, instruction by instruction (RFC 9669):
  *
  * <pre>{@code
+ * Label unmarked = new Label("unmarked");
  * BpfCode code = new BpfAssembler()
  *         .load32(R2, R1, SkBuff.MARK_OFFSET)
- *         .jumpIf(R2, EQUAL, 0, "unmarked")
+ *         .jumpIf(R2, EQUAL, 0, unmarked)
  *         .mov(R0, TC_ACT_SHOT)
  *         .exit()
- *         .label("unmarked")
+ *         .label(unmarked)
  *         .mov(R0, TC_ACT_OK)
  *         .exit()
  *         .assemble();
@@ -53,22 +52,49 @@ import java.util.Map;
  * <p>Operands stand in the order of an assignment: what is written to comes first. A jump may lead
  * to a label that comes later. What the program does to memory is the verifier's to judge, when it
  * is {@link BpfProgram#load loaded}; a mistake in its form is an {@link IllegalStateException} of
- * {@link #assemble}.
+ * {@link #assemble}. A {@link VerifierException} names the Java lines that wrote the rejected
+ * instruction. Small programs may name their labels by strings.
+ *
+ * @see Struct
+ * @see StackAllocator
  */
 public final class BpfAssembler extends ComputingAssembler {
-    private final List<Long> instructions = new ArrayList<>();
-    private final Map<String, Integer> labels = new HashMap<>();
-    private final List<Jump> jumps = new ArrayList<>();
-
-    /** A jump whose offset is not known before the place of its label is. */
-    private record Jump(int from, String label) {}
+    private final Listing listing = new Listing();
+    private final Map<String, Label> namedLabels = new HashMap<>();
 
     /** Names the place of the following instruction. */
     public BpfAssembler label(String name) {
-        if (labels.putIfAbsent(name, instructions.size()) != null) {
-            throw new IllegalStateException("label " + name + " is there twice");
-        }
+        return label(named(name));
+    }
+
+    /** Places a label at the following instruction. */
+    public BpfAssembler label(Label label) {
+        listing.place(label);
         return this;
+    }
+
+    /** Reads an unsigned number of 1, 2, 4 or 8 bytes in the host's order. */
+    public BpfAssembler load(Register destination, Location source) {
+        int code = BPF_LDX | BPF_MEM | width(source);
+        return emit(code, destination, source.base().ordinal(), source.offset(), 0);
+    }
+
+    /** Writes the lowest 1, 2, 4 or 8 bytes of a register in the host's order. */
+    public BpfAssembler store(Location destination, Register source) {
+        int code = BPF_STX | BPF_MEM | width(destination);
+        return emit(code, destination.base(), source.ordinal(), destination.offset(), 0);
+    }
+
+    /** Writes a number of 1, 2, 4 or 8 bytes in the host's order, extended by its sign. */
+    public BpfAssembler store(Location destination, int value) {
+        int code = BPF_ST | BPF_MEM | width(destination);
+        return emit(code, destination.base(), 0, destination.offset(), value);
+    }
+
+    /** Loads the address of a location, as helpers take it. */
+    public BpfAssembler address(Register destination, Location location) {
+        mov(destination, location.base());
+        return location.offset() == 0 ? this : add(destination, location.offset());
     }
 
     /** Clears all but the lowest 16 bits and makes those big-endian, or a number of them. */
@@ -213,29 +239,54 @@ public final class BpfAssembler extends ComputingAssembler {
         return atomic(BPF_DW, BPF_CMPXCHG, base, offset, source);
     }
 
+    /** Jumps. */
+    public BpfAssembler jump(Label label) {
+        return jump(BPF_JMP | BPF_JA, R0, 0, 0, label);
+    }
+
+    /** Jumps if the comparison of all 64 bits holds. */
+    public BpfAssembler jumpIf(Register left, Condition condition, int right, Label label) {
+        return jump(BPF_JMP | condition.code | BPF_K, left, 0, right, label);
+    }
+
+    /** Jumps if the comparison of all 64 bits holds. */
+    public BpfAssembler jumpIf(Register left, Condition condition, Register right, Label label) {
+        return jump(BPF_JMP | condition.code | BPF_X, left, right.ordinal(), 0, label);
+    }
+
+    /** Jumps if the comparison of the lower 32 bits holds. Linux 5.1 or newer. */
+    public BpfAssembler jumpIf32(Register left, Condition condition, int right, Label label) {
+        return jump(BPF_JMP32 | condition.code | BPF_K, left, 0, right, label);
+    }
+
+    /** Jumps if the comparison of the lower 32 bits holds. Linux 5.1 or newer. */
+    public BpfAssembler jumpIf32(Register left, Condition condition, Register right, Label label) {
+        return jump(BPF_JMP32 | condition.code | BPF_X, left, right.ordinal(), 0, label);
+    }
+
     /** Goes on at a label. */
     public BpfAssembler jump(String label) {
-        return jump(BPF_JMP | BPF_JA, R0, 0, 0, label);
+        return jump(named(label));
     }
 
     /** Goes on at a label if the comparison of all 64 bits holds. */
     public BpfAssembler jumpIf(Register left, Condition condition, int right, String label) {
-        return jump(BPF_JMP | condition.code | BPF_K, left, 0, right, label);
+        return jumpIf(left, condition, right, named(label));
     }
 
     /** Goes on at a label if the comparison of all 64 bits holds. */
     public BpfAssembler jumpIf(Register left, Condition condition, Register right, String label) {
-        return jump(BPF_JMP | condition.code | BPF_X, left, right.ordinal(), 0, label);
+        return jumpIf(left, condition, right, named(label));
     }
 
     /** Goes on at a label if the comparison of the lower 32 bits holds. Linux 5.1 or newer. */
     public BpfAssembler jumpIf32(Register left, Condition condition, int right, String label) {
-        return jump(BPF_JMP32 | condition.code | BPF_K, left, 0, right, label);
+        return jumpIf32(left, condition, right, named(label));
     }
 
     /** Goes on at a label if the comparison of the lower 32 bits holds. Linux 5.1 or newer. */
     public BpfAssembler jumpIf32(Register left, Condition condition, Register right, String label) {
-        return jump(BPF_JMP32 | condition.code | BPF_X, left, right.ordinal(), 0, label);
+        return jumpIf32(left, condition, right, named(label));
     }
 
     /** Calls a helper of the kernel, such as {@link BpfHelpers#BPF_FUNC_map_lookup_elem}. */
@@ -281,11 +332,15 @@ public final class BpfAssembler extends ComputingAssembler {
      *     instructions
      */
     public BpfCode assemble() {
-        long[] finished = instructions.stream().mapToLong(Long::longValue).toArray();
-        for (Jump jump : jumps) {
-            finished[jump.from] = BpfInsn.withOffset(finished[jump.from], distance(jump));
-        }
-        return new BpfCode(finished);
+        return listing.link(listing.all());
+    }
+
+    /**
+     * The finished program without the instructions that no path reaches, which the verifier would
+     * reject. A program with optional parts can so write all its endings.
+     */
+    public BpfCode assembleReachable() {
+        return listing.link(listing.reachable());
     }
 
     @Override
@@ -293,7 +348,8 @@ public final class BpfAssembler extends ComputingAssembler {
         if (offset != (short) offset) {
             throw new IllegalArgumentException("an offset of " + offset + " does not fit 16 bits");
         }
-        instructions.add(BpfInsn.encode(code, destination.ordinal(), source, offset, value));
+        long instruction = BpfInsn.encode(code, destination.ordinal(), source, offset, value);
+        listing.add(code, instruction, new Throwable());
         return this;
     }
 
@@ -302,8 +358,8 @@ public final class BpfAssembler extends ComputingAssembler {
         return emit(BPF_STX | BPF_ATOMIC | size, base, source.ordinal(), offset, operation);
     }
 
-    private BpfAssembler jump(int code, Register left, int right, int value, String label) {
-        jumps.add(new Jump(instructions.size(), label));
+    private BpfAssembler jump(int code, Register left, int right, int value, Label label) {
+        listing.jumpTo(label);
         return emit(code, left, right, 0, value);
     }
 
@@ -312,19 +368,17 @@ public final class BpfAssembler extends ComputingAssembler {
                 .emit(0, R0, 0, 0, upper);
     }
 
-    private int distance(Jump jump) {
-        Integer to = labels.get(jump.label);
-        String which = "jump at instruction " + jump.from + " to " + jump.label;
-        if (to == null) {
-            throw new IllegalStateException(which + ": there is no such label");
-        }
-        if (to == instructions.size()) {
-            throw new IllegalStateException(which + ": no instruction follows the label");
-        }
-        int distance = to - jump.from - 1;
-        if (distance != (short) distance) {
-            throw new IllegalStateException(which + ": too far, " + distance + " instructions");
-        }
-        return distance;
+    private Label named(String name) {
+        return namedLabels.computeIfAbsent(name, Label::new);
+    }
+
+    private static int width(Location location) {
+        return switch (location.size()) {
+            case Byte.BYTES -> BPF_B;
+            case Short.BYTES -> BPF_H;
+            case Integer.BYTES -> BPF_W;
+            case Long.BYTES -> BPF_DW;
+            default -> throw new IllegalArgumentException(location + " does not fit a register");
+        };
     }
 }

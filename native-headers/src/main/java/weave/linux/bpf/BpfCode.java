@@ -10,9 +10,15 @@ public final class BpfCode {
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     private final long[] instructions;
+    private final SourceMap sources;
 
-    BpfCode(long[] instructions) {
+    BpfCode(long[] instructions, SourceMap sources) {
         this.instructions = instructions;
+        this.sources = sources;
+    }
+
+    SourceMap sources() {
+        return sources;
     }
 
     /** How many instructions there are; one that loads a value of 64 bits counts as two. */

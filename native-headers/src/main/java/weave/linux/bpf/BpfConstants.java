@@ -86,6 +86,13 @@ public final class BpfConstants {
     // Flags for helpers that write into the packet.
     public static final int BPF_F_RECOMPUTE_CSUM = 1;
 
+    // Flags for helpers that update checksums.
+    public static final int BPF_F_PSEUDO_HDR = 16;
+    public static final int BPF_F_MARK_MANGLED_0 = 32;
+
+    /** Flag of a redirect: the packet arrives at the interface instead of leaving by it. */
+    public static final int BPF_F_INGRESS = 1;
+
     // Flags for helpers about tunnels.
     public static final int BPF_F_TUNINFO_IPV6 = 1;
     public static final int BPF_F_ZERO_CSUM_TX = 2;

@@ -12,6 +12,8 @@ public final class BpfHelpers {
     public static final int BPF_FUNC_get_prandom_u32 = 7;
     public static final int BPF_FUNC_get_smp_processor_id = 8;
     public static final int BPF_FUNC_skb_store_bytes = 9;
+    public static final int BPF_FUNC_l3_csum_replace = 10;
+    public static final int BPF_FUNC_l4_csum_replace = 11;
     public static final int BPF_FUNC_tail_call = 12;
     public static final int BPF_FUNC_clone_redirect = 13;
     public static final int BPF_FUNC_skb_get_tunnel_key = 20;
@@ -23,6 +25,7 @@ public final class BpfHelpers {
     public static final int BPF_FUNC_skb_pull_data = 39;
     public static final int BPF_FUNC_skb_change_head = 43;
     public static final int BPF_FUNC_xdp_adjust_head = 44;
+    public static final int BPF_FUNC_set_hash = 48;
     public static final int BPF_FUNC_skb_adjust_room = 50;
     public static final int BPF_FUNC_redirect_map = 51;
     public static final int BPF_FUNC_sk_lookup_udp = 85;

@@ -4,8 +4,8 @@ import java.util.List;
 import weave.linux.LinuxException;
 
 /**
- * The kernel finds fault with a program. The message has the reason; {@link #log} has the
- * instructions that led there.
+ * The kernel finds fault with a program. The message has the reason and the Java source lines
+ * that wrote the instruction; {@link #log} has the instructions that led there.
  */
 public final class VerifierException extends LinuxException {
     private static final long serialVersionUID = 1;
@@ -13,8 +13,8 @@ public final class VerifierException extends LinuxException {
 
     private final String log;
 
-    VerifierException(String operation, int errno, String log) {
-        super(operation, errno, reason(log));
+    VerifierException(String operation, int errno, String log, String source) {
+        super(operation, errno, (source.isEmpty() ? "" : source + ": ") + reason(log));
         List<String> lines = log.lines().toList();
         this.log =
                 String.join(
