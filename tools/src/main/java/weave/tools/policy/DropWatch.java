@@ -53,7 +53,8 @@ public final class DropWatch implements AutoCloseable {
                             drop.protocol(),
                             drop.destination(),
                             0,
-                            0));
+                            0,
+                            drop.isSpoofed()));
         }
     }
 

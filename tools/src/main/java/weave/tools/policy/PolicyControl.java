@@ -372,10 +372,10 @@ public final class PolicyControl implements AutoCloseable {
             Map<AddressPrefix, Integer> owners) {
         try {
             enforcer.sources(verified);
-            enforcer.enforce(tables, subjects, owners);
+            enforcer.enforce(tables, subjects);
             return null;
         } catch (LinuxException refused) {
-            enforcer.enforce(tables.closed(), subjects, owners);
+            enforcer.enforce(tables.closed(), subjects);
             String message =
                     "the kernel rejected the policies, so all isolated containers are blocked: "
                             + refused.getMessage();

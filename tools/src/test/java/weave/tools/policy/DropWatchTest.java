@@ -31,7 +31,8 @@ class DropWatchTest {
                 protocol,
                 destination,
                 packets,
-                (int) packets);
+                (int) packets,
+                false);
     }
 
     private void look(Drop... now) {

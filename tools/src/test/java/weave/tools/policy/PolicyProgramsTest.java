@@ -55,7 +55,7 @@ final class PolicyProgramsTest {
                     PolicyCompiler.compile(step.policies(), step.workloads(), step.workloads());
             for (Workload workload : step.workloads()) {
                 Sides sides = tables.containers().get(workload);
-                enforcer.enforce(tables, Map.of(LOOPBACK, sides), Map.of());
+                enforcer.enforce(tables, Map.of(LOOPBACK, sides));
                 for (Probe probe : step.probes()) {
                     if (isOf(workload, probe.from())) {
                         check(probe, true, tables);

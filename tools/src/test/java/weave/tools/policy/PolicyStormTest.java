@@ -60,7 +60,7 @@ final class PolicyStormTest {
                 for (int i = 0; i < 10 && left > 0; i++) {
                     Workload subject = all.get(random.nextInt(all.size()));
                     enforcer.enforce(
-                            tables, Map.of(LOOPBACK, tables.containers().get(subject)), Map.of());
+                            tables, Map.of(LOOPBACK, tables.containers().get(subject)));
                     for (int j = 0; j < PACKETS_OF_ONE; j++, left--) {
                         Packet one = packet(hat, all, subject);
                         Frames.write(

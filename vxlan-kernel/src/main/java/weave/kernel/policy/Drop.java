@@ -13,6 +13,8 @@ import weave.core.policy.Direction;
  * @param destination the destination's port; 0 if the protocol has none
  * @param packets how many so far
  * @param seen when the last one came, in units of about a second since the machine's start
+ * @param isSpoofed whether the container used a source that is not its own; {@code other} is then
+ *     the IP address that it claimed
  */
 public record Drop(
         int port,
@@ -22,4 +24,5 @@ public record Drop(
         int protocol,
         int destination,
         long packets,
-        int seen) {}
+        int seen,
+        boolean isSpoofed) {}

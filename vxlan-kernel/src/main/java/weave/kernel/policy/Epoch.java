@@ -1,14 +1,6 @@
 package weave.kernel.policy;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
-
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,34 +9,32 @@ import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.PortSet;
 import weave.core.policy.Protocol;
-import weave.kernel.policy.PolicyMaps.Table;
-import weave.linux.bpf.BpfMap;
+import weave.kernel.policy.PolicyLayouts.GroupKey;
+import weave.kernel.policy.PolicyLayouts.Id;
+import weave.kernel.policy.PolicyLayouts.PortsKey;
+import weave.kernel.policy.PolicyLayouts.RowKey;
+import weave.kernel.policy.PolicyLayouts.Subject;
+import weave.kernel.policy.PolicyLayouts.SubjectKey;
 
 /** The entries of one epoch in the kernel's tables: written as a whole, and removed as a whole. */
 final class Epoch {
-    private static final ValueLayout.OfLong LONG_NETWORK =
-            JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
-    private static final ValueLayout.OfShort SHORT_NETWORK =
-            JAVA_SHORT.withOrder(ByteOrder.BIG_ENDIAN);
-
     private static final int PROTOCOL_BITS = Byte.SIZE;
     private static final int PORT_BITS = Short.SIZE;
 
     /** Those of the protocol and of the byte behind it. */
     private static final int BEFORE_PORT_BITS = 2 * PROTOCOL_BITS;
 
-    private final PolicyMaps maps;
+    private final EndpointMaps maps;
     private final int number;
     private final PolicyTables tables;
     private final List<Integer> ports;
     private final List<PortPrefix> portPrefixes;
-    private Map<AddressPrefix, Integer> owners = Map.of();
 
     /**
      * @param number that no table has entries of
      * @param ports whose subjects will be written
      */
-    Epoch(PolicyMaps maps, int number, PolicyTables tables, List<Integer> ports) {
+    Epoch(EndpointMaps maps, int number, PolicyTables tables, List<Integer> ports) {
         this.maps = maps;
         this.number = number;
         this.tables = tables;
@@ -63,130 +53,68 @@ final class Epoch {
         return number;
     }
 
-    /** Puts an entry into memory, at its offset. */
-    @FunctionalInterface
-    private interface Writer<T> {
-        void write(MemorySegment memory, long offset, T entry);
-    }
-
     /**
-     * Writes everything but the subjects.
+     * Writes all entries.
      *
      * @throws weave.linux.LinuxException if there is no room
      */
-    void write() {
-        write(
-                Table.GROUPS,
-                List.copyOf(tables.groups().entrySet()),
-                this::group,
-                (memory, at, entry) -> memory.set(JAVA_INT, at, entry.getValue()));
-        write(
-                Table.ROWS,
-                tables.rows(),
-                this::row,
-                (memory, at, entry) -> memory.set(JAVA_INT, at, entry.ports()));
-        write(
-                Table.PORTS,
-                portPrefixes,
-                this::ports,
-                (memory, at, entry) -> memory.set(JAVA_INT, at, 1));
-    }
-
-    /** Says whose the addresses are that containers here have. */
-    void writeOwners(Map<AddressPrefix, Integer> addresses) {
-        owners = Map.copyOf(addresses);
-        write(
-                Table.OWNERS,
-                List.copyOf(owners.entrySet()),
-                this::owner,
-                (memory, at, entry) -> memory.set(JAVA_INT, at, entry.getValue()));
-    }
-
-    private void owner(MemorySegment memory, long at, Map.Entry<AddressPrefix, Integer> entry) {
-        memory.set(JAVA_INT, at, number);
-        memory.set(LONG_NETWORK, at + 4, entry.getKey().high());
-        memory.set(LONG_NETWORK, at + 12, entry.getKey().low());
-    }
-
-    /** Says what is in force at a port. */
     void write(Map<Integer, Sides> subjects) {
-        write(
-                Table.SUBJECTS,
-                List.copyOf(subjects.entrySet()),
-                (memory, at, entry) -> subject(memory, at, entry.getKey()),
-                (memory, at, entry) -> {
-                    memory.set(
-                            JAVA_INT, at + PolicyMaps.SUBJECT_INGRESS, entry.getValue().ingress());
-                    memory.set(JAVA_INT, at + PolicyMaps.SUBJECT_EGRESS, entry.getValue().egress());
+        MapEntries.put(
+                maps.of(Table.GROUPS),
+                tables.groups().entrySet(),
+                this::groupKey,
+                (value, group) -> Id.VALUE.set(value, group.getValue()));
+        MapEntries.put(
+                maps.of(Table.ROWS),
+                tables.rows(),
+                this::rowKey,
+                (value, row) -> Id.VALUE.set(value, row.ports()));
+        MapEntries.put(
+                maps.of(Table.PORTS),
+                portPrefixes,
+                this::portsKey,
+                (value, _) -> Id.VALUE.set(value, 1));
+        MapEntries.put(
+                maps.of(Table.SUBJECTS),
+                ports,
+                this::subjectKey,
+                (value, port) -> {
+                    Subject.INGRESS.set(value, subjects.get(port).ingress());
+                    Subject.EGRESS.set(value, subjects.get(port).egress());
                 });
     }
 
     /** Removes all of it, as far as it was written. */
     void remove() {
-        remove(Table.SUBJECTS, ports, this::subject);
-        remove(Table.OWNERS, List.copyOf(owners.entrySet()), this::owner);
-        remove(Table.GROUPS, List.copyOf(tables.groups().entrySet()), this::group);
-        remove(Table.ROWS, tables.rows(), this::row);
-        remove(Table.PORTS, portPrefixes, this::ports);
+        MapEntries.remove(maps.of(Table.SUBJECTS), ports, this::subjectKey);
+        MapEntries.remove(maps.of(Table.GROUPS), tables.groups().entrySet(), this::groupKey);
+        MapEntries.remove(maps.of(Table.ROWS), tables.rows(), this::rowKey);
+        MapEntries.remove(maps.of(Table.PORTS), portPrefixes, this::portsKey);
     }
 
-    private <T> void write(Table table, List<T> entries, Writer<T> key, Writer<T> value) {
-        if (!entries.isEmpty()) {
-            BpfMap map = maps.of(table);
-            try (Arena arena = Arena.ofConfined()) {
-                map.updateAll(
-                        filled(arena, entries, map.keyLength(), key),
-                        filled(arena, entries, map.valueLength(), value),
-                        entries.size());
-            }
-        }
+    private void subjectKey(MemorySegment key, int port) {
+        SubjectKey.EPOCH.set(key, number);
+        SubjectKey.IFINDEX.set(key, port);
     }
 
-    private <T> void remove(Table table, List<T> entries, Writer<T> key) {
-        if (!entries.isEmpty()) {
-            BpfMap map = maps.of(table);
-            try (Arena arena = Arena.ofConfined()) {
-                map.deleteAll(filled(arena, entries, map.keyLength(), key), entries.size());
-            }
-        }
+    private void groupKey(MemorySegment key, Map.Entry<AddressPrefix, Integer> group) {
+        GroupKey.PREFIX_BITS.set(key, GroupKey.FIXED_BITS + group.getKey().length());
+        GroupKey.EPOCH.set(key, number);
+        Addresses.setAddress(GroupKey.ADDRESS, key, group.getKey());
     }
 
-    private static <T> MemorySegment filled(
-            Arena arena, List<T> entries, int length, Writer<T> writer) {
-        MemorySegment memory = arena.allocate((long) entries.size() * length, Long.BYTES);
-        long offset = 0;
-        for (T entry : entries) {
-            writer.write(memory, offset, entry);
-            offset += length;
-        }
-        return memory;
+    private void rowKey(MemorySegment key, PolicyTables.Row row) {
+        RowKey.EPOCH.set(key, number);
+        RowKey.SIDE.set(key, row.side());
+        RowKey.GROUP.set(key, row.group());
     }
 
-    private void subject(MemorySegment memory, long at, int port) {
-        memory.set(JAVA_INT, at, number);
-        memory.set(JAVA_INT, at + 4, port);
-    }
-
-    private void group(MemorySegment memory, long at, Map.Entry<AddressPrefix, Integer> entry) {
-        AddressPrefix prefix = entry.getKey();
-        memory.set(JAVA_INT, at, PolicyMaps.GROUP_FIXED_BITS + prefix.length());
-        memory.set(JAVA_INT, at + 4, number);
-        memory.set(LONG_NETWORK, at + 8, prefix.high());
-        memory.set(LONG_NETWORK, at + 16, prefix.low());
-    }
-
-    private void row(MemorySegment memory, long at, PolicyTables.Row row) {
-        memory.set(JAVA_INT, at, number);
-        memory.set(JAVA_INT, at + 4, row.side());
-        memory.set(JAVA_INT, at + 8, row.group());
-    }
-
-    private void ports(MemorySegment memory, long at, PortPrefix prefix) {
-        memory.set(JAVA_INT, at, PolicyMaps.PORTS_FIXED_BITS + prefix.bits);
-        memory.set(JAVA_INT, at + 4, number);
-        memory.set(JAVA_INT, at + 8, prefix.set);
-        memory.set(JAVA_BYTE, at + 12, (byte) prefix.protocol);
-        memory.set(SHORT_NETWORK, at + 14, (short) prefix.port);
+    private void portsKey(MemorySegment key, PortPrefix prefix) {
+        PortsKey.PREFIX_BITS.set(key, PortsKey.FIXED_BITS + prefix.bits);
+        PortsKey.EPOCH.set(key, number);
+        PortsKey.SET.set(key, prefix.set);
+        PortsKey.PROTOCOL.set(key, prefix.protocol);
+        Addresses.setPort(PortsKey.PORT, key, prefix.port);
     }
 
     private static List<PortPrefix> portPrefixes(List<PortSet> sets) {

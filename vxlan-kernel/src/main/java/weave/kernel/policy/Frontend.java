@@ -22,7 +22,7 @@ public record Frontend(
     /**
      * A backend on the overlay.
      *
-     * @param mac with its first byte in bits 40 to 47
+     * @param mac with its first byte in bits 40 to 47; 0 if unknown, and only if not translated
      */
     public record Backend(AddressPrefix address, int port, long mac) {}
 }

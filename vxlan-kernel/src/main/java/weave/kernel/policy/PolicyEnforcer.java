@@ -1,209 +1,187 @@
 package weave.kernel.policy;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+import static weave.linux.bpf.BpfConstants.BPF_PROG_TYPE_SCHED_CLS;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.nio.ByteOrder;
-import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import weave.core.policy.AddressPrefix;
-import weave.core.policy.Direction;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
-import weave.kernel.policy.PolicyMaps.Heritage;
-import weave.kernel.policy.PolicyMaps.Table;
-import weave.kernel.policy.PolicyProgram.Place;
+import weave.kernel.policy.PolicyLayouts.State;
 import weave.linux.LinuxException;
-import weave.linux.bpf.BpfConstants;
+import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
 
 /**
- * Has policies in force at the ports of containers. What it has done stays when it is closed, and
- * when the process is killed; the next one takes the connections over that were known. A port that
- * it guards and of which it is told nothing lets nothing pass but what finds addresses.
+ * Loads the endpoint programs, attaches them to containers' ports and writes their tables. The
+ * programs keep running when this is closed or the process is killed, and the next instance adopts
+ * their connections. With policy, a guarded port without a subject passes only ARP and the like.
  *
  * <p>May be shared by threads in the ports' network namespace. All methods throw a {@link
- * LinuxException} if the kernel refuses; then all is as before.
+ * LinuxException} if the kernel refuses.
  */
 public final class PolicyEnforcer implements AutoCloseable {
-    private final PolicyMaps maps;
-    private final PortPrograms programs = new PortPrograms();
-    private final BpfProgram from;
-    private final BpfProgram to;
-    private final BpfProgram past;
-    private final BpfProgram fromHost;
+    private final EndpointMaps maps;
+    private final PortPrograms attachments = new PortPrograms();
+    private final Map<ProgramHook, BpfProgram> programs = new EnumMap<>(ProgramHook.class);
+    private final SourceTable sources;
+    private final ServiceTable services;
     private int generation;
     private Epoch epoch;
 
-    /** Is still there as packets may be on their way through it. */
+    /** Is kept until the next change, as packets may still be reading it. */
     private Optional<Epoch> before = Optional.empty();
 
-    private PolicyEnforcer(PolicyMaps maps, int generation) {
+    private PolicyEnforcer(EndpointMaps maps) {
         this.maps = maps;
-        this.generation = generation;
-        this.from = load(PortPrograms.FROM_CONTAINER, Place.FROM_CONTAINER);
-        this.to = load(PortPrograms.TO_CONTAINER, Place.TO_CONTAINER);
-        this.past = load(PortPrograms.PAST_PORT, Place.PAST_PORT);
-        this.fromHost = load(PortPrograms.FROM_HOST, Place.FROM_HOST);
+        this.sources = new SourceTable(maps);
+        this.services = new ServiceTable(maps);
+        this.generation = maps.inheritedGeneration();
         this.epoch = new Epoch(maps, 0, PolicyTables.NONE, List.of());
     }
 
-    private BpfProgram load(String name, Place place) {
-        return BpfProgram.load(
-                name, BpfConstants.BPF_PROG_TYPE_SCHED_CLS, PolicyProgram.assemble(maps, place));
-    }
-
     /**
-     * Begins, with the connections of a predecessor if it has left programs at any port.
+     * Loads the programs, with the connections of a predecessor if it has left programs at any
+     * port.
      *
      * @param bridge whose ports are looked at; another one's are another daemon's
      */
     public static PolicyEnforcer open(String bridge) {
-        Optional<Heritage> heritage = heritage(bridge);
-        PolicyMaps maps = PolicyMaps.create(heritage);
+        return open(bridge, true);
+    }
+
+    /**
+     * The same without policy: the programs track connections, translate services and count, but
+     * neither verify sources nor block anything. {@link #enforce} and {@link #sources} do not apply.
+     */
+    public static PolicyEnforcer openWithoutPolicy(String bridge) {
+        return open(bridge, false);
+    }
+
+    private static PolicyEnforcer open(String bridge, boolean hasPolicy) {
+        PolicyEnforcer enforcer =
+                new PolicyEnforcer(EndpointMaps.open(predecessorMaps(bridge), hasPolicy));
         try {
-            return new PolicyEnforcer(maps, heritage.map(Heritage::generation).orElse(0));
+            enforcer.publishNextGeneration();
+            int clock = Clock.findHelper();
+            enforcer.load(PortPrograms.FROM_CONTAINER, ProgramHook.FROM_CONTAINER, clock);
+            enforcer.load(PortPrograms.TO_CONTAINER, ProgramHook.TO_CONTAINER, clock);
+            enforcer.load(PortPrograms.PAST_PORT, ProgramHook.PAST_PORT, clock);
+            enforcer.load(PortPrograms.FROM_HOST, ProgramHook.BRIDGE_EXIT, clock);
+            return enforcer;
         } catch (RuntimeException refused) {
-            maps.close();
+            enforcer.close();
             throw refused;
         }
     }
 
-    /**
-     * Begins without policy: the programs track connections, translate services and count, but
-     * neither verify sources nor drop anything, and need no call of {@link #enforce}.
-     */
-    public static PolicyEnforcer openWithoutPolicy(String bridge) {
-        throw new UnsupportedOperationException();
+    private void load(String name, ProgramHook hook, int clock) {
+        BpfCode code = EndpointProgram.assemble(maps, hook, clock);
+        programs.put(hook, BpfProgram.load(name, BPF_PROG_TYPE_SCHED_CLS, code));
     }
 
-    /** Sets the owners of addresses; only differences are written. Call it before {@link #enforce}. */
-    public synchronized void sources(Sources sources) {}
-
-    /** Sets the services; only differences are written. Call it before the first {@link #guard}. */
-    public synchronized void services(List<Frontend> frontends) {}
-
-    /** The traffic on each path. */
-    public synchronized PathTraffic traffic() {
-        return new PathTraffic(0, 0, 0);
-    }
-
-    /** Reads the whole connection table, which can take 100 ms. */
-    public synchronized ConnectionCounts connections() {
-        return new ConnectionCounts(0, 0);
-    }
-
-    /** Has other policies in force, at all ports at once. */
-    public void enforce(PolicyTables tables, Map<Integer, Sides> subjects) {
-        enforce(tables, subjects, Map.of());
-    }
-
-    private static Optional<Heritage> heritage(String bridge) {
+    private static List<Integer> predecessorMaps(String bridge) {
         try (Links links = new Links();
                 PortPrograms programs = new PortPrograms()) {
             for (Link link : ports(links, bridge)) {
                 Optional<BpfProgram> program = programs.find(link, PortPrograms.FROM_CONTAINER);
                 if (program.isPresent()) {
                     try (BpfProgram found = program.get()) {
-                        return PolicyMaps.heritage(found.description().mapIds());
+                        return found.description().mapIds();
                     }
                 }
             }
-            return Optional.empty();
+            return List.of();
         }
     }
 
     /** Guards a port from now on; a predecessor's programs there are replaced. */
     public synchronized void guard(Link port) {
-        programs.attach(port, PortPrograms.FROM_CONTAINER, from);
-        programs.attach(port, PortPrograms.TO_CONTAINER, to);
+        attachments.attach(port, PortPrograms.FROM_CONTAINER, program(true));
+        attachments.attach(port, PortPrograms.TO_CONTAINER, program(false));
     }
 
     /**
-     * Judges what containers send to services where the host sends it on, by the backend that it
-     * has got.
+     * Evaluates containers' packets again where they leave the bridge, after any NAT.
      *
-     * @param link of the host to the switch
+     * @param link the bridge, or a port of it that is not a container's
      */
     public synchronized void guardHost(Link link) {
-        programs.attach(link, PortPrograms.FROM_HOST, fromHost);
+        attachments.attach(link, PortPrograms.FROM_HOST, programs.get(ProgramHook.BRIDGE_EXIT));
     }
 
     /**
-     * Has other policies in force, at all ports at once. Connections that are no longer allowed end
-     * with their next packet.
+     * Replaces the policies, at all ports at once. Connections that are no longer allowed end with
+     * their next packet. After an exception the previous policies remain.
      *
-     * @param subjects what counts at each port, by its index
-     * @param owners the ports of those who have these addresses
+     * @param subjects the sides at each port, by its index
      */
-    public synchronized void enforce(
-            PolicyTables tables, Map<Integer, Sides> subjects, Map<AddressPrefix, Integer> owners) {
+    public synchronized void enforce(PolicyTables tables, Map<Integer, Sides> subjects) {
         before.ifPresent(Epoch::remove);
         before = Optional.empty();
         Epoch next = new Epoch(maps, epoch.number() + 1, tables, List.copyOf(subjects.keySet()));
         try {
-            next.write();
             next.write(subjects);
-            next.writeOwners(owners);
         } catch (LinuxException full) {
             next.remove();
             throw full;
         }
         before = Optional.of(epoch);
         epoch = next;
+        publishNextGeneration();
+    }
+
+    private void publishNextGeneration() {
         generation++;
-        tell();
+        MapEntries.setFirst(
+                maps.of(Table.STATE),
+                state -> {
+                    State.EPOCH.set(state, epoch.number());
+                    State.GENERATION.set(state, generation);
+                });
     }
 
-    private void tell() {
-        try (Arena arena = Arena.ofConfined()) {
-            BpfMap state = maps.of(Table.STATE);
-            MemorySegment value = arena.allocate(state.valueLength(), Long.BYTES);
-            value.set(JAVA_INT, PolicyMaps.EPOCH, epoch.number());
-            value.set(JAVA_INT, PolicyMaps.GENERATION, generation);
-            state.update(arena.allocate(JAVA_INT), value);
-        }
+    /** Sets the owners of addresses; only differences are written. Call it before enforcing. */
+    public synchronized void sources(Sources owners) {
+        sources.write(owners);
     }
 
-    /** What did not pass, as far as it is remembered: thousands of kinds. */
+    /** Sets the services; only differences are written. Call it before the first {@link #guard}. */
+    public synchronized void services(List<Frontend> frontends) {
+        services.write(frontends);
+    }
+
+    /** The most recent kinds of blocked packets; empty without policy. */
     public synchronized List<Drop> drops() {
-        BpfMap map = maps.of(Table.DROPS);
-        int most = map.description().entriesMax();
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment keys = arena.allocate((long) most * map.keyLength(), Long.BYTES);
-            MemorySegment values = arena.allocate((long) most * map.valueLength(), Long.BYTES);
-            int count = map.entries(keys, values);
-            List<Drop> drops = new ArrayList<>(count);
-            for (int i = 0; i < count; i++) {
-                drops.add(
-                        drop(
-                                keys.asSlice((long) i * map.keyLength(), map.keyLength()),
-                                values.asSlice((long) i * map.valueLength(), map.valueLength())));
-            }
-            return drops;
-        }
+        return maps.has(Table.DROPS) ? DropCounter.read(maps.of(Table.DROPS)) : List.of();
     }
 
-    private static Drop drop(MemorySegment key, MemorySegment value) {
-        byte[] address = key.asSlice(8, PolicyMaps.ADDRESS_LENGTH).toArray(JAVA_BYTE);
-        return new Drop(
-                key.get(JAVA_INT, 0),
-                key.get(JAVA_INT, 4) >= 0,
-                AddressPrefix.of(address).orElseThrow(),
-                key.get(JAVA_BYTE, 27) == 0 ? Direction.INGRESS : Direction.EGRESS,
-                Byte.toUnsignedInt(key.get(JAVA_BYTE, 26)),
-                Short.toUnsignedInt(key.get(JAVA_SHORT.withOrder(ByteOrder.BIG_ENDIAN), 24)),
-                value.get(JAVA_LONG, PolicyMaps.DROP_PACKETS),
-                value.get(JAVA_INT, PolicyMaps.DROP_SEEN));
+    /** The traffic on each path. */
+    public synchronized PathTraffic traffic() {
+        return TrafficCounter.read(maps.of(Table.TRAFFIC));
+    }
+
+    /** Reads the whole connection table, which can take 100 ms, without delaying other calls. */
+    public ConnectionCounts connections() {
+        int now = Clock.now();
+        IntSummaryStatistics open = new IntSummaryStatistics();
+        try (BpfMap table = BpfMap.ofId(maps.of(Table.CONNECTIONS).description().id())) {
+            MapEntries.forEach(
+                    table,
+                    (key, entry) -> {
+                        if (ConnectionKey.KIND.get(key) == ConnectionKey.CONNECTION
+                                && Connection.isOpen(entry, now)) {
+                            long flags = Connection.FLAGS.get(entry);
+                            open.accept((flags & Connection.TRANSLATED) != 0 ? 1 : 0);
+                        }
+                    });
+        }
+        return new ConnectionCounts((int) open.getCount(), (int) open.getSum());
     }
 
     private static List<Link> ports(Links links, String bridge) {
@@ -225,25 +203,20 @@ public final class PolicyEnforcer implements AutoCloseable {
 
     /** The program for a direction, for tests and measurements. */
     public BpfProgram program(boolean isFromContainer) {
-        return isFromContainer ? from : to;
+        return programs.get(
+                isFromContainer ? ProgramHook.FROM_CONTAINER : ProgramHook.TO_CONTAINER);
     }
 
-    /**
-     * The program for a datapath that delivers past ports: it gets the index of the port in {@code
-     * cb[0]}, judges the frame, and delivers it.
-     */
+    /** The program that a datapath tail-calls to deliver a frame; see {@link PortHandover}. */
     public BpfProgram pastPort() {
-        return past;
+        return programs.get(ProgramHook.PAST_PORT);
     }
 
-    /** Closes the handles. What is in force stays so. */
+    /** Closes the handles; attached programs keep running. */
     @Override
     public synchronized void close() {
-        from.close();
-        to.close();
-        past.close();
-        fromHost.close();
-        programs.close();
+        programs.values().forEach(BpfProgram::close);
+        attachments.close();
         maps.close();
     }
 }

@@ -1,12 +1,13 @@
 /**
- * Enforces network policy where a container's frames meet the host, whatever datapath carries them:
- * a BPF program for each direction at the port of every container, and the tables that they look
- * into ({@link weave.core.policy.PolicyTables}). All of it stays in force when the daemon ends.
- * COLD; the programs are not.
+ * The endpoint datapath: the BPF programs at each container's port, which verify sources, track
+ * connections, translate services, enforce network policy and decide which connections may bypass
+ * the bridge. {@code EndpointProgram} lists the stages, one class each. The programs and their maps
+ * keep working when the daemon ends. COLD; the programs are not.
  *
  * <pre>
- *   container ─ eth0 ─ port ─▶ FROM ─▶ bridge, or past it
- *   container ◀ eth0 ─ port ◀─ TO ◀─── whatever brings a frame
+ *   container ─ veth ─ FROM_CONTAINER ─▶ past the bridge, or bridge ─ BRIDGE_EXIT ─▶ other hosts
+ *   container ◀ veth ─ TO_CONTAINER ◀─── bridge or datapath
+ *   container ◀─────── PAST_PORT ◀────── datapath, while the daemon runs
  * </pre>
  */
 package weave.kernel.policy;

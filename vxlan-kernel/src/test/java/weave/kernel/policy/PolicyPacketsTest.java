@@ -108,7 +108,7 @@ class PolicyPacketsTest {
     }
 
     private void enforce(int ingress, int egress) {
-        enforcer.enforce(TABLES, Map.of(PORT, new Sides(ingress, egress)), Map.of());
+        enforcer.enforce(TABLES, Map.of(PORT, new Sides(ingress, egress)));
     }
 
     private boolean passes(boolean isLeaving, byte[] frame, int cameFrom) {
@@ -311,7 +311,7 @@ class PolicyPacketsTest {
             enforce(side, side);
             assertNeighboursPass();
         }
-        enforcer.enforce(TABLES, Map.of(), Map.of());
+        enforcer.enforce(TABLES, Map.of());
         assertNeighboursPass();
         assertFalse(arrives(TCP, tcp(1000, 80, SYN)), "nobody is known to be there");
         assertFalse(leaves(TCP, tcp(1000, 80, SYN)));
@@ -383,7 +383,7 @@ class PolicyPacketsTest {
             assertFalse(arrives(TCP, tcp(1000 + i, 443, SYN)));
         }
         assertFalse(leaves(UDP, udp(1000, 53)));
-        enforcer.enforce(TABLES, Map.of(), Map.of());
+        enforcer.enforce(TABLES, Map.of());
         assertFalse(arrives(GRE, new byte[20]));
         Map<String, Long> packets = new HashMap<>();
         List<Drop> drops =
@@ -407,12 +407,12 @@ class PolicyPacketsTest {
             many.put(i, Sides.BOTH_OPEN);
         }
         for (int i = 0; i < 2; i++) {
-            assertThrows(LinuxException.class, () -> enforcer.enforce(TABLES, many, Map.of()));
+            assertThrows(LinuxException.class, () -> enforcer.enforce(TABLES, many));
             assertTrue(arrives(TCP, tcp(1000 + i, 80, SYN)));
             assertFalse(arrives(TCP, tcp(1000 + i, 81, SYN)));
         }
         many.keySet().removeIf(port -> port > 60_000);
-        enforcer.enforce(TABLES, many, Map.of());
+        enforcer.enforce(TABLES, many);
         assertTrue(arrives(TCP, tcp(1000, 81, SYN)));
     }
 }

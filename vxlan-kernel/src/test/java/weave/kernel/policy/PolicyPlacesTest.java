@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static weave.kernel.policy.Packets.ACK;
 import static weave.kernel.policy.Packets.SYN;
 import static weave.kernel.policy.Packets.TCP;
-import static weave.kernel.policy.Packets.fragment;
 import static weave.kernel.policy.Packets.frame;
 import static weave.kernel.policy.Packets.ip;
 import static weave.kernel.policy.Packets.tcp;
@@ -89,8 +88,7 @@ class PolicyPlacesTest {
             try (PolicyEnforcer enforcer = PolicyEnforcer.open("lo")) {
                 enforcer.enforce(
                         TABLES,
-                        Map.of(PORT, new Sides(SOME, SOME), PORT + 1, Sides.BOTH_OPEN),
-                        Map.of());
+                        Map.of(PORT, new Sides(SOME, SOME), PORT + 1, Sides.BOTH_OPEN));
                 BpfProgram past = enforcer.pastPort();
                 byte[] good = ip(other, own, TCP, tcp(1000, 80, SYN));
                 byte[] bad = ip(other, own, TCP, tcp(1000, 81, SYN));
@@ -105,32 +103,6 @@ class PolicyPlacesTest {
     }
 
     @Test
-    void shouldJudgeWhatTheHostPassesOnByWhoSentIt() throws Exception {
-        onHost(() -> {
-            try (PolicyEnforcer enforcer = PolicyEnforcer.open("lo");
-                    Links links = new Links();
-                    PortPrograms programs = new PortPrograms()) {
-                Link lo = links.byName("lo").orElseThrow();
-                enforcer.guardHost(lo);
-                enforcer.enforce(TABLES, Map.of(PORT, new Sides(SOME, SOME)), Map.of(own, PORT));
-                try (BpfProgram fromHost =
-                        programs.find(lo, PortPrograms.FROM_HOST).orElseThrow()) {
-                    assertEquals(PASSED, run(fromHost, ip(own, other, TCP, tcp(9, 80, SYN)), 0));
-                    assertEquals(DROPPED, run(fromHost, ip(own, other, TCP, tcp(9, 81, SYN)), 0));
-                    assertEquals(
-                            PASSED,
-                            run(fromHost, ip(other, own, TCP, tcp(9, 81, SYN)), 0),
-                            "no container here has sent it");
-                    assertEquals(
-                            PASSED, run(fromHost, fragment(own, other, TCP, 7, 5, new byte[8]), 0));
-                    assertEquals(PASSED, run(fromHost, frame(0x8100, new byte[50]), 0));
-                }
-            }
-            return null;
-        });
-    }
-
-    @Test
     void shouldKnowTheConnectionsOfTheProcessBefore() throws Exception {
         onHost(() -> {
             Map<Integer, Sides> sides = Map.of(1, new Sides(PolicyTables.CLOSED, SOME));
@@ -138,20 +110,20 @@ class PolicyPlacesTest {
                 Link lo = links.byName("lo").orElseThrow();
                 byte[] reply = ip(other, own, TCP, tcp(80, 1000, ACK));
                 try (PolicyEnforcer before = PolicyEnforcer.open("lo")) {
-                    before.enforce(TABLES, sides, Map.of());
+                    before.enforce(TABLES, sides);
                     before.guard(lo);
                     byte[] opening = ip(own, other, TCP, tcp(1000, 80, SYN));
                     assertEquals(PASSED, run(before.program(true), opening, 0));
                 }
                 try (PolicyEnforcer next = PolicyEnforcer.open("lo")) {
                     assertEquals(DROPPED, run(next.program(false), reply, 0), "it knows nobody");
-                    next.enforce(TABLES, sides, Map.of());
+                    next.enforce(TABLES, sides);
                     next.guard(lo);
                     assertEquals(PASSED, run(next.program(false), reply, 0));
                 }
                 assertEquals(1, PolicyEnforcer.removeAll("lo"));
                 try (PolicyEnforcer late = PolicyEnforcer.open("lo")) {
-                    late.enforce(TABLES, sides, Map.of());
+                    late.enforce(TABLES, sides);
                     assertEquals(DROPPED, run(late.program(false), reply, 0), "all is forgotten");
                 }
             }

@@ -1,0 +1,283 @@
+package weave.kernel.policy;
+
+import static weave.linux.bpf.Condition.EQUAL;
+import static weave.linux.bpf.Condition.NOT_EQUAL;
+import static weave.linux.bpf.Register.R1;
+import static weave.linux.bpf.Register.R2;
+import static weave.linux.bpf.Register.R7;
+import static weave.linux.bpf.Register.R8;
+import static weave.linux.bpf.Register.R9;
+
+import java.util.List;
+import weave.kernel.policy.PolicyLayouts.Subject;
+import weave.linux.bpf.BpfAssembler;
+import weave.linux.bpf.Field;
+import weave.linux.bpf.Label;
+import weave.linux.bpf.Location;
+import weave.linux.bpf.StackAllocator;
+
+/**
+ * The stage that finds or creates a packet's connection, and has the translation and policy stages
+ * decide about new ones. Every connection is tracked, also where no policy applies, so that a later
+ * policy recognises replies.
+ *
+ * <pre>
+ *   known, allowed in this generation ─────────────────────────────▶ update state
+ *   known, policies have changed ──▶ policy ───────────────────────▶ update state
+ *   unknown, expired, or a SYN ──▶ translate ──▶ policy ──▶ store ──▶ update state
+ * </pre>
+ */
+final class ConnectionTracker {
+    private final Pipeline pipeline;
+    private final BpfAssembler asm;
+    private final Label known = new Label("known connection");
+    private final Label fresh = new Label("new connection");
+
+    /** The backend is chosen, and the connection is still to be evaluated and stored. */
+    private final Label chosen = new Label("backend chosen");
+
+    private final Label current = new Label("connection is current");
+
+    private ConnectionTracker(Pipeline pipeline) {
+        this.pipeline = pipeline;
+        this.asm = pipeline.asm;
+    }
+
+    /**
+     * Continues with the allowed connection in R9, and its flags and translation in the pipeline.
+     */
+    static void track(Pipeline pipeline) {
+        ConnectionTracker tracker = new ConnectionTracker(pipeline);
+        if (pipeline.isOutbound) {
+            tracker.findOutbound();
+        } else {
+            tracker.findInbound();
+        }
+        tracker.reevaluate();
+        tracker.open();
+        tracker.refresh();
+    }
+
+    /** A translated entry has the backend's address in its key, and is reached only by its alias. */
+    private void findOutbound() {
+        Label alias = new Label("try an alias");
+        pipeline.findLive(pipeline.key, alias);
+        pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.TRANSLATED, alias);
+        pipeline.jumpIf(pipeline.opens, EQUAL, 0, known);
+        asm.jump(fresh).label(alias);
+        ServiceTranslator.followAlias(pipeline, fresh);
+        pipeline.findLive(pipeline.key, chosen);
+        ServiceTranslator.jumpUnlessOwnEntry(pipeline, chosen);
+    }
+
+    private void findInbound() {
+        Label absent = new Label("no connection");
+        Label mayBypass = new Label("protocol may bypass");
+        Label notUdp = new Label("not a UDP request");
+        Label mustCross = new Label("protocol crosses the bridge");
+        Label direct = new Label("connection is direct");
+        pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, mayBypass);
+        asm.jumpIf32(R1, NOT_EQUAL, PacketParser.UDP, mustCross);
+        pipeline.jumpIf(pipeline.isFirstFragment, EQUAL, 0, mayBypass);
+        asm.label(mustCross);
+        pipeline.returnIfPossible();
+        asm.label(mayBypass);
+        pipeline.jumpIf(pipeline.opens, NOT_EQUAL, 0, fresh);
+        pipeline.findLive(pipeline.key, absent);
+        pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, notUdp);
+        Label udpReply = new Label("UDP reply");
+        pipeline.jumpIf(Connection.OPENER.at(R9), EQUAL, Connection.OPENED_BY_CONTAINER, udpReply);
+        udpRequest();
+        asm.label(udpReply);
+        // A reply that netfilter must translate matches only the entry that BridgeExit has made.
+        pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.BRIDGED, known);
+        pipeline.jumpIf(pipeline.bridgeEntry, EQUAL, 0, known);
+        pipeline.expireIn(Connection.LAYOUT.at(R9), Connection.DATAGRAM_TIMEOUT);
+        asm.jump(pipeline.returnToBridge).label(absent);
+        // Without an entry, TCP is either such a reply or in the middle of a connection.
+        pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.TCP, fresh);
+        pipeline.returnIfPossible();
+        asm.jump(fresh).label(notUdp);
+        pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.BRIDGED, direct);
+        pipeline.returnIfPossible();
+        asm.label(direct);
+        // Forwarded packets must not inherit the exemption of the host's own connection.
+        pipeline.jumpIf(Connection.OPENER.at(R9), NOT_EQUAL, Connection.OPENED_BY_HOST, known);
+        pipeline.jumpIf(pipeline.opener, NOT_EQUAL, Connection.OPENED_BY_HOST, fresh);
+    }
+
+    /**
+     * UDP has no SYN, and masquerading reuses a tuple for other clients, so a request from another
+     * client starts a new flow. Replies take the path of the latest request.
+     */
+    private void udpRequest() {
+        pipeline.jumpIfDifferent(Connection.OPENER.at(R9), pipeline.opener, fresh);
+        pipeline.jumpIfDifferent(Connection.PEER.at(R9), pipeline.peer, fresh);
+        Label bridged = new Label("request crossed the bridge");
+        asm.mov(R2, Connection.BRIDGED);
+        pipeline.jumpIf(pipeline.isDirect, EQUAL, 0, bridged);
+        asm.mov(R2, 0).label(bridged).store(Connection.FLAGS.at(R9), R2).jump(known);
+    }
+
+    private void reevaluate() {
+        Label outdated = new Label("verdict outdated");
+        Label denied = new Label("no longer allowed");
+        asm.label(known);
+        pipeline.jumpIfDifferent(Connection.GENERATION.at(R9), pipeline.generation(), outdated);
+        asm.jump(current).label(outdated);
+        PolicyCheck.evaluate(
+                pipeline,
+                new PolicyCheck.Query(
+                        pipeline.key.get(ConnectionKey.IFINDEX),
+                        Connection.OPENER.at(R9),
+                        Connection.PEER.at(R9),
+                        Connection.SERVER_PORT.at(R9)),
+                denied);
+        pipeline.copy(Connection.GENERATION.at(R9), pipeline.generation());
+        asm.jump(current).label(denied);
+        // If the opener is only a guess, the other end may open a flow of its own.
+        pipeline.jumpIfSet(
+                Connection.FLAGS.at(R9), Connection.BEGUN | Connection.TRANSLATED, pipeline.deny);
+        pipeline.jumpIf(
+                Connection.OPENER.at(R9),
+                pipeline.isOutbound ? EQUAL : NOT_EQUAL,
+                Connection.OPENED_BY_CONTAINER,
+                pipeline.deny);
+    }
+
+    private void open() {
+        Label allowed = new Label("new connection allowed");
+        asm.label(fresh);
+        LegacyFlows.adopt(pipeline, allowed);
+        if (pipeline.isOutbound) {
+            ServiceTranslator.chooseBackend(pipeline);
+            asm.label(chosen);
+            ServiceTranslator.avoidCollision(pipeline);
+        }
+        PolicyCheck.evaluate(
+                pipeline,
+                new PolicyCheck.Query(
+                        pipeline.key.get(ConnectionKey.IFINDEX),
+                        pipeline.opener,
+                        pipeline.peer,
+                        pipeline.serverPort),
+                pipeline.deny);
+        choosePath();
+        asm.label(allowed);
+        store();
+    }
+
+    /** Conntrack must see both directions of a connection or neither. */
+    private void choosePath() {
+        Label bridged = new Label("conntrack may know it");
+        Label notOpening = new Label("no SYN");
+        Label byArrival = new Label("path by arrival");
+        Label done = new Label("path chosen");
+        pipeline.jumpIf(pipeline.opens, EQUAL, 0, notOpening);
+        pipeline.setBits(pipeline.flags, Connection.BEGUN);
+        pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, byArrival);
+        asm.label(notOpening);
+        pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, bridged);
+        asm.label(byArrival);
+        if (pipeline.isOutbound) {
+            // BridgeExit sets the flag if the packet crosses the bridge after all.
+            asm.jump(done);
+        } else {
+            pipeline.jumpIf(pipeline.isDirect, NOT_EQUAL, 0, done);
+        }
+        asm.label(bridged);
+        pipeline.setBits(pipeline.flags, Connection.BRIDGED);
+        asm.label(done);
+    }
+
+    private void store() {
+        Label noRoom = new Label("connection table is full");
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            Location draft = draft(pipeline, Connection.TRANSIENT_TIMEOUT);
+            if (pipeline.isOutbound) {
+                ServiceTranslator.storeAlias(pipeline, draft);
+            }
+            ConnectionAllocator.store(pipeline, pipeline.key, draft, noRoom);
+        }
+        asm.jump(current).label(noRoom);
+        // An untracked connection works only where no stage needs its entry.
+        pipeline.jumpIfSet(pipeline.flags, Connection.TRANSLATED, pipeline.drop);
+        PolicyCheck.requireOpen(pipeline, Subject.INGRESS, Subject.EGRESS);
+        pipeline.returnIfPossible();
+        asm.jump(pipeline.accept);
+    }
+
+    /** Allocates a new entry on the stack, filled from the pipeline. */
+    static Location draft(Pipeline pipeline, int timeout) {
+        Location draft = pipeline.stack.allocate(Connection.LAYOUT);
+        pipeline.copy(draft.get(Connection.PEER), pipeline.peer);
+        pipeline.copy(draft.get(Connection.TRANSLATION), pipeline.target);
+        pipeline.copy(draft.get(Connection.GENERATION), pipeline.generation());
+        pipeline.copy(draft.get(Connection.SEQUENCE), pipeline.sequence);
+        pipeline.copy(draft.get(Connection.SERVER_PORT), pipeline.serverPort);
+        pipeline.copy(draft.get(Connection.OPENER), pipeline.opener);
+        pipeline.copy(draft.get(Connection.FLAGS), pipeline.flags);
+        pipeline.expireIn(draft, timeout);
+        for (Field field :
+                List.of(Connection.SLOT, Connection.ACCOUNT, Connection.SENT, Connection.RECEIVED)) {
+            pipeline.clear(draft.get(field));
+        }
+        return draft;
+    }
+
+    /**
+     * Updates the TCP state and the expiry. It writes only on a change, as the CPUs of both
+     * directions read the entry. R8 is the timeout.
+     */
+    private void refresh() {
+        Label unchanged = new Label("entry unchanged");
+        Label sameState = new Label("state unchanged");
+        Location state = (pipeline.isOutbound ? Connection.SENT : Connection.RECEIVED).at(R9);
+        // A reset that the receiver has ignored is undone by the next packet of its alleged sender.
+        asm.label(current)
+                .load(R1, state)
+                .load(R2, pipeline.stateFlags)
+                .mov(R7, R1)
+                .and(R1, ~Connection.RST)
+                .or(R1, R2)
+                .xor(R7, R1)
+                .jumpIf(R7, EQUAL, 0, sameState)
+                .store(state, R1)
+                .label(sameState);
+        findTimeout();
+        asm.load(R1, pipeline.now)
+                .add32(R8, R1)
+                .load(R1, Connection.EXPIRES.at(R9))
+                .xor(R1, R8)
+                .or(R1, R7)
+                .jumpIf(R1, EQUAL, 0, unchanged)
+                .store(Connection.EXPIRES.at(R9), R8);
+        ServiceTranslator.refreshAlias(pipeline);
+        asm.label(unchanged);
+        if (!pipeline.isOutbound) {
+            inheritBridged();
+            pipeline.copy(pipeline.target, Connection.TRANSLATION.at(R9));
+        }
+        pipeline.copy(pipeline.flags, Connection.FLAGS.at(R9));
+    }
+
+    private void findTimeout() {
+        Label found = new Label("timeout found");
+        asm.mov(R8, Connection.ESTABLISHED_TIMEOUT);
+        pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.SCTP, found);
+        asm.mov(R8, Connection.DATAGRAM_TIMEOUT)
+                .jumpIf32(R1, NOT_EQUAL, PacketParser.TCP, found)
+                .mov(R8, Connection.TRANSIENT_TIMEOUT);
+        Connection.jumpIfClosed(asm, found);
+        Connection.jumpIfHalfOpen(asm, found);
+        asm.mov(R8, Connection.ESTABLISHED_TIMEOUT).label(found);
+    }
+
+    /** BridgeExit has seen that netfilter translated this packet, so replies must return there. */
+    private void inheritBridged() {
+        Label done = new Label("not translated by netfilter");
+        pipeline.jumpIfClear(pipeline.flags, Connection.BRIDGED, done);
+        pipeline.setBits(Connection.FLAGS.at(R9), Connection.BRIDGED);
+        asm.label(done);
+    }
+}

@@ -1,0 +1,86 @@
+package weave.kernel.policy;
+
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import weave.kernel.policy.PolicyLayouts.State;
+import weave.linux.bpf.BpfMap;
+
+/** The open maps of one set of endpoint programs. */
+final class EndpointMaps implements AutoCloseable {
+    /** These refer to each other, and are adopted together or not at all. */
+    private static final Set<Table> CONNECTION_TABLE =
+            EnumSet.of(Table.CONNECTIONS, Table.SLOTS, Table.ACCOUNTS);
+
+    private static final Set<Table> WITHOUT_POLICY = EnumSet.range(Table.STATE, Table.TRAFFIC);
+    private static final Set<Table> WITH_POLICY = EnumSet.range(Table.STATE, Table.DROPS);
+
+    private final Map<Table, BpfMap> maps = new EnumMap<>(Table.class);
+    private int inheritedGeneration;
+
+    private EndpointMaps() {}
+
+    /**
+     * Adopts a predecessor's connections, and creates the other maps empty.
+     *
+     * @param predecessor the ids of the maps that a predecessor's program uses
+     * @throws weave.linux.LinuxException if the kernel refuses
+     */
+    static EndpointMaps open(List<Integer> predecessor, boolean hasPolicy) {
+        EndpointMaps opened = new EndpointMaps();
+        try {
+            predecessor.forEach(id -> opened.adopt(BpfMap.ofId(id)));
+            if (!opened.maps.keySet().containsAll(CONNECTION_TABLE)) {
+                CONNECTION_TABLE.forEach(opened::discard);
+            }
+            if (opened.has(Table.FLOWS) && (!hasPolicy || !LegacyFlows.hasLive(opened.of(Table.FLOWS)))) {
+                opened.discard(Table.FLOWS);
+            }
+            for (Table table : hasPolicy ? WITH_POLICY : WITHOUT_POLICY) {
+                opened.maps.computeIfAbsent(table, Table::create);
+            }
+            return opened;
+        } catch (RuntimeException failure) {
+            opened.close();
+            throw failure;
+        }
+    }
+
+    private void adopt(BpfMap map) {
+        for (Table table : EnumSet.of(Table.CONNECTIONS, Table.SLOTS, Table.ACCOUNTS, Table.FLOWS)) {
+            if (table.matches(map.description()) && maps.putIfAbsent(table, map) == null) {
+                return;
+            }
+        }
+        try (map) {
+            if (Table.STATE.matches(map.description())) {
+                inheritedGeneration = (int) State.GENERATION.get(MapEntries.first(map));
+            }
+        }
+    }
+
+    private void discard(Table table) {
+        Optional.ofNullable(maps.remove(table)).ifPresent(BpfMap::close);
+    }
+
+    /** The predecessor's last policy generation; 0 if there was none. */
+    int inheritedGeneration() {
+        return inheritedGeneration;
+    }
+
+    boolean has(Table table) {
+        return maps.containsKey(table);
+    }
+
+    BpfMap of(Table table) {
+        return maps.get(table);
+    }
+
+    @Override
+    public void close() {
+        maps.values().forEach(BpfMap::close);
+    }
+}

@@ -1,0 +1,87 @@
+package weave.kernel.policy;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.Collection;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import weave.linux.bpf.BpfMap;
+
+/** Reads and writes the entries of BPF maps, many in one system call. */
+final class MapEntries {
+    private MapEntries() {}
+
+    /** Fills a zeroed key or value. */
+    @FunctionalInterface
+    interface Encoder<T> {
+        void encode(MemorySegment struct, T entry);
+    }
+
+    static <T> void put(BpfMap map, Collection<T> entries, Encoder<T> key, Encoder<T> value) {
+        if (!entries.isEmpty()) {
+            try (Arena arena = Arena.ofConfined()) {
+                map.updateAll(
+                        encode(arena, entries, map.keyLength(), key),
+                        encode(arena, entries, map.valueLength(), value),
+                        entries.size());
+            }
+        }
+    }
+
+    /** Entries that are not in the map are skipped. */
+    static <T> void remove(BpfMap map, Collection<T> entries, Encoder<T> key) {
+        if (!entries.isEmpty()) {
+            try (Arena arena = Arena.ofConfined()) {
+                map.deleteAll(encode(arena, entries, map.keyLength(), key), entries.size());
+            }
+        }
+    }
+
+    private static <T> MemorySegment encode(
+            Arena arena, Collection<T> entries, int length, Encoder<T> encoder) {
+        MemorySegment memory = arena.allocate((long) entries.size() * length, Long.BYTES);
+        long offset = 0;
+        for (T entry : entries) {
+            encoder.encode(memory.asSlice(offset, length), entry);
+            offset += length;
+        }
+        return memory;
+    }
+
+    /** Visits each key and value of a snapshot; the memory is valid only during the call. */
+    static void forEach(BpfMap map, BiConsumer<MemorySegment, MemorySegment> visitor) {
+        long capacity = map.description().entriesMax();
+        long keyLength = map.keyLength();
+        long valueLength = map.valueLength();
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment keys = arena.allocate(capacity * keyLength, Long.BYTES);
+            MemorySegment values = arena.allocate(capacity * valueLength, Long.BYTES);
+            int count = map.entries(keys, values);
+            for (int i = 0; i < count; i++) {
+                visitor.accept(
+                        keys.asSlice(i * keyLength, keyLength),
+                        values.asSlice(i * valueLength, valueLength));
+            }
+        }
+    }
+
+    /** A copy of an array's first value. */
+    static MemorySegment first(BpfMap array) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment value = arena.allocate(array.valueLength(), Long.BYTES);
+            array.lookup(arena.allocate(Integer.BYTES), value);
+            return MemorySegment.ofArray(value.toArray(JAVA_BYTE));
+        }
+    }
+
+    /** Replaces an array's first value. */
+    static void setFirst(BpfMap array, Consumer<MemorySegment> encoder) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment value = arena.allocate(array.valueLength(), Long.BYTES);
+            encoder.accept(value);
+            array.update(arena.allocate(Integer.BYTES), value);
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package weave.kernel.policy;
+
+/** Where an endpoint program runs. */
+enum ProgramHook {
+    /** The ingress of a container's port. */
+    FROM_CONTAINER,
+
+    /** The egress of a container's port. */
+    TO_CONTAINER,
+
+    /** A datapath's tail call, in place of {@link #TO_CONTAINER}; see {@link PortHandover}. */
+    PAST_PORT,
+
+    /** The egress of the bridge device, and of each bridge port that is not a container's. */
+    BRIDGE_EXIT;
+
+    /** Whether a local container is the packet's source. */
+    boolean isOutbound() {
+        return this == FROM_CONTAINER || this == BRIDGE_EXIT;
+    }
+}

@@ -1,0 +1,123 @@
+package weave.kernel.policy;
+
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_lookup_elem;
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_update_elem;
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_load_bytes;
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_store_bytes;
+import static weave.linux.bpf.Condition.EQUAL;
+import static weave.linux.bpf.Condition.NOT_EQUAL;
+import static weave.linux.bpf.Register.R0;
+import static weave.linux.bpf.Register.R1;
+import static weave.linux.bpf.Register.R2;
+import static weave.linux.bpf.Register.R3;
+import static weave.linux.bpf.Register.R4;
+import static weave.linux.bpf.Register.R5;
+import static weave.linux.bpf.Register.R6;
+
+import java.util.function.BiConsumer;
+import weave.linux.bpf.BpfAssembler;
+import weave.linux.bpf.Condition;
+import weave.linux.bpf.Label;
+import weave.linux.bpf.Location;
+import weave.linux.bpf.StackAllocator;
+
+/**
+ * An assembler, a stack and the instruction sequences that all stages use. R6 always holds the
+ * context. The sequences change R1 and R2, and those that call a helper R0 to R5.
+ */
+class ProgramWriter {
+    final BpfAssembler asm = new BpfAssembler();
+    final StackAllocator stack = new StackAllocator();
+    final EndpointMaps maps;
+
+    ProgramWriter(EndpointMaps maps) {
+        this.maps = maps;
+    }
+
+    /** A field of the {@code __sk_buff}, which accepts stores only from a register. */
+    static Location context(int offset) {
+        return new Location(R6, offset, Integer.BYTES);
+    }
+
+    final void setContext(int offset, int value) {
+        asm.mov(R1, value).store(context(offset), R1);
+    }
+
+    /** Compares a number of up to four bytes. */
+    final void jumpIf(Location left, Condition condition, int right, Label target) {
+        asm.load(R1, left).jumpIf32(R1, condition, right, target);
+    }
+
+    final void jumpIfDifferent(Location one, Location other, Label target) {
+        inWords(
+                one,
+                other,
+                (left, right) ->
+                        asm.load(R1, left).load(R2, right).jumpIf(R1, NOT_EQUAL, R2, target));
+    }
+
+    final void copy(Location to, Location from) {
+        inWords(to, from, (target, source) -> asm.load(R1, source).store(target, R1));
+    }
+
+    final void clear(Location memory) {
+        inWords(memory, memory, (word, _) -> asm.store(word, 0));
+    }
+
+    final void setBits(Location flags, int bits) {
+        asm.load(R1, flags).or(R1, bits).store(flags, R1);
+    }
+
+    /** Splits two locations into the largest words that are aligned in both. */
+    private static void inWords(Location one, Location other, BiConsumer<Location, Location> each) {
+        if (one.size() != other.size()) {
+            throw new IllegalArgumentException(one + " and " + other + " differ in size");
+        }
+        int done = 0;
+        while (done < one.size()) {
+            int offsets = (one.offset() + done) | (other.offset() + done) | Long.BYTES;
+            int size =
+                    Math.min(
+                            Integer.lowestOneBit(offsets),
+                            Integer.highestOneBit(one.size() - done));
+            each.accept(one.slice(done, size), other.slice(done, size));
+            done += size;
+        }
+    }
+
+    /** Looks up a key; R0 then points to the value. */
+    final void lookUp(Table table, Location key, Label missing) {
+        asm.address(R2, key)
+                .loadMap(R1, maps.of(table))
+                .call(BPF_FUNC_map_lookup_elem)
+                .jumpIf(R0, EQUAL, 0, missing);
+    }
+
+    /** Writes an entry; R0 is then 0, or an error. */
+    final void update(Table table, Location key, Location value, int flags) {
+        asm.address(R2, key)
+                .address(R3, value)
+                .loadMap(R1, maps.of(table))
+                .mov(R4, flags)
+                .call(BPF_FUNC_map_update_elem);
+    }
+
+    /** Copies packet bytes from the offset in R2 to the stack. */
+    final void loadBytes(Location to, Label truncated) {
+        asm.mov(R1, R6)
+                .address(R3, to)
+                .mov(R4, to.size())
+                .call(BPF_FUNC_skb_load_bytes)
+                .jumpIf(R0, NOT_EQUAL, 0, truncated);
+    }
+
+    /** Writes bytes from the stack into the packet at the offset in R2. */
+    final void storeBytes(Location from, Label failed) {
+        asm.mov(R1, R6)
+                .address(R3, from)
+                .mov(R4, from.size())
+                .mov(R5, 0)
+                .call(BPF_FUNC_skb_store_bytes)
+                .jumpIf(R0, NOT_EQUAL, 0, failed);
+    }
+}

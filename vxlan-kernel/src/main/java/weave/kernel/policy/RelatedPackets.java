@@ -1,0 +1,148 @@
+package weave.kernel.policy;
+
+import static weave.linux.bpf.Condition.EQUAL;
+import static weave.linux.bpf.Condition.NOT_EQUAL;
+import static weave.linux.bpf.NetworkOrder.network16;
+import static weave.linux.bpf.Register.R9;
+
+import weave.core.frame.Ethernet;
+import weave.linux.bpf.BpfAssembler;
+import weave.linux.bpf.Label;
+import weave.linux.bpf.Location;
+import weave.linux.bpf.SkBuff;
+import weave.linux.bpf.StackAllocator;
+
+/**
+ * The stage for packets that belong to earlier ones without having their ports: later fragments,
+ * ICMP errors and DHCP replies. They get the verdict, translation and path of those.
+ */
+final class RelatedPackets {
+    private static final int DHCP_SERVER = network16(67);
+    private static final int DHCP_CLIENT = network16(68);
+
+    /** Longer than Linux waits for a packet's fragments, or a DHCP client for a reply. */
+    private static final int TIMEOUT = Clock.ticks(64);
+
+    private final Pipeline pipeline;
+    private final BpfAssembler asm;
+
+    /** Stores {@link Pipeline#key}, and accepts the packet. */
+    private final Label record = new Label("record a related entry");
+
+    RelatedPackets(Pipeline pipeline) {
+        this.pipeline = pipeline;
+        this.asm = pipeline.asm;
+    }
+
+    /**
+     * A container without an address cannot be evaluated by it. It may broadcast DHCP requests, and
+     * then receives the replies. Continues for all other packets.
+     */
+    void passDhcp() {
+        if (!pipeline.hasPolicy) {
+            return;
+        }
+        Label other = new Label("not DHCP");
+        pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, other);
+        pipeline.jumpIf(pipeline.wire.get(ConnectionKey.OWN_PORT), NOT_EQUAL, DHCP_CLIENT, other);
+        pipeline.jumpIf(pipeline.wire.get(ConnectionKey.OTHER_PORT), NOT_EQUAL, DHCP_SERVER, other);
+        if (pipeline.isOutbound) {
+            Location destination = pipeline.destination();
+            pipeline.jumpIf(destination.get(Addresses.IPV4), NOT_EQUAL, -1, other);
+            pipeline.jumpIf(
+                    ProgramWriter.context(SkBuff.PROTOCOL_OFFSET),
+                    NOT_EQUAL,
+                    network16(Ethernet.TYPE_IPV4),
+                    other);
+            dhcpKey(pipeline.key);
+            asm.jump(record);
+        } else {
+            try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+                Location key = pipeline.stack.allocate(ConnectionKey.LAYOUT);
+                dhcpKey(key);
+                pipeline.findLive(key, other);
+            }
+            pipeline.returnIfPossible();
+            asm.jump(pipeline.accept);
+        }
+        asm.label(other);
+    }
+
+    private void dhcpKey(Location key) {
+        pipeline.clear(key);
+        pipeline.copy(key.get(ConnectionKey.IFINDEX), pipeline.wire.get(ConnectionKey.IFINDEX));
+        asm.store(key.get(ConnectionKey.KIND), ConnectionKey.DHCP_REQUEST);
+    }
+
+    /**
+     * Records an allowed packet if it is a first fragment, and accepts it. UDP fragments cross the
+     * bridge in any order of arrival; conntrack accepts a UDP packet at any time.
+     */
+    void acceptTracked() {
+        Label tcp = new Label("TCP fragment");
+        pipeline.jumpIf(pipeline.isFirstFragment, EQUAL, 0, pipeline.accept);
+        pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, tcp);
+        pipeline.setBits(pipeline.flags, Connection.BRIDGED);
+        asm.label(tcp);
+        fragmentKey();
+        asm.label(record);
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            Location draft = ConnectionTracker.draft(pipeline, TIMEOUT);
+            ConnectionAllocator.store(pipeline, pipeline.key, draft, pipeline.accept);
+        }
+        asm.jump(pipeline.accept);
+    }
+
+    private void fragmentKey() {
+        pipeline.copy(pipeline.key, pipeline.wire);
+        pipeline.copy(pipeline.key.get(ConnectionKey.PORTS), pipeline.fragmentId);
+        asm.store(
+                pipeline.key.get(ConnectionKey.KIND),
+                pipeline.isOutbound ? ConnectionKey.FRAGMENTS_OUT : ConnectionKey.FRAGMENTS_IN);
+    }
+
+    /** Ends the stage for a fragment without ports. */
+    void passLaterFragment(Label unrelated) {
+        fragmentKey();
+        pipeline.findLive(pipeline.key, unrelated);
+        follow();
+    }
+
+    /** Ends the stage for an ICMP error. */
+    void passError(Label unrelated) {
+        pipeline.copy(pipeline.reporter, pipeline.wire.get(ConnectionKey.OTHER_ADDRESS));
+        PacketParser.parseQuoted(pipeline, unrelated);
+        if (pipeline.isOutbound) {
+            findQuotedOutbound(unrelated);
+        } else {
+            pipeline.findLive(pipeline.wire, unrelated);
+        }
+        follow();
+    }
+
+    /** An error to a third party would be a way out of egress isolation. */
+    private void findQuotedOutbound(Label unrelated) {
+        Label alias = new Label("error about a translated connection");
+        Label found = new Label("quoted connection found");
+        pipeline.jumpIfDifferent(pipeline.reporter, pipeline.destination(), unrelated);
+        pipeline.findLive(pipeline.wire, alias);
+        pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.TRANSLATED, found);
+        asm.label(alias);
+        ServiceTranslator.findAlias(pipeline, unrelated);
+        asm.label(found);
+    }
+
+    /** Accepts the packet with the translation and path of the entry in R9. */
+    private void follow() {
+        Label direct = new Label("related to a direct connection");
+        pipeline.copy(pipeline.target, Connection.TRANSLATION.at(R9));
+        pipeline.copy(pipeline.flags, Connection.FLAGS.at(R9));
+        pipeline.jumpIfClear(pipeline.flags, Connection.BRIDGED, direct);
+        pipeline.returnIfPossible();
+        asm.jump(pipeline.accept).label(direct);
+        if (pipeline.isOutbound) {
+            pipeline.setContext(PortHandover.VERDICT, PortHandover.MAY_BYPASS);
+        }
+        asm.jump(pipeline.accept);
+    }
+}

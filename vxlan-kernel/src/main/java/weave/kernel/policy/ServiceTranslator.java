@@ -1,0 +1,257 @@
+package weave.kernel.policy;
+
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_prandom_u32;
+import static weave.linux.bpf.Condition.EQUAL;
+import static weave.linux.bpf.Condition.LESS;
+import static weave.linux.bpf.NetworkOrder.network16;
+import static weave.linux.bpf.Register.R0;
+import static weave.linux.bpf.Register.R1;
+import static weave.linux.bpf.Register.R2;
+import static weave.linux.bpf.Register.R3;
+import static weave.linux.bpf.Register.R7;
+import static weave.linux.bpf.Register.R8;
+import static weave.linux.bpf.Register.R9;
+
+import java.util.List;
+import weave.kernel.policy.PolicyLayouts.Id;
+import weave.kernel.policy.ServiceTable.BackendKey;
+import weave.kernel.policy.ServiceTable.Choices;
+import weave.kernel.policy.ServiceTable.FrontendKey;
+import weave.kernel.policy.ServiceTable.MemberKey;
+import weave.linux.bpf.BpfAssembler;
+import weave.linux.bpf.Field;
+import weave.linux.bpf.Label;
+import weave.linux.bpf.Location;
+import weave.linux.bpf.StackAllocator;
+
+/**
+ * The stage that chooses a service's backend for a container's new connection. A translated
+ * connection has two entries: the connection itself, keyed by the backend as replies have it, and an
+ * alias, keyed by the service as the container's packets have it. Each holds the {@link Translation}
+ * into the other.
+ */
+final class ServiceTranslator {
+    /** How many random source ports are tried after a collision. */
+    private static final int PORT_ATTEMPTS = 8;
+
+    /** Replacement source ports are in the upper half of the range. */
+    private static final int HIGH_PORTS = network16(0x8000);
+
+    private ServiceTranslator() {}
+
+    /** Continues with the pipeline translated as the packet's alias says. Changes R7 to R9. */
+    static void followAlias(Pipeline pipeline, Label none) {
+        BpfAssembler asm = pipeline.asm;
+        Label valid = new Label("alias valid");
+        Label udp = new Label("UDP alias");
+        pipeline.jumpUnlessTcpOrUdp(none);
+        findAlias(pipeline, none);
+        pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.UDP, udp);
+        pipeline.jumpIf(pipeline.opens, EQUAL, 0, valid);
+        pipeline.jumpIfDifferent(Connection.SEQUENCE.at(R9), pipeline.sequence, none);
+        // A retransmitted SYN keeps its backend, too, while that is listed.
+        asm.label(udp);
+        requireListed(pipeline, none);
+        asm.label(valid);
+        pipeline.copy(pipeline.target, Connection.TRANSLATION.at(R9));
+        apply(pipeline);
+    }
+
+    /** R9 then points to the live alias of {@link Pipeline#wire}. */
+    static void findAlias(Pipeline pipeline, Label none) {
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            pipeline.findLive(aliasKey(pipeline), none);
+        }
+    }
+
+    private static Location aliasKey(Pipeline pipeline) {
+        Location key = pipeline.stack.allocate(ConnectionKey.LAYOUT);
+        pipeline.copy(key, pipeline.wire);
+        pipeline.asm.store(key.get(ConnectionKey.KIND), ConnectionKey.ALIAS);
+        return key;
+    }
+
+    /**
+     * Tests whether the alias in R9 still names a backend of its service, and takes that backend's
+     * current MAC address. An alias that only changes the source port has no service.
+     */
+    private static void requireListed(Pipeline pipeline, Label removed) {
+        Location translation = Connection.TRANSLATION.at(R9);
+        Location backend = translation.get(Translation.OTHER_ADDRESS);
+        Label ofService = new Label("alias of a service");
+        Label listed = new Label("backend listed");
+        pipeline.jumpIfDifferent(backend, pipeline.destination(), ofService);
+        pipeline.asm.jump(listed).label(ofService);
+        findFrontend(pipeline, removed);
+        pipeline.asm.load(R3, translation.get(Translation.OTHER_PORT));
+        findMember(pipeline, backend, removed);
+        pipeline.asm.load(R0, Id.VALUE.at(R0));
+        findBackend(pipeline, removed);
+        // The MAC is 0 while a restarted daemon has not learned it yet.
+        Location mac = Translation.MAC.at(R0);
+        pipeline.asm
+                .load(R1, mac.slice(0, Integer.BYTES))
+                .load(R2, mac.slice(Integer.BYTES, Short.BYTES))
+                .or(R1, R2)
+                .jumpIf(R1, EQUAL, 0, listed);
+        pipeline.copy(translation.get(Translation.MAC), mac);
+        pipeline.asm.label(listed);
+    }
+
+    /** R7 is then the id of the destination's backend list, and R8 the number of choices. */
+    private static void findFrontend(Pipeline pipeline, Label none) {
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            Location key = pipeline.stack.allocate(FrontendKey.LAYOUT);
+            pipeline.copy(key.get(FrontendKey.ADDRESS), pipeline.destination());
+            pipeline.copy(key.get(FrontendKey.PORT), pipeline.destinationPort());
+            pipeline.asm.load(R1, pipeline.protocol()).store(key.get(FrontendKey.PROTOCOL), R1);
+            pipeline.lookUp(Table.FRONTENDS, key, none);
+            pipeline.asm.load(R7, Choices.LIST.at(R0)).load(R8, Choices.COUNT.at(R0));
+        }
+    }
+
+    /** Looks up an address with the port in R3 in the list in R7. */
+    private static void findMember(Pipeline pipeline, Location address, Label absent) {
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            Location key = pipeline.stack.allocate(MemberKey.LAYOUT);
+            pipeline.asm.store(key.get(MemberKey.LIST), R7).store(key.get(MemberKey.PORT), R3);
+            pipeline.copy(key.get(MemberKey.ADDRESS), address);
+            pipeline.lookUp(Table.MEMBERS, key, absent);
+        }
+    }
+
+    /** Looks up the index in R0 in the list in R7. */
+    private static void findBackend(Pipeline pipeline, Label absent) {
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            Location key = pipeline.stack.allocate(BackendKey.LAYOUT);
+            pipeline.asm.store(key.get(BackendKey.LIST), R7).store(key.get(BackendKey.INDEX), R0);
+            pipeline.lookUp(Table.BACKENDS, key, absent);
+        }
+    }
+
+    /** Makes the pipeline's key, peer and server port those of its target. */
+    private static void apply(Pipeline pipeline) {
+        Location address = pipeline.target.get(Translation.OTHER_ADDRESS);
+        pipeline.copy(pipeline.key.get(ConnectionKey.OTHER_ADDRESS), address);
+        pipeline.copy(pipeline.key.get(ConnectionKey.PORTS), pipeline.target.get(Translation.PORTS));
+        pipeline.copy(pipeline.peer, address);
+        pipeline.copy(pipeline.serverPort, pipeline.target.get(Translation.OTHER_PORT));
+        pipeline.setBits(pipeline.flags, Connection.TRANSLATED);
+    }
+
+    /**
+     * Translates a new connection to a frontend, or else keeps it on the bridge for kube-proxy.
+     * Otherwise a container could send it to another node's kube-proxy, past the second evaluation.
+     */
+    static void chooseBackend(Pipeline pipeline) {
+        BpfAssembler asm = pipeline.asm;
+        Label toKubeProxy = new Label("left to kube-proxy");
+        Label starts = new Label("start of a connection");
+        Label notBackend = new Label("client is no backend");
+        Label done = new Label("backend decided");
+        findFrontend(pipeline, done);
+        asm.jumpIf(R8, EQUAL, 0, toKubeProxy);
+        pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.UDP, starts);
+        pipeline.jumpIf(pipeline.opens, EQUAL, 0, toKubeProxy);
+        asm.label(starts).mov(R3, 0);
+        findMember(pipeline, pipeline.source(), notBackend);
+        asm.jump(toKubeProxy).label(notBackend).call(BPF_FUNC_get_prandom_u32).mod32(R0, R8);
+        findBackend(pipeline, toKubeProxy);
+        pipeline.copy(pipeline.target, Translation.LAYOUT.at(R0));
+        pipeline.copy(pipeline.target.get(Translation.OWN_PORT), pipeline.sourcePort());
+        apply(pipeline);
+        asm.jump(done).label(toKubeProxy);
+        pipeline.setBits(pipeline.flags, Connection.BRIDGED);
+        asm.label(done);
+    }
+
+    /** Tests whether the entry in R9 translates back to the packet's own addresses. */
+    static void jumpUnlessOwnEntry(Pipeline pipeline, Label foreign) {
+        Location back = Connection.TRANSLATION.at(R9);
+        pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.TRANSLATED, foreign);
+        pipeline.jumpIfDifferent(back.get(Translation.OTHER_ADDRESS), pipeline.destination(), foreign);
+        pipeline.jumpIfDifferent(
+                back.get(Translation.PORTS), pipeline.wire.get(ConnectionKey.PORTS), foreign);
+    }
+
+    /**
+     * Changes the source port if another open connection has the same key. A container may use one
+     * source port for two services that share a backend, or for a service and its backend.
+     */
+    static void avoidCollision(Pipeline pipeline) {
+        BpfAssembler asm = pipeline.asm;
+        Label attempt = new Label("try a source port");
+        Label translated = new Label("translated already");
+        Label collision = new Label("collision");
+        Label free = new Label("key is free");
+        asm.mov(R8, 0).label(attempt);
+        pipeline.findLive(pipeline.key, free);
+        Connection.jumpIfClosed(asm, free);
+        pipeline.jumpIfSet(pipeline.flags, Connection.TRANSLATED, translated);
+        pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.TRANSLATED, free);
+        keepDestination(pipeline);
+        asm.label(translated);
+        jumpUnlessOwnEntry(pipeline, collision);
+        asm.jump(free).label(collision).call(BPF_FUNC_get_prandom_u32).or(R0, HIGH_PORTS);
+        asm.store(pipeline.target.get(Translation.OWN_PORT), R0)
+                .store(pipeline.key.get(ConnectionKey.OWN_PORT), R0)
+                .add(R8, 1)
+                .jumpIf(R8, LESS, PORT_ATTEMPTS, attempt)
+                .jump(pipeline.drop)
+                .label(free);
+    }
+
+    /** Makes a direct connection a translated one whose target is its own destination. */
+    private static void keepDestination(Pipeline pipeline) {
+        pipeline.asm.mov(R2, 0);
+        pipeline.loadBytes(pipeline.target.get(Translation.MAC), pipeline.drop);
+        translateToWire(pipeline, pipeline.target);
+        pipeline.setBits(pipeline.flags, Connection.TRANSLATED);
+    }
+
+    private static void translateToWire(Pipeline pipeline, Location translation) {
+        pipeline.copy(translation.get(Translation.OTHER_ADDRESS), pipeline.destination());
+        pipeline.copy(translation.get(Translation.PORTS), pipeline.wire.get(ConnectionKey.PORTS));
+    }
+
+    /**
+     * Stores the alias of a translated connection, and turns the draft's translation around. An
+     * earlier untranslated connection with the same ports would hide the alias, so it expires.
+     */
+    static void storeAlias(Pipeline pipeline, Location draft) {
+        Label done = new Label("alias stored");
+        pipeline.jumpIfClear(pipeline.flags, Connection.TRANSLATED, done);
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            ConnectionAllocator.store(pipeline, aliasKey(pipeline), draft, pipeline.drop);
+        }
+        translateToWire(pipeline, draft.get(Connection.TRANSLATION));
+        pipeline.lookUp(Table.CONNECTIONS, pipeline.wire, done);
+        pipeline.jumpIfSet(Connection.FLAGS.at(R0), Connection.TRANSLATED, done);
+        pipeline.asm.store(Connection.EXPIRES.at(R0), 0).label(done);
+    }
+
+    /** Gives the alias of the connection in R9 the same state and expiry, if it has one. */
+    static void refreshAlias(Pipeline pipeline) {
+        Label done = new Label("alias refreshed");
+        Location back = Connection.TRANSLATION.at(R9);
+        pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.TRANSLATED, done);
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            Location key = aliasKey(pipeline);
+            pipeline.copy(key.get(ConnectionKey.OTHER_ADDRESS), back.get(Translation.OTHER_ADDRESS));
+            pipeline.copy(key.get(ConnectionKey.PORTS), back.get(Translation.PORTS));
+            pipeline.lookUp(Table.CONNECTIONS, key, done);
+        }
+        // The container may have reused the ports for a connection to another backend.
+        Location forth = Connection.TRANSLATION.at(R0);
+        pipeline.jumpIfDifferent(
+                forth.get(Translation.OTHER_ADDRESS),
+                pipeline.key.get(ConnectionKey.OTHER_ADDRESS),
+                done);
+        pipeline.jumpIfDifferent(
+                forth.get(Translation.PORTS), pipeline.key.get(ConnectionKey.PORTS), done);
+        for (Field field : List.of(Connection.EXPIRES, Connection.SENT, Connection.RECEIVED)) {
+            pipeline.copy(field.at(R0), field.at(R9));
+        }
+        pipeline.asm.label(done);
+    }
+}

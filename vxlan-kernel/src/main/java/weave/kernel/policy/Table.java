@@ -1,0 +1,78 @@
+package weave.kernel.policy;
+
+import static weave.linux.bpf.BpfConstants.BPF_F_NO_PREALLOC;
+import static weave.linux.bpf.BpfConstants.BPF_MAP_TYPE_ARRAY;
+import static weave.linux.bpf.BpfConstants.BPF_MAP_TYPE_HASH;
+import static weave.linux.bpf.BpfConstants.BPF_MAP_TYPE_LPM_TRIE;
+import static weave.linux.bpf.BpfConstants.BPF_MAP_TYPE_LRU_HASH;
+import static weave.linux.bpf.BpfConstants.BPF_MAP_TYPE_PERCPU_ARRAY;
+
+import java.util.Locale;
+import weave.kernel.policy.PolicyLayouts.GroupKey;
+import weave.kernel.policy.PolicyLayouts.Id;
+import weave.kernel.policy.PolicyLayouts.PortsKey;
+import weave.kernel.policy.PolicyLayouts.RowKey;
+import weave.kernel.policy.PolicyLayouts.State;
+import weave.kernel.policy.PolicyLayouts.Subject;
+import weave.kernel.policy.PolicyLayouts.SubjectKey;
+import weave.linux.bpf.BpfMap;
+import weave.linux.bpf.BpfMapDescription;
+import weave.linux.bpf.Struct;
+
+/** The maps of the endpoint programs. */
+enum Table {
+    STATE(BPF_MAP_TYPE_ARRAY, Id.LAYOUT, State.LAYOUT, 1),
+    CONNECTIONS(BPF_MAP_TYPE_HASH, ConnectionKey.LAYOUT, Connection.LAYOUT, ConnectionAllocator.SLOTS),
+    SLOTS(BPF_MAP_TYPE_ARRAY, Id.LAYOUT, ConnectionKey.LAYOUT, ConnectionAllocator.SLOTS),
+    ACCOUNTS(BPF_MAP_TYPE_ARRAY, Id.LAYOUT, Id.LAYOUT, ConnectionAllocator.ACCOUNTS),
+    FRONTENDS(BPF_MAP_TYPE_HASH, ServiceTable.FrontendKey.LAYOUT, ServiceTable.Choices.LAYOUT, 1 << 18),
+    BACKENDS(BPF_MAP_TYPE_HASH, ServiceTable.BackendKey.LAYOUT, Translation.LAYOUT, 1 << 18),
+    MEMBERS(BPF_MAP_TYPE_HASH, ServiceTable.MemberKey.LAYOUT, Id.LAYOUT, 1 << 19),
+    TRAFFIC(BPF_MAP_TYPE_PERCPU_ARRAY, Id.LAYOUT, TrafficCounter.LAYOUT, 1),
+
+    SUBJECTS(BPF_MAP_TYPE_HASH, SubjectKey.LAYOUT, Subject.LAYOUT, 65_536),
+    GROUPS(BPF_MAP_TYPE_LPM_TRIE, GroupKey.LAYOUT, Id.LAYOUT, 1 << 20),
+    ROWS(BPF_MAP_TYPE_HASH, RowKey.LAYOUT, Id.LAYOUT, 1 << 20),
+    PORTS(BPF_MAP_TYPE_LPM_TRIE, PortsKey.LAYOUT, Id.LAYOUT, 1 << 18),
+    SENDERS(BPF_MAP_TYPE_HASH, Id.LAYOUT, SourceTable.Sender.LAYOUT, 65_536),
+
+    /** A trie needs no memory while it is empty, unlike a hash table of this size. */
+    SOURCES(BPF_MAP_TYPE_LPM_TRIE, SourceTable.OwnerKey.LAYOUT, Id.LAYOUT, 1 << 20),
+
+    STRICT(BPF_MAP_TYPE_ARRAY, Id.LAYOUT, Id.LAYOUT, 1),
+    DROPS(BPF_MAP_TYPE_LRU_HASH, DropCounter.Key.LAYOUT, DropCounter.Value.LAYOUT, 8192),
+
+    /** Only adopted, never created. */
+    FLOWS(BPF_MAP_TYPE_LRU_HASH, ConnectionKey.LAYOUT, LegacyFlows.LAYOUT, 1 << 18);
+
+    private final int type;
+    private final int keyLength;
+    private final int valueLength;
+    private final int entries;
+
+    Table(int type, Struct key, Struct value, int entries) {
+        this.type = type;
+        this.keyLength = key.size();
+        this.valueLength = value.size();
+        this.entries = entries;
+    }
+
+    private String mapName() {
+        return "wp_" + name().toLowerCase(Locale.ROOT);
+    }
+
+    BpfMap create() {
+        boolean grows = type == BPF_MAP_TYPE_HASH || type == BPF_MAP_TYPE_LPM_TRIE;
+        return BpfMap.create(
+                mapName(), type, keyLength, valueLength, entries, grows ? BPF_F_NO_PREALLOC : 0);
+    }
+
+    /** Whether a map in the kernel is this one, with today's layout. */
+    boolean matches(BpfMapDescription map) {
+        return map.name().equals(mapName())
+                && map.type() == type
+                && map.keySize() == keyLength
+                && map.valueSize() == valueLength
+                && map.entriesMax() == entries;
+    }
+}
