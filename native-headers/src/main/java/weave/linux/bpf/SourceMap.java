@@ -1,7 +1,9 @@
 package weave.linux.bpf;
 
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -16,8 +18,8 @@ record SourceMap(List<Throwable> traces) {
     private static final Pattern INSTRUCTION =
             Pattern.compile("^(\\d{1,7}): \\([0-9a-f]{2}\\)|(?:unreachable|from) insn (\\d{1,7})");
 
-    /** The innermost frames are often helpers that many places share. */
-    private static final int FRAMES = 3;
+    /** The innermost files are often helpers that many places share. */
+    private static final int FILES = 3;
 
     /** Describes the last instruction that a verifier log names; "" if it names none. */
     String locate(String log) {
@@ -32,9 +34,11 @@ record SourceMap(List<Throwable> traces) {
     }
 
     private String describe(int index) {
+        Set<String> files = new HashSet<>();
         return Arrays.stream(traces.get(index).getStackTrace())
                 .dropWhile(SourceMap::isAssembler)
-                .limit(FRAMES)
+                .filter(frame -> files.add(frame.getFileName()))
+                .limit(FILES)
                 .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
                 .collect(Collectors.joining(" < ", "instruction " + index + ", written at ", ""));
     }

@@ -92,6 +92,9 @@ final class ConnectionAllocator {
         pipeline.copy(Connection.LAYOUT.at(R9), draft);
         charge(draft.get(Connection.ACCOUNT), 1);
         asm.jump(stored).label(absent);
+        pipeline.mergeStates();
+        pipeline.mergeStates(key);
+        pipeline.mergeStates(draft);
         claimSlot(noRoom);
         pipeline.copy(ConnectionKey.LAYOUT.at(R7), key);
         pipeline.update(Table.CONNECTIONS, key, draft, BPF_NOEXIST);

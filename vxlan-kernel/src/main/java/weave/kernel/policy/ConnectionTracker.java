@@ -152,6 +152,7 @@ final class ConnectionTracker {
         if (pipeline.isOutbound) {
             ServiceTranslator.chooseBackend(pipeline);
             asm.label(chosen);
+            pipeline.mergeStates();
             ServiceTranslator.avoidCollision(pipeline);
         }
         PolicyCheck.evaluate(
@@ -164,6 +165,7 @@ final class ConnectionTracker {
                 pipeline.deny);
         choosePath();
         asm.label(allowed);
+        pipeline.mergeStates();
         store();
     }
 

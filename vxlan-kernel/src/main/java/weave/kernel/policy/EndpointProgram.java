@@ -108,6 +108,7 @@ final class EndpointProgram {
         pipeline.copy(pipeline.key, pipeline.wire);
         pipeline.copy(pipeline.peer, pipeline.wire.get(ConnectionKey.OTHER_ADDRESS));
         pipeline.copy(pipeline.serverPort, pipeline.destinationPort());
+        pipeline.mergeStates();
     }
 
     private void leaveBridge() {
@@ -185,6 +186,7 @@ final class EndpointProgram {
         pipeline.setContext(SkBuff.TC_INDEX_OFFSET, PortHandover.RETURNED);
         asm.load(R1, pipeline.bridgeEntry).mov(R2, BPF_F_INGRESS).call(BPF_FUNC_redirect).exit();
         asm.label(pipeline.deny);
+        pipeline.mergeStates();
         DropCounter.count(pipeline);
         asm.label(pipeline.drop).mov(R0, TC_ACT_SHOT).exit();
     }

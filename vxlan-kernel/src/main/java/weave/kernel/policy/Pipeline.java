@@ -106,6 +106,11 @@ final class Pipeline extends ProgramWriter {
         this.hasPolicy = maps.has(Table.SUBJECTS);
     }
 
+    /** For places where paths with different variables join. */
+    void mergeStates() {
+        mergeStates(variables);
+    }
+
     Location protocol() {
         return wire.get(ConnectionKey.PROTOCOL);
     }

@@ -26,6 +26,8 @@ import weave.linux.bpf.StackAllocator;
  * context. The sequences change R1 and R2, and those that call a helper R0 to R5.
  */
 class ProgramWriter {
+    private static final int INVALID_FLAGS = -1;
+
     final BpfAssembler asm = new BpfAssembler();
     final StackAllocator stack = new StackAllocator();
     final EndpointMaps maps;
@@ -83,6 +85,21 @@ class ProgramWriter {
             each.accept(one.slice(done, size), other.slice(done, size));
             done += size;
         }
+    }
+
+    /**
+     * Makes the verifier forget what it knows about a part of the stack, all of which must be
+     * initialised. Linux 5.10 and 6.1 tell a spilled register, a zero and other bytes
+     * apart, and would verify the rest of the program for each combination of them. It assumes
+     * that a helper changes the memory that it is given; this call fails at once on its flags.
+     */
+    final void mergeStates(Location used) {
+        asm.mov(R1, R6)
+                .mov(R2, 0)
+                .address(R3, used)
+                .mov(R4, used.size())
+                .mov(R5, INVALID_FLAGS)
+                .call(BPF_FUNC_skb_store_bytes);
     }
 
     /** Looks up a key; R0 then points to the value. */

@@ -112,6 +112,7 @@ final class RelatedPackets {
     void passError(Label unrelated) {
         pipeline.copy(pipeline.reporter, pipeline.wire.get(ConnectionKey.OTHER_ADDRESS));
         PacketParser.parseQuoted(pipeline, unrelated);
+        pipeline.mergeStates();
         if (pipeline.isOutbound) {
             findQuotedOutbound(unrelated);
         } else {
