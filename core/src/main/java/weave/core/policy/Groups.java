@@ -4,12 +4,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import weave.core.policy.PolicyCompiler.Verdicts;
@@ -47,7 +45,6 @@ final class Groups {
     private final BitSet withPorts = new BitSet();
 
     private final Map<AddressPrefix, Integer> byAddress = new HashMap<>();
-    private final Set<AddressPrefix> taken = new HashSet<>();
     private final boolean hasPortNames;
 
     /** The lengths of the prefixes that rules name, the longest first. */
@@ -121,24 +118,11 @@ final class Groups {
     }
 
     /** An address that is in the same group as those around it needs no entry of its own. */
-    void add(Workload workload) {
-        for (AddressPrefix address : workload.addresses()) {
-            if (taken.add(address)) {
-                int group = group(new Remote(address, Optional.of(workload)));
-                if (around(address) != group) {
-                    byAddress.put(address, group);
-                }
-            }
+    void add(Remote remote) {
+        int group = group(remote);
+        if (around(remote.address()) != group) {
+            byAddress.put(remote.address(), group);
         }
-    }
-
-    /** Gives the address of services a group, unless it is somebody's. Returns whether it did. */
-    boolean addService(AddressPrefix address, int group) {
-        boolean isFree = taken.add(address);
-        if (isFree) {
-            byAddress.put(address, group);
-        }
-        return isFree;
     }
 
     /** The group of a single address. */
@@ -167,24 +151,34 @@ final class Groups {
                                         new LabelSet(workload.namespace(), workload.labels()),
                                         labels -> fitting(labels, remote))));
         add(holding, ofOthers, remote);
-        AddressPrefix address = remote.address();
+        addBlocks(holding, remote.address(), remote);
+        remote.nodeAddresses().forEach(address -> addBlocks(holding, address, remote));
+        List<Workload.NamedPort> ports = hasPortNames ? remote.ports() : List.of();
+        holding.sort(null);
+        // A block may contain both a bridge address and a node address.
+        List<Integer> distinct =
+                remote.nodeAddresses().isEmpty()
+                        ? List.copyOf(holding)
+                        : holding.stream().distinct().toList();
+        return numbers.computeIfAbsent(
+                new Signature(distinct, ports),
+                _ -> {
+                    Integer number = examples.size();
+                    examples.add(remote);
+                    distinct.forEach(one -> fitting.get(one).add(number));
+                    withPorts.set(number, !ports.isEmpty());
+                    return number;
+                });
+    }
+
+    /** Adds the blocks around one of the remote's addresses that match it. */
+    private void addBlocks(List<Integer> holding, AddressPrefix address, Remote remote) {
         for (int length : lengths) {
             if (length <= address.length()) {
                 AddressPrefix prefix = new AddressPrefix(address.high(), address.low(), length);
                 add(holding, ofBlocks.getOrDefault(prefix, List.of()), remote);
             }
         }
-        List<Workload.NamedPort> ports = hasPortNames ? remote.ports() : List.of();
-        holding.sort(null);
-        return numbers.computeIfAbsent(
-                new Signature(List.copyOf(holding), ports),
-                _ -> {
-                    Integer number = examples.size();
-                    examples.add(remote);
-                    holding.forEach(one -> fitting.get(one).add(number));
-                    withPorts.set(number, !ports.isEmpty());
-                    return number;
-                });
     }
 
     private List<Integer> fitting(LabelSet labels, Remote remote) {

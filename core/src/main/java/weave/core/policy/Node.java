@@ -11,8 +11,8 @@ import java.util.OptionalLong;
  * @param addresses by which the cluster or the other peers know it
  * @param bridgeAddresses its addresses on the overlay; empty if it has none or they are unknown
  * @param bridgeMac with its first byte in bits 40 to 47; empty if unknown
- * @param interfaceAddresses for this host, the addresses of all its interfaces except loopback and
- *     link-local ones; empty for other hosts
+ * @param interfaceAddresses for this host, the addresses of its interfaces that containers can
+ *     reach; empty for other hosts
  * @param isLocal whether it is this host
  */
 public record Node(

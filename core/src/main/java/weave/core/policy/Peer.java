@@ -41,7 +41,8 @@ public sealed interface Peer {
     }
 
     /**
-     * Addresses, be they of hosts or containers.
+     * Addresses, be they of hosts or containers. A bridge address also matches if one of its node's
+     * addresses does, unless a hole is exactly that bridge address.
      *
      * @param holes in it
      */
@@ -49,7 +50,12 @@ public sealed interface Peer {
         @Override
         public boolean fits(
                 String home, Remote remote, Map<String, Map<String, String>> namespaceLabels) {
-            AddressPrefix address = remote.address();
+            return contains(remote.address())
+                    || remote.nodeAddresses().stream().anyMatch(this::contains)
+                            && !holes.contains(remote.address());
+        }
+
+        private boolean contains(AddressPrefix address) {
             return prefix.contains(address) && holes.stream().noneMatch(h -> h.contains(address));
         }
     }

@@ -10,34 +10,40 @@ import weave.core.policy.PolicyTables.Row;
 import weave.core.policy.PolicyTables.Sides;
 
 /**
- * Makes tables of policies: sides, and {@link Groups} of addresses that they treat alike. What a
- * side says of most groups is one row; the others have rows of their own. So there are as many as
- * rules need to tell somebody from the rest.
+ * Compiles policies into tables: sides, and {@link Groups} of addresses that they treat alike. A
+ * side has one row for its usual verdict, and one for each group with a different verdict.
  */
 public final class PolicyCompiler {
     private final Map<Side, Integer> sides = new LinkedHashMap<>();
     private final Map<PortSet, Integer> ports =
             new LinkedHashMap<>(Map.of(PortSet.ALL, PolicyTables.ALL_PORTS));
     private final List<Row> rows = new ArrayList<>();
+    private final List<CompiledSide> compiled = new ArrayList<>();
 
     private PolicyCompiler() {}
 
-    /** A port of a service, and the groups of those behind it. */
-    private record Front(Service service, int[] backends) {}
+    private record CompiledSide(int number, Direction direction, Verdicts verdicts) {}
 
     /**
-     * Compiles policies for the containers of a host. A container may connect to a service if any
-     * of its backends may be connected to; which one it gets is judged when that is known.
+     * A side's verdict for each group.
+     *
+     * @param usual for all groups but the others
+     */
+    record Verdicts(PortSet usual, Map<Integer, PortSet> others) {
+        PortSet of(int group) {
+            return others.getOrDefault(group, usual);
+        }
+    }
+
+    /**
+     * Compiles policies for the containers of a host. A frontend decides only its own protocol and
+     * port, and is allowed if any of its backends is; the chosen backend is evaluated when it is
+     * known.
      *
      * @param here those containers
-     * @param everybody all that have addresses, these too; the first one counts if several have the
-     *     same address
      */
     public static PolicyTables compile(
-            Policies policies,
-            Collection<Workload> here,
-            Collection<Workload> everybody,
-            Collection<Service> services) {
+            Policies policies, Collection<Workload> here, Network network) {
         PolicyCompiler compiler = new PolicyCompiler();
         Map<Workload, Sides> containers = new HashMap<>();
         for (Workload workload : here) {
@@ -48,9 +54,10 @@ public final class PolicyCompiler {
                             compiler.number(policies.side(workload, Direction.EGRESS))));
         }
         Groups groups = new Groups(compiler.sides.keySet(), policies.namespaces());
-        everybody.forEach(groups::add);
-        List<List<Front>> fronts = fronts(groups, services);
-        compiler.sides.forEach((side, number) -> compiler.add(side, number, groups, fronts));
+        network.identifiedAddresses().map(network::remote).forEach(groups::add);
+        compiler.sides.forEach((side, number) -> compiler.add(side, number, groups));
+        Map<AddressPrefix, Integer> exceptions = compiler.addExceptions(network, groups);
+        groups.byAddress().putAll(exceptions);
         return new PolicyTables(
                 containers,
                 List.copyOf(compiler.sides.keySet()),
@@ -59,52 +66,98 @@ public final class PolicyCompiler {
                 List.copyOf(compiler.ports.keySet()));
     }
 
+    /**
+     * The same without nodes.
+     *
+     * @param everybody all workloads that have addresses, the local ones too; the first one counts
+     *     if several have the same address
+     */
+    public static PolicyTables compile(
+            Policies policies,
+            Collection<Workload> here,
+            Collection<Workload> everybody,
+            Collection<Service> services) {
+        return compile(policies, here, new Network(everybody, List.of(), services, false));
+    }
+
+    /** The same without nodes and services. */
+    public static PolicyTables compile(
+            Policies policies, Collection<Workload> here, Collection<Workload> everybody) {
+        return compile(policies, here, everybody, List.of());
+    }
+
     private int number(Side side) {
         return side.isOpen()
                 ? PolicyTables.OPEN
                 : sides.computeIfAbsent(side, _ -> sides.size() + 1);
     }
 
-    /** Each address of services becomes a group of its own, after all others. */
-    private static List<List<Front>> fronts(Groups groups, Collection<Service> services) {
-        Map<AddressPrefix, List<Front>> fronts = new LinkedHashMap<>();
-        for (Service service : services) {
-            int[] backends =
-                    service.backends().stream()
-                            .mapToInt(backend -> groups.of(backend.address()))
-                            .toArray();
-            fronts.computeIfAbsent(service.address(), _ -> new ArrayList<>())
-                    .add(new Front(service, backends));
-        }
-        int first = groups.count();
-        List<List<Front>> all = new ArrayList<>();
-        fronts.forEach((address, its) -> {
-            if (groups.addService(address, first + all.size())) {
-                all.add(its);
-            }
-        });
-        return all;
-    }
-
-    private void add(Side side, int number, Groups groups, List<List<Front>> fronts) {
+    private void add(Side side, int number, Groups groups) {
         Verdicts verdicts = groups.verdicts(side);
-        PortSet usual = verdicts.usual();
-        if (!usual.isEmpty()) {
-            rows.add(new Row(number, PolicyTables.OTHER_GROUPS, number(usual)));
+        CompiledSide result = new CompiledSide(number, side.direction(), verdicts);
+        compiled.add(result);
+        if (!verdicts.usual().isEmpty()) {
+            rows.add(new Row(number, PolicyTables.OTHER_GROUPS, number(verdicts.usual())));
         }
-        verdicts.others().forEach((group, allowed) -> add(number, group, allowed, usual));
-        for (int i = 0; i < fronts.size(); i++) {
-            PortSet allowed =
-                    side.direction() == Direction.EGRESS
-                            ? allowed(verdicts, fronts.get(i))
-                            : PortSet.NONE;
-            add(number, groups.count() + i, allowed, usual);
-        }
+        verdicts.others().forEach((group, allowed) -> addRow(result, group, allowed));
     }
 
-    private void add(int side, int group, PortSet allowed, PortSet usual) {
-        if (!allowed.equals(usual)) {
-            rows.add(new Row(side, group, number(allowed)));
+    /**
+     * Adds a group for each distinct combination of verdicts that exceptions get, so the number of
+     * rows depends on the policies and not on the number of services.
+     *
+     * @return the addresses that leave their ordinary group, with the new one
+     */
+    private Map<AddressPrefix, Integer> addExceptions(Network network, Groups groups) {
+        Map<AddressPrefix, Integer> moved = new HashMap<>();
+        if (compiled.stream().noneMatch(side -> side.direction == Direction.EGRESS)) {
+            return moved;
+        }
+        Map<EgressException, Integer> known = new HashMap<>();
+        Map<List<PortSet>, Integer> added = new HashMap<>();
+        for (AddressPrefix address : network.egressExceptions()) {
+            EgressException exception = EgressException.of(address, network, groups);
+            int group = known.computeIfAbsent(exception, one -> group(one, added, groups.count()));
+            if (group != exception.group()) {
+                moved.put(address, group);
+            }
+        }
+        return moved;
+    }
+
+    /**
+     * @param added the groups of earlier exceptions, by the verdicts of all sides
+     * @param first the number of the first such group
+     */
+    private int group(EgressException exception, Map<List<PortSet>, Integer> added, int first) {
+        List<PortSet> verdicts = new ArrayList<>(compiled.size());
+        boolean isOrdinary = true;
+        for (CompiledSide side : compiled) {
+            PortSet ordinary = side.verdicts.of(exception.group());
+            PortSet allowed =
+                    side.direction == Direction.EGRESS
+                            ? exception.allowed(side.verdicts)
+                            : ordinary;
+            verdicts.add(allowed);
+            isOrdinary &= allowed.equals(ordinary);
+        }
+        if (isOrdinary) {
+            return exception.group();
+        }
+        int next = first + added.size();
+        Integer earlier = added.putIfAbsent(verdicts, next);
+        if (earlier != null) {
+            return earlier;
+        }
+        for (int i = 0; i < compiled.size(); i++) {
+            addRow(compiled.get(i), next, verdicts.get(i));
+        }
+        return next;
+    }
+
+    private void addRow(CompiledSide side, int group, PortSet allowed) {
+        if (!allowed.equals(side.verdicts.usual())) {
+            rows.add(new Row(side.number, group, number(allowed)));
         }
     }
 
@@ -112,39 +165,5 @@ public final class PolicyCompiler {
         return allowed.isEmpty()
                 ? PolicyTables.NO_PORTS
                 : ports.computeIfAbsent(allowed, _ -> ports.size() + 1);
-    }
-
-    /** The ports of a service's address to which connections pass. */
-    private static PortSet allowed(Verdicts verdicts, List<Front> fronts) {
-        PortSet allowed = PortSet.NONE;
-        for (Front front : fronts) {
-            Service service = front.service;
-            for (int i = 0; i < front.backends.length; i++) {
-                int there = service.backends().get(i).port();
-                if (verdicts.of(front.backends[i]).contains(service.protocol(), there)) {
-                    int port = service.port();
-                    allowed = allowed.plus(PortSet.of(service.protocol(), port, port));
-                    break;
-                }
-            }
-        }
-        return allowed;
-    }
-
-    /**
-     * What a side says of each group.
-     *
-     * @param usual of all groups but these
-     */
-    record Verdicts(PortSet usual, Map<Integer, PortSet> others) {
-        PortSet of(int group) {
-            return others.getOrDefault(group, usual);
-        }
-    }
-
-    /** The same without services. */
-    public static PolicyTables compile(
-            Policies policies, Collection<Workload> here, Collection<Workload> everybody) {
-        return compile(policies, here, everybody, List.of());
     }
 }

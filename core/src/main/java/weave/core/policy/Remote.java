@@ -6,10 +6,17 @@ import java.util.Optional;
 /**
  * The other end of a connection.
  *
- * @param address the one that is used, or several that all policies treat alike
- * @param workload who has it; empty if it is nobody's whom we know, such as a host outside
+ * @param address the one that is used, or a range that all policies treat alike
+ * @param workload the owner of the address; empty for hosts and unknown addresses
+ * @param nodeAddresses if the address is a node's bridge address, the addresses of that node
  */
-public record Remote(AddressPrefix address, Optional<Workload> workload) {
+public record Remote(
+        AddressPrefix address, Optional<Workload> workload, List<AddressPrefix> nodeAddresses) {
+    /** An address that is not a bridge address. */
+    public Remote(AddressPrefix address, Optional<Workload> workload) {
+        this(address, workload, List.of());
+    }
+
     /** Its ports that have a name. */
     List<Workload.NamedPort> ports() {
         return workload.map(Workload::ports).orElse(List.of());

@@ -6,6 +6,7 @@
  * <pre>
  *   Policies ──side──▶ Side ──allowed──▶ PortSet          one connection: Side.judge
  *                        └── PolicyCompiler ──▶ PolicyTables   all of them, for the kernel
+ *   Network: workloads, nodes, services ─┘           └── TableLookup
  * </pre>
  */
 package weave.core.policy;

@@ -1,0 +1,83 @@
+package weave.core.policy;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import weave.core.policy.PolicyCompiler.Verdicts;
+import weave.core.policy.Service.Backend;
+
+/**
+ * An address whose egress verdicts differ from those of its group, because it has service frontends
+ * or is always reachable. Addresses with equal exceptions get equal verdicts from every side.
+ *
+ * @param group of the address as an ordinary one
+ * @param isReachable whether every port that is not a frontend is allowed
+ */
+record EgressException(int group, boolean isReachable, List<Frontend> frontends) {
+    /** A backend, reduced to what decides its verdict. */
+    record Target(int group, boolean isReachable, int port) {}
+
+    /**
+     * @param targets the port is allowed if one of these is
+     * @param isEmpty whether no backend receives new connections. The port is then also allowed as
+     *     an ordinary one, so that the client receives kube-proxy's rejection
+     */
+    record Frontend(Protocol protocol, int port, Set<Target> targets, boolean isEmpty) {
+        boolean isAllowed(Verdicts verdicts, PortSet ordinary) {
+            for (Target target : targets) {
+                if (target.isReachable
+                        || verdicts.of(target.group).contains(protocol, target.port)) {
+                    return true;
+                }
+            }
+            return isEmpty && ordinary.contains(protocol, port);
+        }
+    }
+
+    static EgressException of(AddressPrefix address, Network network, Groups groups) {
+        return new EgressException(
+                groups.of(address),
+                network.isAlwaysReachable(address),
+                network.frontendsAt(address).stream()
+                        .map(service -> frontend(service, network, groups))
+                        .toList());
+    }
+
+    /**
+     * Unready backends count, for the sake of their established connections. The exception is a
+     * frontend that sends new connections outside the overlay, where no second evaluation would
+     * stop those to a forbidden backend.
+     */
+    private static Frontend frontend(Service service, Network network, Groups groups) {
+        List<Backend> eligible = network.eligible(service);
+        boolean isEvaluatedAgain =
+                eligible.stream().allMatch(one -> network.workload(one.address()).isPresent());
+        Set<Target> targets = new HashSet<>();
+        for (Backend backend : isEvaluatedAgain ? service.backends() : eligible) {
+            AddressPrefix address = backend.address();
+            targets.add(
+                    new Target(
+                            groups.of(address),
+                            network.isAlwaysReachable(address),
+                            backend.port()));
+        }
+        return new Frontend(service.protocol(), service.port(), targets, eligible.isEmpty());
+    }
+
+    /** The ports that an egress side allows. A port of several services needs one to allow it. */
+    PortSet allowed(Verdicts verdicts) {
+        PortSet ordinary = isReachable ? PortSet.ALL : verdicts.of(group);
+        List<PortSet> allowed = new ArrayList<>();
+        List<PortSet> withdrawn = new ArrayList<>();
+        for (Frontend frontend : frontends) {
+            if (frontend.isAllowed(verdicts, ordinary)) {
+                allowed.add(PortSet.of(frontend.protocol, frontend.port, frontend.port));
+            } else if (ordinary.contains(frontend.protocol, frontend.port)) {
+                withdrawn.add(PortSet.of(frontend.protocol, frontend.port, frontend.port));
+            }
+        }
+        PortSet rest = withdrawn.isEmpty() ? ordinary : ordinary.minus(PortSet.of(withdrawn));
+        return rest.plus(PortSet.of(allowed));
+    }
+}

@@ -1,0 +1,154 @@
+package weave.core.policy;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import weave.core.policy.Service.Backend;
+
+/**
+ * The owners of addresses as one host sees them: workloads, nodes and service frontends. An address
+ * that a workload has never counts as a node's, so a container cannot inherit a node's access.
+ */
+public final class Network {
+    public static final Network EMPTY = new Network(List.of(), List.of(), List.of(), false);
+
+    private final List<Node> nodes;
+    private final List<Service> services;
+    private final boolean isEgressToNodeAllowed;
+    private final Optional<Node> localNode;
+    private final Map<AddressPrefix, Workload> workloadsByAddress = new LinkedHashMap<>();
+    private final Map<AddressPrefix, Node> nodesByAddress = new HashMap<>();
+    private final Set<AddressPrefix> localAddresses = new LinkedHashSet<>();
+    private final Map<AddressPrefix, List<Service>> frontends = new LinkedHashMap<>();
+
+    /**
+     * @param workloads on all hosts; the first one counts if several have the same address
+     * @param isEgressToNodeAllowed whether this host's containers may connect to its addresses,
+     *     whatever their policies
+     */
+    public Network(
+            Collection<Workload> workloads,
+            Collection<Node> nodes,
+            Collection<Service> services,
+            boolean isEgressToNodeAllowed) {
+        this.nodes = List.copyOf(nodes);
+        this.services = List.copyOf(services);
+        this.isEgressToNodeAllowed = isEgressToNodeAllowed;
+        this.localNode = nodes.stream().filter(Node::isLocal).findFirst();
+        workloads.forEach(
+                one -> one.addresses().forEach(its -> workloadsByAddress.putIfAbsent(its, one)));
+        localNode.ifPresent(this::add);
+        nodes.forEach(this::add);
+        localNode.ifPresent(this::addLocalAddresses);
+        services.stream()
+                .filter(one -> one.kind() != Service.Kind.NODE_PORT)
+                .forEach(one -> addFrontend(one.address(), one));
+        for (Service service : services) {
+            if (service.kind() == Service.Kind.NODE_PORT) {
+                localAddresses.stream()
+                        .filter(service.address()::contains)
+                        .forEach(address -> addFrontend(address, service));
+            }
+        }
+    }
+
+    private void add(Node node) {
+        Stream.of(node.bridgeAddresses(), node.addresses(), node.interfaceAddresses())
+                .flatMap(List::stream)
+                .filter(address -> !workloadsByAddress.containsKey(address))
+                .forEach(address -> nodesByAddress.putIfAbsent(address, node));
+    }
+
+    /** A node address that no interface has is behind NAT: packets to it leave the host. */
+    private void addLocalAddresses(Node node) {
+        localAddresses.addAll(node.interfaceAddresses());
+        localAddresses.addAll(node.bridgeAddresses());
+        localAddresses.removeIf(workloadsByAddress::containsKey);
+    }
+
+    private void addFrontend(AddressPrefix address, Service service) {
+        frontends.computeIfAbsent(address, _ -> new ArrayList<>(1)).add(service);
+    }
+
+    public List<Node> nodes() {
+        return nodes;
+    }
+
+    public List<Service> services() {
+        return services;
+    }
+
+    public Optional<Node> localNode() {
+        return localNode;
+    }
+
+    public Optional<Workload> workload(AddressPrefix address) {
+        return Optional.ofNullable(workloadsByAddress.get(address));
+    }
+
+    public Optional<Node> node(AddressPrefix address) {
+        return Optional.ofNullable(nodesByAddress.get(address));
+    }
+
+    /** An address with all that policies can match it by. */
+    public Remote remote(AddressPrefix address) {
+        List<AddressPrefix> nodeAddresses =
+                node(address)
+                        .filter(node -> node.bridgeAddresses().contains(address))
+                        .map(Node::addresses)
+                        .orElse(List.of());
+        return new Remote(
+                address,
+                workload(address),
+                nodeAddresses.isEmpty()
+                        ? nodeAddresses
+                        : nodeAddresses.stream()
+                                .filter(one -> one.isIpv4() == address.isIpv4())
+                                .toList());
+    }
+
+    /** Whether this host's containers may connect to an address whatever their policies. */
+    public boolean isAlwaysReachable(AddressPrefix address) {
+        return isEgressToNodeAllowed && localAddresses.contains(address);
+    }
+
+    /** The frontends that this host translates at an address, including its own NodePorts. */
+    public List<Service> frontendsAt(AddressPrefix address) {
+        return frontends.getOrDefault(address, List.of());
+    }
+
+    /** The backends that may receive a new connection from a container on this host. */
+    public List<Backend> eligible(Service service) {
+        if (!service.isNodeLocal() || localNode.isEmpty()) {
+            return service.eligible();
+        }
+        List<Backend> local = service.eligibleOn(localNode.get().name());
+        // kube-proxy exempts pods from the external traffic policy if it can recognise them.
+        return service.kind() == Service.Kind.CLUSTER_IP
+                ? local
+                : Stream.concat(service.eligible().stream(), local.stream()).distinct().toList();
+    }
+
+    /** The addresses that policies may treat differently from the range around them. */
+    Stream<AddressPrefix> identifiedAddresses() {
+        return Stream.concat(
+                workloadsByAddress.keySet().stream(),
+                nodes.stream().flatMap(node -> node.bridgeAddresses().stream()));
+    }
+
+    /** The addresses for which egress is not decided by the policies alone. */
+    Set<AddressPrefix> egressExceptions() {
+        Set<AddressPrefix> all = new LinkedHashSet<>(frontends.keySet());
+        if (isEgressToNodeAllowed) {
+            all.addAll(localAddresses);
+        }
+        return all;
+    }
+}
