@@ -17,8 +17,6 @@ import weave.core.policy.Service.Backend;
  * that a workload has never counts as a node's, so a container cannot inherit a node's access.
  */
 public final class Network {
-    public static final Network EMPTY = new Network(List.of(), List.of(), List.of(), false);
-
     private final List<Node> nodes;
     private final List<Service> services;
     private final boolean isEgressToNodeAllowed;

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,26 +16,39 @@ import java.util.Optional;
  * @param addresses its IPv4 addresses in order of preference: internal before external
  * @param notReadySince when it stopped being ready; empty if it is ready
  * @param isNetworkAvailable whether its condition NetworkUnavailable is False
+ * @param zone its label {@code topology.kubernetes.io/zone}; empty if it has none
  */
 public record ClusterNode(
         String name,
         List<String> addresses,
         Optional<Instant> notReadySince,
-        boolean isNetworkAvailable) {
+        boolean isNetworkAvailable,
+        String zone) {
+    private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
     private static final String IPV4 = "[0-9]{1,3}(\\.[0-9]{1,3}){3}";
 
     public ClusterNode {
         addresses = List.copyOf(addresses);
     }
 
-    /** Parses the Node at the current token. Its labels are not needed, and are skipped. */
+    /** A node without a zone. */
+    public ClusterNode(
+            String name,
+            List<String> addresses,
+            Optional<Instant> notReadySince,
+            boolean isNetworkAvailable) {
+        this(name, addresses, notReadySince, isNetworkAvailable, "");
+    }
+
+    /** Parses the Node at the current token. */
     static ObjectWatch.Item<ClusterNode> read(JsonParser in) throws IOException {
         return new Parser(in).item();
     }
 
     /** Collects the fields of one Node. */
     private static final class Parser {
-        private Map<String, String> metadata = Map.of();
+        private final Map<String, String> metadata = new HashMap<>();
+        private String zone = "";
         private final List<String> internal = new ArrayList<>();
         private final List<String> external = new ArrayList<>();
         private Instant notReadySince;
@@ -46,8 +60,7 @@ public record ClusterNode(
                     in,
                     field -> {
                         switch (field) {
-                            case "metadata" ->
-                                    metadata = JsonFields.texts(in, "name", "resourceVersion");
+                            case "metadata" -> metadata(in);
                             case "status" -> status(in);
                             default -> {
                                 // Not needed.
@@ -65,9 +78,25 @@ public record ClusterNode(
                             name,
                             addresses,
                             Optional.ofNullable(notReadySince),
-                            isNetworkAvailable);
+                            isNetworkAvailable,
+                            zone);
             return new ObjectWatch.Item<>(
                     "", name, metadata.getOrDefault("resourceVersion", ""), Optional.of(node));
+        }
+
+        private void metadata(JsonParser in) throws IOException {
+            JsonFields.forEachField(
+                    in,
+                    field -> {
+                        switch (field) {
+                            case "name", "resourceVersion" ->
+                                    metadata.put(field, in.getValueAsString(""));
+                            case "labels" -> zone = JsonFields.text(in, ZONE_LABEL).orElse("");
+                            default -> {
+                                // Not needed.
+                            }
+                        }
+                    });
         }
 
         private void status(JsonParser in) throws IOException {

@@ -1,155 +1,207 @@
 package weave.tools.policy;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
-import weave.core.policy.Judgement;
 import weave.core.policy.PortSet;
 import weave.core.policy.Protocol;
-import weave.core.policy.Remote;
-import weave.core.policy.Workload;
+import weave.core.policy.Service;
+import weave.tools.policy.EndResolver.Argument;
+import weave.tools.policy.EndVerdicts.Verdict;
+import weave.tools.policy.Explanation.Outcome;
 
 /** {@code weave policy explain}: whether a connection is allowed, and which policies decide. */
 public final class ConnectionExplainer {
     private static final int PORT_MAX = 65_535;
+    private static final Verdict WITHIN_CONTAINER =
+            new Verdict(true, "as the connection stays inside the container");
 
     private final PolicyState state;
+    private final EndResolver resolver;
+    private final EndVerdicts verdicts;
+    private final ServiceExplainer services;
 
     public ConnectionExplainer(PolicyState state) {
         this.state = state;
+        this.resolver = new EndResolver(state);
+        this.verdicts = new EndVerdicts(state);
+        this.services = new ServiceExplainer(state, resolver, verdicts);
     }
 
     /**
      * Explains one connection.
      *
-     * @param from a container name, {@code namespace/name} or an IP address
+     * @param from an IP address, or the name of a container, service or node
      * @param port such as {@code 5432} or {@code udp/53}; empty for all ports
-     * @throws PolicyException if an argument is invalid or names no container
+     * @throws PolicyException if an argument is invalid or names nothing
      */
     public String explain(String from, String to, String port) {
-        List<Remote> destinations = resolve(to);
-        for (Remote source : resolve(from)) {
-            for (Remote destination : destinations) {
+        if (state.applyNanos() == 0) {
+            throw new PolicyException(
+                    "the enforced policies are not known yet: "
+                            + state.trouble().orElse("the daemon is starting"));
+        }
+        Argument destinations = resolver.resolve(to);
+        for (ConnectionEnd source : resolver.resolve(from).ends()) {
+            for (ConnectionEnd destination : destinations.ends()) {
                 if (source.address().isIpv4() == destination.address().isIpv4()) {
                     return port.isEmpty()
                             ? allPorts(source, destination)
-                            : onePort(source, destination, port(port));
+                            : onePort(source, destination, destinations.service(), port(port));
                 }
             }
         }
         throw new PolicyException(from + " and " + to + " have no common address family");
     }
 
-    private String allPorts(Remote source, Remote destination) {
-        PortSet egress = allowed(source, Direction.EGRESS, destination);
-        PortSet ingress = allowed(destination, Direction.INGRESS, source);
-        PortSet both = egress.common(ingress);
-        String end = both.isEmpty() ? "nothing passes" : "passes: " + PolicyFormatter.ports(both);
-        return label(source)
-                + " -> "
-                + label(destination)
-                + ": "
-                + end
-                + "\n  may leave:  "
-                + formatPorts(egress)
-                + "\n  may arrive: "
-                + formatPorts(ingress)
-                + "\n";
+    /** The frontends at an address if it is a ClusterIP. */
+    private List<Service> clusterIp(ConnectionEnd end) {
+        return services.frontendsAt(end).stream()
+                .filter(one -> one.kind() == Service.Kind.CLUSTER_IP)
+                .filter(_ -> !end.isContainer() && end.node().isEmpty())
+                .toList();
+    }
+
+    private String onePort(
+            ConnectionEnd source, ConnectionEnd destination, String service, PortSet port) {
+        Optional<Service> frontend =
+                services.frontendsAt(destination).stream()
+                        .filter(one -> ServiceExplainer.port(one).equals(port))
+                        .findFirst();
+        if (frontend.isEmpty() && !service.isEmpty()) {
+            throw new PolicyException(
+                    "service " + service + " has no port " + PolicyFormatter.ports(port));
+        }
+        String target =
+                " -> "
+                        + frontend.map(one -> ServiceExplainer.label(one, destination.address()))
+                                .orElse(destination.label())
+                        + ", "
+                        + PolicyFormatter.ports(port);
+        List<Service> clients = clusterIp(source);
+        if (clients.isEmpty()) {
+            return connection(source.label() + target, source, destination, frontend, port).text();
+        }
+        // No packet has a ClusterIP as its source, so the service stands for its backends.
+        List<Explanation> parts =
+                clients.stream()
+                        .flatMap(one -> one.eligible().stream())
+                        .map(Service.Backend::address)
+                        .distinct()
+                        .map(resolver::at)
+                        .map(one ->
+                                connection("from " + one.label(), one, destination, frontend, port))
+                        .toList();
+        String subject = ServiceExplainer.label(clients.getFirst(), source.address()) + target;
+        Explanation all = Explanation.of(subject, parts);
+        return (parts.isEmpty() ? all.with("note: the source has no ready backend") : all).text();
+    }
+
+    private Explanation connection(
+            String subject,
+            ConnectionEnd source,
+            ConnectionEnd destination,
+            Optional<Service> frontend,
+            PortSet port) {
+        if (frontend.isPresent()) {
+            return services.explain(subject, source, destination, frontend.get());
+        }
+        if (isWithinContainer(source, destination)) {
+            return Explanation.of(subject, WITHIN_CONTAINER, WITHIN_CONTAINER);
+        }
+        AddressPrefix seen = seenSource(source, destination);
+        Explanation result =
+                Explanation.of(
+                        subject,
+                        verdicts.at(source, Direction.EGRESS, destination.address(), port),
+                        isFromOwnHost(source, destination)
+                                ? Verdict.FROM_OWN_HOST
+                                : verdicts.at(destination, Direction.INGRESS, seen, port));
+        return source.node()
+                .filter(node -> node.bridgeAddresses().isEmpty() && destination.isContainer())
+                .filter(_ -> !isFromOwnHost(source, destination))
+                .map(node ->
+                        result.with(
+                                "note: no bridge address of "
+                                        + node.name()
+                                        + " is known, so traffic from its bridge does not count as"
+                                        + " the node's"))
+                .orElse(result);
+    }
+
+    private static boolean isWithinContainer(ConnectionEnd source, ConnectionEnd destination) {
+        return source.isContainer() && source.address().equals(destination.address());
+    }
+
+    private static boolean isFromOwnHost(ConnectionEnd source, ConnectionEnd destination) {
+        return source.isLocalNode() && destination.isLocalContainer();
+    }
+
+    /** A host reaches containers from its bridge address. */
+    private static AddressPrefix seenSource(ConnectionEnd source, ConnectionEnd destination) {
+        return source.node()
+                .filter(node -> !node.bridgeAddresses().contains(source.address()))
+                .flatMap(node -> EndVerdicts.bridgeAddress(node, destination.address()))
+                .orElse(source.address());
+    }
+
+    private String allPorts(ConnectionEnd source, ConnectionEnd destination) {
+        if (!clusterIp(source).isEmpty()) {
+            throw new PolicyException("the source is a service: add a port, such as 5432");
+        }
+        List<Service> frontends = clusterIp(destination);
+        if (!frontends.isEmpty()) {
+            return allFrontends(source, destination, frontends);
+        }
+        boolean isInside = isWithinContainer(source, destination);
+        PortSet egress =
+                isInside
+                        ? PortSet.ALL
+                        : verdicts.allowed(source, Direction.EGRESS, destination.address());
+        PortSet ingress =
+                isInside || isFromOwnHost(source, destination)
+                        ? PortSet.ALL
+                        : verdicts.allowed(
+                                destination, Direction.INGRESS, seenSource(source, destination));
+        Explanation result =
+                new Explanation(
+                        source.label() + " -> " + destination.label(),
+                        Outcome.PASSES,
+                        List.of(
+                                "may leave:  " + formatPorts(egress),
+                                "may arrive: " + formatPorts(ingress)));
+        if (!services.frontendsAt(destination).isEmpty()) {
+            result = result.with("note: services use this address; add a port for their backends");
+        }
+        return result.text(summary(egress.common(ingress)));
+    }
+
+    private String allFrontends(
+            ConnectionEnd source, ConnectionEnd destination, List<Service> frontends) {
+        List<Explanation> parts = new ArrayList<>();
+        PortSet passing = PortSet.NONE;
+        for (Service frontend : frontends) {
+            PortSet port = ServiceExplainer.port(frontend);
+            Explanation part =
+                    services.explain(PolicyFormatter.ports(port), source, destination, frontend);
+            parts.add(part);
+            passing = part.outcome() == Outcome.PASSES ? passing.plus(port) : passing;
+        }
+        String label = ServiceExplainer.label(frontends.getFirst(), destination.address());
+        boolean isMixed = parts.stream().anyMatch(part -> part.outcome() == Outcome.MIXED);
+        return Explanation.of(source.label() + " -> " + label, parts)
+                .text(isMixed ? Outcome.MIXED.text() : summary(passing));
+    }
+
+    private static String summary(PortSet passing) {
+        return passing.isEmpty() ? "nothing passes" : "passes: " + PolicyFormatter.ports(passing);
     }
 
     private static String formatPorts(PortSet ports) {
         return ports.isEmpty() ? "nothing" : PolicyFormatter.ports(ports);
-    }
-
-    private PortSet allowed(Remote subject, Direction direction, Remote other) {
-        return subject.workload()
-                .map(one -> state.policies().side(one, direction).allowed(other))
-                .orElse(PortSet.ALL);
-    }
-
-    private String onePort(Remote source, Remote destination, PortSet port) {
-        Optional<Judgement> egress = evaluate(source, Direction.EGRESS, destination, port);
-        Optional<Judgement> ingress = evaluate(destination, Direction.INGRESS, source, port);
-        boolean passes =
-                egress.map(Judgement::isAllowed).orElse(true)
-                        && ingress.map(Judgement::isAllowed).orElse(true);
-        return label(source)
-                + " -> "
-                + label(destination)
-                + ", "
-                + PolicyFormatter.ports(port)
-                + ": "
-                + (passes ? "passes" : "does not pass")
-                + "\n  leaves:  "
-                + verdict(egress, label(source))
-                + "\n  arrives: "
-                + verdict(ingress, label(destination))
-                + "\n";
-    }
-
-    private Optional<Judgement> evaluate(
-            Remote subject, Direction direction, Remote other, PortSet port) {
-        return subject.workload()
-                .map(one -> state.policies().side(one, direction).judge(other, port));
-    }
-
-    private static String verdict(Optional<Judgement> judgement, String subject) {
-        if (judgement.isEmpty()) {
-            return "yes, as no policy applies to " + subject;
-        }
-        List<String> policies = judgement.get().policies();
-        if (policies.isEmpty()) {
-            return "yes, as no policy isolates " + subject;
-        }
-        String names = String.join(", ", policies);
-        return judgement.get().isAllowed()
-                ? "yes, by " + names
-                : "no, as no rule in " + names + " matches";
-    }
-
-    private static String label(Remote endpoint) {
-        return endpoint.workload()
-                .map(one -> one.fullName() + " (" + endpoint.address() + ")")
-                .orElseGet(() -> endpoint.address().toString());
-    }
-
-    /** Returns one endpoint for each of the container's addresses. */
-    private List<Remote> resolve(String text) {
-        Optional<AddressPrefix> address = AddressPrefix.parse(text).filter(AddressPrefix::isSingle);
-        if (address.isPresent()) {
-            return List.of(
-                    new Remote(
-                            address.get(),
-                            Optional.ofNullable(state.byAddress().get(address.get()))));
-        }
-        List<Workload> matches =
-                state.workloads().stream()
-                        .filter(one -> one.fullName().equals(text) || one.name().equals(text))
-                        .distinct()
-                        .toList();
-        if (matches.isEmpty()) {
-            throw new PolicyException(
-                    "no container is named "
-                            + text
-                            + ": expected a container name, namespace/name or an IP address");
-        }
-        if (matches.size() > 1) {
-            throw new PolicyException(
-                    "several containers are named "
-                            + text
-                            + ", such as "
-                            + matches.get(0).fullName()
-                            + " and "
-                            + matches.get(1).fullName()
-                            + ": use one of these, or an IP address");
-        }
-        Workload one = matches.getFirst();
-        if (one.addresses().isEmpty()) {
-            throw new PolicyException(one.fullName() + " has no address");
-        }
-        return one.addresses().stream().map(its -> new Remote(its, Optional.of(one))).toList();
     }
 
     private static PortSet port(String text) {

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
 import weave.core.policy.NamespacePolicy;
+import weave.core.policy.Network;
 import weave.core.policy.Policies;
 import weave.core.policy.PolicyCompiler;
 import weave.core.policy.PolicyTables;
@@ -292,21 +293,26 @@ public final class PolicyControl implements AutoCloseable {
         List<NamespacePolicy> all =
                 isTooLarge ? expanded.stream().map(PeerLimit::withoutRules).toList() : expanded;
         Policies policies = new Policies(List.of(), all, List.of(), namespaces);
-        Map<AddressPrefix, Integer> owners = new HashMap<>();
-        localByPort.forEach(
-                (port, one) -> one.addresses().forEach(address -> owners.put(address, port)));
+        Set<AddressPrefix> localAddresses = new HashSet<>();
+        localByPort.values().forEach(one -> localAddresses.addAll(one.addresses()));
         List<Workload> workloads = new ArrayList<>(localByPort.values());
         desired.workloads().stream()
-                .filter(one -> one.addresses().stream().noneMatch(owners::containsKey))
+                .filter(one -> one.addresses().stream().noneMatch(localAddresses::contains))
                 .forEach(workloads::add);
-        PolicyTables tables =
-                PolicyCompiler.compile(
-                        policies, localByPort.values(), workloads, desired.services());
+        Optional<HostBehaviour> host =
+                sources.stream().flatMap(one -> one.hostBehaviour().stream()).findFirst();
+        Network network =
+                new Network(
+                        workloads,
+                        desired.nodes(),
+                        desired.services(),
+                        host.filter(HostBehaviour::isEgressToNodeAllowed).isPresent());
+        PolicyTables tables = PolicyCompiler.compile(policies, localByPort.values(), network);
         Map<Integer, Sides> subjects = new HashMap<>();
         localByPort.forEach((port, one) -> subjects.put(port, tables.containers().get(one)));
         unknown.forEach(one -> subjects.put(one.port(), sidesOfUnknown(one, all)));
         Sources verified = sourceTable.build(localByPort, unknown, workloads, desired.nodes());
-        String trouble = enforce(verified, tables, subjects, owners);
+        String trouble = enforce(verified, tables, subjects);
         if (!hasApplied) {
             guard(occupants.keySet());
             hasApplied = true;
@@ -319,7 +325,12 @@ public final class PolicyControl implements AutoCloseable {
                         PolicyStatus.containers(policies, localByPort.values()),
                         unknown,
                         Optional.ofNullable(isTooLarge ? PeerLimit.EXCEEDED : trouble),
-                        System.nanoTime() - began);
+                        System.nanoTime() - began,
+                        new PolicyState.Enforced(
+                                network,
+                                trouble == null ? tables : tables.closed(),
+                                subjects,
+                                host.filter(HostBehaviour::keepsClientAddresses).isPresent()));
     }
 
     /** The source's current data, else the result of identification, with the local addresses. */
@@ -365,11 +376,7 @@ public final class PolicyControl implements AutoCloseable {
     }
 
     /** Returns an error message, or {@code null} on success. */
-    private String enforce(
-            Sources verified,
-            PolicyTables tables,
-            Map<Integer, Sides> subjects,
-            Map<AddressPrefix, Integer> owners) {
+    private String enforce(Sources verified, PolicyTables tables, Map<Integer, Sides> subjects) {
         try {
             enforcer.sources(verified);
             enforcer.enforce(tables, subjects);

@@ -59,7 +59,7 @@ public interface PolicySource extends AutoCloseable {
                     namespaces,
                     all.stream().flatMap(one -> one.workloads.stream()).toList(),
                     all.stream().flatMap(one -> one.services.stream()).toList(),
-                    all.stream().flatMap(one -> one.nodes.stream()).toList());
+                    NodeJoin.of(all.stream().map(Snapshot::nodes).toList()));
         }
     }
 
@@ -88,6 +88,11 @@ public interface PolicySource extends AutoCloseable {
      * @return empty if this source does not know the container
      */
     default Optional<Workload> identify(LocalEndpoint endpoint) {
+        return Optional.empty();
+    }
+
+    /** This host's settings, if the source describes this host. */
+    default Optional<HostBehaviour> hostBehaviour() {
         return Optional.empty();
     }
 

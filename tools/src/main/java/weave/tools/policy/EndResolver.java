@@ -1,0 +1,161 @@
+package weave.tools.policy;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import weave.core.policy.AddressPrefix;
+import weave.core.policy.Network;
+import weave.core.policy.Node;
+import weave.core.policy.PolicyTables;
+import weave.core.policy.PolicyTables.Sides;
+import weave.core.policy.Service;
+import weave.core.policy.Workload;
+
+/** Resolves the arguments of {@code explain}: addresses, and names of containers, services, nodes. */
+final class EndResolver {
+    /** The kernel blocks a port that has no entry. */
+    private static final Sides BLOCKED = new Sides(PolicyTables.CLOSED, PolicyTables.CLOSED);
+
+    private final PolicyState state;
+    private final Network network;
+    private final Map<AddressPrefix, ConnectionEnd> local = new HashMap<>();
+
+    /**
+     * A resolved argument.
+     *
+     * @param ends one for each address
+     * @param service the name of the service that the argument names; otherwise empty
+     */
+    record Argument(List<ConnectionEnd> ends, String service) {}
+
+    EndResolver(PolicyState state) {
+        this.state = state;
+        this.network = state.enforced().network();
+        state.localByPort()
+                .forEach((port, one) ->
+                        addLocal(port, one.fullName(), one.addresses(), Optional.of(one)));
+        state.unknown()
+                .forEach(one -> addLocal(one.port(), one.name(), one.addresses(), Optional.empty()));
+    }
+
+    private void addLocal(
+            int port, String name, List<AddressPrefix> addresses, Optional<Workload> workload) {
+        Optional<Sides> sides =
+                Optional.of(state.enforced().subjects().getOrDefault(port, BLOCKED));
+        for (AddressPrefix address : addresses) {
+            String label = label(name, address);
+            local.putIfAbsent(
+                    address, new ConnectionEnd(address, label, workload, sides, Optional.empty()));
+        }
+    }
+
+    private static String label(String name, AddressPrefix address) {
+        return name.isEmpty() ? address.toString() : name + " (" + address + ")";
+    }
+
+    ConnectionEnd at(AddressPrefix address) {
+        if (local.containsKey(address)) {
+            return local.get(address);
+        }
+        Optional<Workload> workload = network.workload(address);
+        return new ConnectionEnd(
+                address,
+                label(workload.map(Workload::fullName).orElse(""), address),
+                workload,
+                Optional.empty(),
+                network.node(address));
+    }
+
+    /**
+     * A container takes precedence over a service of the same name, and both over a node.
+     *
+     * @throws PolicyException if the text is no address, and names nothing or several
+     */
+    Argument resolve(String text) {
+        Optional<AddressPrefix> address = AddressPrefix.parse(text).filter(AddressPrefix::isSingle);
+        if (address.isPresent()) {
+            return new Argument(List.of(at(address.get())), "");
+        }
+        return container(text)
+                .or(() -> unidentified(text))
+                .or(() -> service(text))
+                .or(() -> node(text))
+                .orElseThrow(() ->
+                        new PolicyException(
+                                "no container is named "
+                                        + text
+                                        + ": expected a container name, namespace/name or an IP"
+                                        + " address"));
+    }
+
+    private Optional<Argument> container(String name) {
+        List<Workload> matches =
+                state.workloads().stream()
+                        .filter(one -> one.fullName().equals(name) || one.name().equals(name))
+                        .distinct()
+                        .toList();
+        if (matches.size() > 1) {
+            throw new PolicyException(
+                    "several containers are named "
+                            + name
+                            + ", such as "
+                            + matches.get(0).fullName()
+                            + " and "
+                            + matches.get(1).fullName()
+                            + ": use one of these, or an IP address");
+        }
+        return matches.stream()
+                .findFirst()
+                .map(one -> argument(one.fullName(), one.addresses().stream().map(this::at), ""));
+    }
+
+    private Optional<Argument> unidentified(String name) {
+        return state.unknown().stream()
+                .filter(one -> !name.isEmpty() && one.name().equals(name))
+                .findFirst()
+                .map(one -> argument(name, one.addresses().stream().map(this::at), ""));
+    }
+
+    private Optional<Argument> service(String name) {
+        List<ConnectionEnd> ends =
+                network.services().stream()
+                        .filter(one -> !name.isEmpty() && one.name().equals(name))
+                        .filter(one -> one.kind() == Service.Kind.CLUSTER_IP)
+                        .map(Service::address)
+                        .distinct()
+                        .map(this::at)
+                        .toList();
+        return ends.isEmpty() ? Optional.empty() : Optional.of(new Argument(ends, name));
+    }
+
+    private Optional<Argument> node(String name) {
+        List<Node> matches =
+                network.nodes().stream().filter(one -> one.name().equals(name)).toList();
+        if (matches.size() > 1) {
+            throw new PolicyException("several hosts are named " + name + ": use an IP address");
+        }
+        return matches.stream().findFirst().map(node -> argument(name, ends(node), ""));
+    }
+
+    private static Stream<ConnectionEnd> ends(Node node) {
+        return Stream.of(node.addresses(), node.bridgeAddresses(), node.interfaceAddresses())
+                .flatMap(List::stream)
+                .map(address ->
+                        new ConnectionEnd(
+                                address,
+                                label(node.name(), address),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(node)));
+    }
+
+    private static Argument argument(String name, Stream<ConnectionEnd> all, String service) {
+        List<ConnectionEnd> ends = all.toList();
+        if (ends.isEmpty()) {
+            throw new PolicyException(name + " has no address");
+        }
+        return new Argument(ends, service);
+    }
+}

@@ -1,0 +1,135 @@
+package weave.tools.policy;
+
+import java.util.Optional;
+import weave.core.policy.AddressPrefix;
+import weave.core.policy.Direction;
+import weave.core.policy.Judgement;
+import weave.core.policy.Network;
+import weave.core.policy.Node;
+import weave.core.policy.PolicyTables;
+import weave.core.policy.PolicyTables.Sides;
+import weave.core.policy.PortSet;
+import weave.core.policy.Side;
+import weave.core.policy.TableLookup;
+
+/**
+ * Evaluates a connection at one of its ends. For a container on this host the kernel's tables
+ * decide, and the policies only supply the reason. For the others the policies decide.
+ */
+final class EndVerdicts {
+    private final PolicyState state;
+    private final Network network;
+    private final TableLookup tables;
+
+    /** The result at one end, with a reason such as {@code by default/db}. */
+    record Verdict(boolean isAllowed, String reason) {
+        static final Verdict FROM_OWN_HOST =
+                new Verdict(true, "as a host may always connect to its own containers");
+
+        @Override
+        public String toString() {
+            return (isAllowed ? "yes, " : "no, ") + reason;
+        }
+    }
+
+    EndVerdicts(PolicyState state) {
+        this.state = state;
+        this.network = state.enforced().network();
+        this.tables = new TableLookup(state.enforced().tables());
+    }
+
+    /** The address from which a host's own and masqueraded traffic reaches a container. */
+    static Optional<AddressPrefix> bridgeAddress(Node node, AddressPrefix container) {
+        // The host prefers an address in the container's subnet, which shares the most bits.
+        return node.bridgeAddresses().stream()
+                .filter(address -> address.isIpv4() == container.isIpv4())
+                .min((one, other) -> {
+                    int high =
+                            Long.compareUnsigned(
+                                    one.high() ^ container.high(), other.high() ^ container.high());
+                    return high != 0
+                            ? high
+                            : Long.compareUnsigned(
+                                    one.low() ^ container.low(), other.low() ^ container.low());
+                });
+    }
+
+    /** The destination ports that are allowed at {@code subject}. */
+    PortSet allowed(ConnectionEnd subject, Direction direction, AddressPrefix other) {
+        if (subject.sides().isPresent()) {
+            return tables.allowed(number(subject.sides().get(), direction), other);
+        }
+        return side(subject, direction)
+                .map(side -> side.allowed(network.remote(other)))
+                .orElse(PortSet.ALL);
+    }
+
+    private static int number(Sides sides, Direction direction) {
+        return direction == Direction.INGRESS ? sides.ingress() : sides.egress();
+    }
+
+    private Optional<Side> side(ConnectionEnd subject, Direction direction) {
+        return subject.workload().map(one -> state.policies().side(one, direction));
+    }
+
+    /**
+     * @param port a single port
+     */
+    Verdict at(ConnectionEnd subject, Direction direction, AddressPrefix other, PortSet port) {
+        return explained(
+                !allowed(subject, direction, other).common(port).isEmpty(),
+                subject,
+                direction,
+                other,
+                port);
+    }
+
+    /** Finds the reason for a verdict. */
+    Verdict explained(
+            boolean isAllowed,
+            ConnectionEnd subject,
+            Direction direction,
+            AddressPrefix other,
+            PortSet port) {
+        Optional<Side> side = side(subject, direction);
+        if (side.isEmpty()) {
+            return isAllowed
+                    ? new Verdict(true, "as no policy applies to " + subject.label())
+                    : new Verdict(false, "as " + subject.label() + " is not identified yet");
+        }
+        Judgement judgement = side.get().judge(network.remote(other), port);
+        String names = String.join(", ", judgement.policies());
+        if (isAllowed && judgement.isAllowed()) {
+            return new Verdict(
+                    true,
+                    names.isEmpty() ? "as no policy isolates " + subject.label() : "by " + names);
+        }
+        boolean isOwnHost =
+                direction == Direction.EGRESS
+                        && subject.isLocalContainer()
+                        && network.isAlwaysReachable(other);
+        if (isAllowed) {
+            return new Verdict(
+                    true,
+                    isOwnHost
+                            ? "as --allow-egress-to-node is on"
+                            : "as this backend is outside the overlay, and its service is allowed");
+        }
+        return new Verdict(
+                false,
+                judgement.isAllowed() || isOwnHost
+                        ? closedReason(subject, direction)
+                        : "as no rule in " + names + " matches");
+    }
+
+    /** Why the tables block what the policies allow. */
+    private String closedReason(ConnectionEnd subject, Direction direction) {
+        boolean isClosed =
+                subject.sides()
+                        .filter(sides -> number(sides, direction) == PolicyTables.CLOSED)
+                        .isPresent();
+        return isClosed
+                ? "as " + subject.label() + " is blocked"
+                : "as " + state.trouble().orElse("a service with this address is not allowed");
+    }
+}

@@ -1,0 +1,17 @@
+package weave.tools.policy;
+
+import java.util.Optional;
+
+/**
+ * How this host treats traffic to and through its own addresses.
+ *
+ * @param egressToNode {@code --allow-egress-to-node}; empty if it is not set
+ * @param keepsClientAddresses {@code --no-masq-local}
+ */
+public record HostBehaviour(
+        Optional<Boolean> egressToNode, Takeover takeover, boolean keepsClientAddresses) {
+    /** Whether egress-isolated containers may connect to this host, as Weave Net allowed. */
+    boolean isEgressToNodeAllowed() {
+        return egressToNode.orElseGet(takeover::isRecorded);
+    }
+}

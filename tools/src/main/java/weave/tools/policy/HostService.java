@@ -1,0 +1,226 @@
+package weave.tools.policy;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import weave.core.policy.AddressPrefix;
+import weave.core.policy.Node;
+import weave.gossip.containers.Entry;
+import weave.gossip.ipam.IpamStatus;
+import weave.gossip.mesh.ControlLoop;
+import weave.gossip.mesh.MeshRouter;
+import weave.gossip.store.StateStore;
+import weave.linux.LinuxException;
+import weave.tools.daemon.Service;
+import weave.tools.daemon.config.NodeConfig;
+
+/**
+ * Announces this host's bridge addresses, whether or not it enforces policies: other hosts may.
+ * With policy, it also tracks the addresses of all hosts.
+ *
+ * <pre>
+ *   LocalHost ───────────────▶ HostGossip ─▶ mesh
+ *   HostGossip, BridgeProbe ─▶ HostTable ──▶ SavedHosts, source()
+ * </pre>
+ */
+public final class HostService implements Service {
+    private static final Logger LOG = System.getLogger("weaved.policy");
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+    /** Announcements within this interval are processed together. */
+    private static final Duration COALESCE_INTERVAL = Duration.ofMillis(100);
+
+    private final NodeConfig config;
+    private final ControlLoop loop;
+    private final StateStore store;
+    private final boolean hasPolicy;
+    private final Semaphore wakeups = new Semaphore(0);
+    private final HostGossip gossip;
+    private final HostTable table;
+    private final BridgeProbe probe = new BridgeProbe();
+    private final Thread thread = Thread.ofVirtual().name("weaved-hosts").unstarted(this::run);
+
+    /** Addresses by which peers have known this host; they outlast the connections. */
+    private final Set<AddressPrefix> knownAddresses = new HashSet<>();
+
+    private Optional<Entry> announced = Optional.empty();
+
+    /** This host first; empty until its addresses have been read. */
+    private volatile List<Node> nodes = List.of();
+
+    private volatile Runnable listener = () -> {};
+    private volatile Optional<String> trouble = Optional.empty();
+
+    /**
+     * @param mesh has not started yet
+     * @param ring called on the control loop; empty without IPAM
+     */
+    public HostService(
+            NodeConfig config,
+            MeshRouter mesh,
+            ControlLoop loop,
+            StateStore store,
+            Optional<Supplier<IpamStatus>> ring,
+            boolean hasPolicy) {
+        this.config = config;
+        this.loop = loop;
+        this.store = store;
+        this.hasPolicy = hasPolicy;
+        this.gossip = new HostGossip(mesh, loop, ring, hasPolicy ? wakeups::release : () -> {});
+        this.table = new HostTable(hasPolicy ? SavedHosts.read(store) : Map.of(), loop.nanoTime());
+    }
+
+    @Override
+    public String name() {
+        return "hosts";
+    }
+
+    /** Reads this host's addresses at once, because the first policies wait for them. */
+    @Override
+    public void begin() {
+        try {
+            publish(localNode(LocalHost.read(config.bridge())));
+        } catch (LinuxException refused) {
+            failed(refused);
+        }
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                try {
+                    refresh();
+                    trouble = Optional.empty();
+                } catch (ExecutionException | RuntimeException failure) {
+                    failed(failure);
+                }
+                if (wakeups.tryAcquire(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                    Thread.sleep(COALESCE_INTERVAL);
+                    wakeups.drainPermits();
+                }
+            }
+        } catch (InterruptedException _) {
+            // Closed.
+        }
+    }
+
+    private void failed(Exception failure) {
+        String message = "cannot read the addresses of hosts, retrying: " + failure.getMessage();
+        if (trouble.isEmpty() && !Thread.currentThread().isInterrupted()) {
+            LOG.log(Level.WARNING, message);
+        }
+        trouble = Optional.of(message);
+    }
+
+    private void refresh() throws InterruptedException, ExecutionException {
+        LocalHost host = LocalHost.read(config.bridge());
+        Set<AddressPrefix> seen = onLoop(gossip::ownAddresses);
+        knownAddresses.addAll(seen);
+        knownAddresses.retainAll(host.reachable());
+        Node local = localNode(host);
+        Entry entry = HostGossip.entry(local, host);
+        // Not before the first connection: peers would replace a complete record with an empty one.
+        if (announced.map(last -> !last.equals(entry)).orElse(!seen.isEmpty())) {
+            loop.execute(() -> gossip.announce(entry));
+            announced = Optional.of(entry);
+        }
+        try {
+            if (hasPolicy) {
+                updateTable(host);
+            }
+        } finally {
+            publish(local);
+        }
+    }
+
+    private void updateTable(LocalHost host) throws InterruptedException, ExecutionException {
+        HostTable.Peers peers = onLoop(gossip::peers);
+        boolean areAllAnnounced =
+                peers.silent().isEmpty()
+                        && peers.announced().keySet().containsAll(table.hosts().keySet());
+        Map<AddressPrefix, Long> neighbours = Map.of();
+        try {
+            if (!areAllAnnounced && host.bridge().isPresent()) {
+                neighbours = probe.poll(host.bridge().get(), table, peers, loop.nanoTime());
+            }
+        } finally {
+            // Announcements count even if the kernel refuses a probe.
+            table.update(peers, neighbours, loop.nanoTime());
+        }
+    }
+
+    private <T> T onLoop(Supplier<T> task) throws InterruptedException, ExecutionException {
+        return CompletableFuture.supplyAsync(task, loop).get();
+    }
+
+    private Node localNode(LocalHost host) {
+        return new Node(
+                config.nickname(),
+                host.reachable().stream().filter(knownAddresses::contains).toList(),
+                LocalHost.prefixes(host.bridgeAddresses()),
+                host.bridge().map(link -> OptionalLong.of(link.mac())).orElse(OptionalLong.empty()),
+                host.reachable(),
+                true);
+    }
+
+    private void publish(Node local) {
+        List<Node> all = new ArrayList<>(List.of(local));
+        all.addAll(table.hosts().values());
+        if (hasPolicy && !all.equals(nodes)) {
+            nodes = List.copyOf(all);
+            listener.run();
+            SavedHosts.write(store, table.hosts());
+        }
+    }
+
+    /** Supplies the hosts to network policy. */
+    public PolicySource source(HostBehaviour behaviour) {
+        return new PolicySource() {
+            @Override
+            public void begin(Runnable changed) {
+                listener = changed;
+                behaviour.takeover().onRecorded(changed);
+                // The hosts may have changed since the first policies were applied.
+                changed.run();
+            }
+
+            @Override
+            public boolean isReady() {
+                return !nodes.isEmpty();
+            }
+
+            @Override
+            public Snapshot snapshot() {
+                return new Snapshot(List.of(), Map.of(), List.of(), List.of(), nodes);
+            }
+
+            @Override
+            public Optional<HostBehaviour> hostBehaviour() {
+                return Optional.of(behaviour);
+            }
+        };
+    }
+
+    @Override
+    public Optional<String> trouble() {
+        return trouble;
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}
