@@ -49,18 +49,19 @@ final class PolicyCommand extends Subcommand {
                 "Examples:",
                 "  weave policy explain web db 5432",
                 "  weave policy explain shop/web-1 10.32.0.7 udp/53",
+                "  weave policy explain node1 shop/checkout 443",
                 "  weave policy explain web db              # all allowed ports"
             })
     int explain(
             @Parameters(
                             index = "0",
                             paramLabel = "<from>",
-                            description = "Source: a container name or an IP address.")
+                            description = "Source: a container, service, node or IP address.")
                     String from,
             @Parameters(
                             index = "1",
                             paramLabel = "<to>",
-                            description = "Destination: a container name or an IP address.")
+                            description = "Destination: a container, service, node or address.")
                     String to,
             @Parameters(
                             index = "2",

@@ -6,10 +6,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
 import weave.core.policy.Judgement;
 import weave.core.policy.PortSet;
@@ -126,15 +124,9 @@ public final class DropWatch implements AutoCloseable {
         }
     }
 
-    /** Builds the address index once: there may be thousands of counters and of containers. */
     private void report(Map<Drop, Long> increases, PolicyState now) {
-        Map<AddressPrefix, Workload> known = now.byAddress();
         increases.forEach((drop, packets) ->
-                report(
-                        drop,
-                        packets,
-                        now,
-                        new Remote(drop.other(), Optional.ofNullable(known.get(drop.other())))));
+                report(drop, packets, now, now.enforced().network().remote(drop.other())));
     }
 
     private void report(Drop drop, long packets, PolicyState now, Remote other) {

@@ -96,6 +96,7 @@ public final class PolicyService implements Service, WorkloadListener {
      * @param clusterSource creates the source of the cluster's policies; called only if they are
      *     enforced
      * @param nodePods called only while pods that Weave Net attached are unidentified
+     * @param nodeSources creates the sources of the hosts' addresses
      * @return empty if policy is off
      * @throws HostException if the policy file is invalid, or the kernel too old
      */
@@ -105,6 +106,7 @@ public final class PolicyService implements Service, WorkloadListener {
             EndpointService endpoints,
             Supplier<PolicySource> clusterSource,
             InheritedPods.Lister nodePods,
+            Supplier<List<PolicySource>> nodeSources,
             WorkloadRegistry registry,
             ControlLoop loop) {
         if (!settings.isOn()) {
@@ -122,6 +124,7 @@ public final class PolicyService implements Service, WorkloadListener {
         Optional<InheritedPods> inherited =
                 cluster.map(pods -> new InheritedPods(node.bridge(), registry, pods, nodePods));
         inherited.ifPresent(all::add);
+        all.addAll(nodeSources.get());
         all.add(new MeshSource(registry, loop, cluster));
         all.add(new HostSource(registry, cluster.isPresent()));
         PolicyService service =

@@ -73,6 +73,7 @@ import weave.tools.mesh.StartPeers;
 import weave.tools.mesh.diagnosis.NeighbourAddresses;
 import weave.tools.mesh.diagnosis.NodeFindings;
 import weave.tools.policy.PolicyOptions;
+import weave.tools.policy.Takeover;
 import weave.tools.support.HostException;
 import weave.tools.support.Version;
 import weave.tools.support.metrics.MetricGroup;
@@ -195,6 +196,7 @@ public final class Node implements AutoCloseable {
         HostReset.forget(config);
         store = NodeState.open(config.databasePrefix());
         store.damage().ifPresent(damage -> LOG.log(Level.WARNING, damage));
+        new Takeover(store).detect(config.databasePrefix());
         PeerNames.Found found = NodeName.find(config, store);
         name = found.name();
         NodeState.persist(store, name);

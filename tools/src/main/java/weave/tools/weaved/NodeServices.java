@@ -42,6 +42,7 @@ import weave.tools.ipam.IpamOptions;
 import weave.tools.ipam.IpamService;
 import weave.tools.ipam.IpamSettings;
 import weave.tools.kubernetes.ApiClient;
+import weave.tools.kubernetes.ClusterNodes;
 import weave.tools.kubernetes.ClusterPolicies;
 import weave.tools.kubernetes.ClusterServices;
 import weave.tools.kubernetes.KubernetesOptions;
@@ -56,11 +57,15 @@ import weave.tools.observe.page.LinksService;
 import weave.tools.observe.page.PageService;
 import weave.tools.observe.trace.PlaceResolver;
 import weave.tools.observe.trace.ProbeService;
+import weave.tools.policy.HostBehaviour;
+import weave.tools.policy.HostService;
+import weave.tools.policy.NodeEgressOptions;
 import weave.tools.policy.PodAddresses;
 import weave.tools.policy.PolicyOptions;
 import weave.tools.policy.PolicyService;
 import weave.tools.policy.PolicySettings;
 import weave.tools.policy.PolicySource;
+import weave.tools.policy.Takeover;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.AttachService;
@@ -145,7 +150,8 @@ final class NodeServices {
         services.add("directory", this::directory);
         var translation = services.add(ServiceTranslation.NAME, this::translation);
         services.require("endpoints", () -> host.datapath().map(NodeDatapath::endpoints));
-        var policy = services.require("policy", () -> policy(translation));
+        var hosts = services.require("hosts", () -> hosts(ring));
+        var policy = services.require("policy", () -> hosts.flatMap(all -> policy(all, translation)));
         Optional<LocalSwitch> target = localSwitch(policy);
         var attach = services.require("containers", () -> attach(target, pool, names));
         services.add("cni", () -> attach.map(here -> cni(target.orElseThrow(), here, pool, dns)));
@@ -222,15 +228,36 @@ final class NodeServices {
                         programs.map(own -> new ServiceTranslation(settings, workloads, own)));
     }
 
-    private Optional<PolicyService> policy(Optional<ServiceTranslation> translation) {
+    private Optional<HostService> hosts(Optional<Supplier<IpamStatus>> ring) {
+        boolean hasPolicy = config.of(PolicyOptions.class).isOn();
+        return host.datapath().map(_ -> new HostService(node, mesh, loop, store, ring, hasPolicy));
+    }
+
+    /** The cluster's nodes come first, so that their names are kept. */
+    private List<PolicySource> nodeSources(HostService hosts) {
+        Takeover takeover = new Takeover(store);
+        boolean showsCallers = ipamSettings.filter(IpamSettings::showsCallers).isPresent();
+        var egressToNode = config.of(NodeEgressOptions.class);
+        PolicySource peers = hosts.source(new HostBehaviour(egressToNode, takeover, showsCallers));
+        return config.of(KubernetesOptions.class)
+                .filter(_ -> config.of(PolicyOptions.class).ofCluster())
+                .map(KubernetesService::client)
+                .map(api -> List.of(new ClusterNodes(api, takeover), peers))
+                .orElse(List.of(peers));
+    }
+
+    private Optional<PolicyService> policy(
+            HostService hosts, Optional<ServiceTranslation> translation) {
         Supplier<PolicySource> cluster = () -> clusterPolicies(translation);
+        Supplier<List<PolicySource>> nodes = () -> nodeSources(hosts);
         PolicySettings settings = config.of(PolicyOptions.class);
         host.datapath().ifPresent(_ -> workloads.protectIdentities(settings.isOn(), store));
         return host.datapath()
                 .map(NodeDatapath::endpoints)
                 .flatMap(programs ->
                         PolicyService.of(
-                                settings, node, programs, cluster, this::nodePods, workloads, loop));
+                                settings, node, programs, cluster, this::nodePods, nodes,
+                                workloads, loop));
     }
 
     private PolicySource clusterPolicies(Optional<ServiceTranslation> translation) {

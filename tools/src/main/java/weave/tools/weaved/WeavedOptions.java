@@ -21,6 +21,7 @@ import weave.tools.docker.plugin.PluginOptions;
 import weave.tools.docker.proxy.ProxyOptions;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.kubernetes.KubernetesOptions;
+import weave.tools.policy.NodeEgressOptions;
 import weave.tools.policy.PolicyOptions;
 
 /**
@@ -250,6 +251,8 @@ final class WeavedOptions {
     @Mixin KubernetesOptions kubernetes = new KubernetesOptions();
 
     @Mixin PolicyOptions policy = new PolicyOptions();
+
+    @Mixin NodeEgressOptions nodeEgress = new NodeEgressOptions();
 
     @Mixin PluginOptions plugin = new PluginOptions();
 
