@@ -36,6 +36,7 @@ public final class DropWatch implements AutoCloseable {
     private final Map<CounterKey, Long> lastCounts = new HashMap<>();
     private final Map<Blocked, Long> byPort = new ConcurrentHashMap<>();
     private final Map<String, Long> byPolicy = new ConcurrentHashMap<>();
+    private final SpoofedDrops spoofed = new SpoofedDrops(System::nanoTime);
     private final Thread thread =
             Thread.ofVirtual().name("weaved-policy-drops").unstarted(this::run);
 
@@ -81,6 +82,10 @@ public final class DropWatch implements AutoCloseable {
     /** Counts of dropped packets, by the policies that blocked them. */
     public Map<String, Long> byPolicy() {
         return Map.copyOf(byPolicy);
+    }
+
+    SpoofedDrops spoofed() {
+        return spoofed;
     }
 
     private void run() {

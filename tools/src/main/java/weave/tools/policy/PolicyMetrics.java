@@ -16,6 +16,11 @@ public final class PolicyMetrics implements MetricGroup {
                             + " ports.",
                     "protocol",
                     "dport");
+    private static final Series SPOOFED =
+            Series.counter(
+                    "weave_policy_spoofed_packets_total",
+                    "Packets dropped because a container used a source IP or MAC address that is"
+                            + " not its own.");
     private static final Series ERRORS =
             Series.gauge(
                     "weavenpc_policy_enforcement_errors",
@@ -33,7 +38,8 @@ public final class PolicyMetrics implements MetricGroup {
             int policies,
             boolean hasTrouble,
             double appliedSeconds,
-            Map<DropWatch.Blocked, Long> blocked) {}
+            Map<DropWatch.Blocked, Long> blocked,
+            long spoofed) {}
 
     public PolicyMetrics(Supplier<Snapshot> numbers) {
         this.numbers = numbers;
@@ -54,6 +60,7 @@ public final class PolicyMetrics implements MetricGroup {
                                 packets,
                                 target.protocol().toLowerCase(Locale.ROOT),
                                 Integer.toString(target.port())));
+        samples.add(SPOOFED, now.spoofed());
         samples.add(ERRORS, now.hasTrouble() ? 1 : 0);
         samples.add(POLICIES, now.policies());
         samples.add(APPLIED, now.appliedSeconds());

@@ -263,7 +263,8 @@ public final class PolicyService implements Service, WorkloadListener {
                             now.policies().count(),
                             control.trouble().isPresent(),
                             now.applyNanos() / NANOS,
-                            drops.byPort());
+                            drops.byPort(),
+                            drops.spoofed().total());
                 }));
     }
 
@@ -281,7 +282,8 @@ public final class PolicyService implements Service, WorkloadListener {
 
     @Override
     public List<Finding> findings() {
-        return control.findings();
+        return Stream.concat(control.findings().stream(), drops.spoofed().findings().stream())
+                .toList();
     }
 
     /** The kernel keeps enforcing the current policies. */

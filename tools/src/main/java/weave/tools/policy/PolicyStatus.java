@@ -38,12 +38,17 @@ public final class PolicyStatus {
                                     names(one.egress())));
         }
         state.unknown()
-                .forEach(one ->
-                        page.append(
-                                "  %s: not known yet, so blocked where a policy could select it%n"
-                                        .formatted(
-                                                one.name().isEmpty() ? one.ident() : one.name())));
+                .forEach(one -> page.append("  ").append(unknown(one)).append('\n'));
         return page.toString();
+    }
+
+    private static String unknown(LocalEndpoint one) {
+        String name = one.name().isEmpty() ? one.ident() : one.name();
+        String when =
+                one.isUnidentifiedPod()
+                        ? "while any policy exists"
+                        : "where a policy could select it";
+        return name + ": not known yet, so blocked " + when;
     }
 
     private static String names(List<String> policies) {

@@ -56,7 +56,11 @@ final class AttachedContainers {
             int port,
             long mac,
             List<Cidr> addresses,
-            Traffic traffic) {}
+            Traffic traffic) {
+        Attached with(List<Cidr> others) {
+            return new Attached(ident, inode, containers, name, port, mac, others, traffic);
+        }
+    }
 
     /**
      * Where a namespace can be entered.

@@ -268,7 +268,8 @@ public final class Attacher {
     public void reclaim() {
         AttachedContainers containers = new AttachedContainers(bridge);
         List<Attached> present = containers.listOwn();
-        tracker.begin(present);
+        // Containers may be recognised by their addresses, so those must be their own.
+        tracker.begin(present.stream().map(this::withRecordedAddresses).toList());
         for (Attached attached : present) {
             String keeper = tracker.keeper(attached.port());
             attached.addresses().forEach(cidr -> pool.adopt(keeper, cidr));
@@ -286,6 +287,11 @@ public final class Attacher {
                 pool.adopt(pool.all(ident).isEmpty() ? attached.ident() : ident, cidr);
             }
         }
+    }
+
+    private Attached withRecordedAddresses(Attached found) {
+        Interface observed = attachment(found.port(), found.mac(), found.addresses(), false);
+        return found.with(registry.restricted(observed).addresses());
     }
 
     private void report(String ident, Attached at, Collection<Cidr> addresses, boolean isNamed) {

@@ -86,7 +86,8 @@ final class Readmission {
         // Where the kernel does not tell whose processes are there, the addresses do.
         return isThere(ident, attached)
                 || attached.containers().isEmpty()
-                        && !Collections.disjoint(given, attached.addresses());
+                        && !Collections.disjoint(given, attached.addresses())
+                        && seen.stream().noneMatch(other -> isThere(ident, other));
     }
 
     private static boolean isThere(String ident, Attached attached) {

@@ -116,7 +116,12 @@ public final class WorkloadRegistry {
 
     /** Reports an interface as read from inside its container, which may have reconfigured it. */
     void observed(String id, String name, Interface found) {
-        report(id, name, () -> portRecord.map(record -> record.restrict(found)).orElse(found));
+        report(id, name, () -> restricted(found));
+    }
+
+    /** The interface without the addresses that its port is known not to own. */
+    Interface restricted(Interface found) {
+        return portRecord.map(record -> record.restrict(found)).orElse(found);
     }
 
     /** The interface is evaluated under the registry's lock. */

@@ -1,0 +1,90 @@
+package weave.tools.policy;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import weave.core.policy.Remote;
+import weave.core.policy.Workload;
+import weave.tools.daemon.findings.Finding;
+
+/** Counts and describes the packets that source verification has dropped. Thread-safe. */
+final class SpoofedDrops {
+    /** Stands in for the policies' names where drops are listed by policy. */
+    static final String REASON = "source verification";
+
+    private static final Duration FINDING_LIFETIME = Duration.ofMinutes(10);
+    private static final int FINDINGS_MAX = 10;
+
+    private final LongSupplier nanoTime;
+    private final Map<String, Latest> bySender = new TreeMap<>();
+    private long total;
+
+    private record Latest(String source, long nanos) {}
+
+    SpoofedDrops(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * @param sender empty if the port's workload is unknown
+     * @param claimed the packets' source address, and its owner
+     * @return the line for the log
+     */
+    synchronized String add(int port, Optional<Workload> sender, Remote claimed, long packets) {
+        String name = sender.map(Workload::fullName).orElse("port " + port);
+        String source = source(sender, claimed);
+        total += packets;
+        expire();
+        bySender.put(name, new Latest(source, nanoTime.getAsLong()));
+        return "blocked %d %s from %s with %s, by %s; a router needs %s"
+                .formatted(
+                        packets,
+                        packets == 1 ? "packet" : "packets",
+                        name,
+                        source,
+                        REASON,
+                        SourceRules.EXEMPT_FLAG);
+    }
+
+    /** The kernel records only the IP address, also if another field was the reason. */
+    private static String source(Optional<Workload> sender, Remote claimed) {
+        if (sender.filter(one -> one.addresses().contains(claimed.address())).isPresent()) {
+            return "a foreign MAC address or a router's message";
+        }
+        return "the foreign source "
+                + claimed.address()
+                + claimed.workload().map(owner -> " of " + owner.fullName()).orElse("");
+    }
+
+    private void expire() {
+        long now = nanoTime.getAsLong();
+        bySender.values().removeIf(one -> now - one.nanos > FINDING_LIFETIME.toNanos());
+    }
+
+    synchronized long total() {
+        return total;
+    }
+
+    /** One for each recent sender. */
+    synchronized List<Finding> findings() {
+        expire();
+        return bySender.entrySet().stream()
+                .limit(FINDINGS_MAX)
+                .map(one -> finding(one.getKey(), one.getValue().source))
+                .toList();
+    }
+
+    private static Finding finding(String sender, String source) {
+        return Finding.warn(
+                "SourceSpoofed",
+                sender,
+                sender + " has sent packets with " + source + ", which are dropped",
+                "if it is a router or a VRRP member, add it to "
+                        + SourceRules.EXEMPT_FLAG
+                        + " (SOURCE_EXEMPT in Kubernetes); assign further addresses with weave"
+                        + " attach; otherwise inspect the container");
+    }
+}
