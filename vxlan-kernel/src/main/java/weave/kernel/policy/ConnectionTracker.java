@@ -135,14 +135,10 @@ final class ConnectionTracker {
                 denied);
         pipeline.copy(Connection.GENERATION.at(R9), pipeline.generation());
         asm.jump(current).label(denied);
-        // If the opener is only a guess, the other end may open a flow of its own.
+        // Without a SYN the flow starts anew: its other end may be allowed to open it, or
+        // netfilter may have chosen another backend since.
         pipeline.jumpIfSet(
                 Connection.FLAGS.at(R9), Connection.BEGUN | Connection.TRANSLATED, pipeline.deny);
-        pipeline.jumpIf(
-                Connection.OPENER.at(R9),
-                pipeline.isOutbound ? EQUAL : NOT_EQUAL,
-                Connection.OPENED_BY_CONTAINER,
-                pipeline.deny);
     }
 
     private void open() {

@@ -69,9 +69,11 @@ final class EndpointProgram {
         asm.mov(R6, R1);
         pipeline.copy(tag, ProgramWriter.context(SkBuff.TC_INDEX_OFFSET));
         if (hook == ProgramHook.BRIDGE_EXIT) {
+            // The tag stays: after the bridge device, the frame may reach a local container.
             pipeline.jumpIf(tag, NOT_EQUAL, BridgeExit.tagValue(pipeline.maps), forward);
+        } else {
+            pipeline.setContext(SkBuff.TC_INDEX_OFFSET, 0);
         }
-        pipeline.setContext(SkBuff.TC_INDEX_OFFSET, 0);
         pipeline.clear(pipeline.variables);
         asm.call(clock).shiftRight(R0, Clock.SHIFT).store(pipeline.now, R0);
         asm.loadMapValue(R2, pipeline.maps.of(Table.STATE), 0);

@@ -46,7 +46,8 @@ final class LegacyFlows {
 
     /**
      * Jumps with the pipeline's opener, server port and flags set, if the table has the packet's
-     * connection and policies still allow it. Otherwise continues with them unchanged.
+     * connection and policies still allow it. Denies a forbidden connection whose opener is
+     * certain; otherwise continues.
      */
     static void adopt(Pipeline pipeline, Label adopted) {
         if (!pipeline.maps.has(Table.FLOWS)) {
@@ -54,6 +55,7 @@ final class LegacyFlows {
         }
         BpfAssembler asm = pipeline.asm;
         Label unknown = new Label("no legacy flow");
+        Label denied = new Label("legacy flow denied");
         Label portFound = new Label("server port found");
         pipeline.jumpIf(pipeline.opens, NOT_EQUAL, 0, unknown);
         pipeline.lookUp(Table.FLOWS, pipeline.wire, unknown);
@@ -69,12 +71,14 @@ final class LegacyFlows {
             PolicyCheck.evaluate(
                     pipeline,
                     new PolicyCheck.Query(ifindex, OPENER.at(R7), pipeline.peer, serverPort),
-                    unknown);
+                    denied);
             pipeline.copy(pipeline.serverPort, serverPort);
         }
         asm.load(R1, OPENER.at(R7)).store(pipeline.opener, R1);
         asm.load(R1, BEGUN.at(R7)).and(R1, Connection.BEGUN).or(R1, Connection.BRIDGED);
-        asm.store(pipeline.flags, R1).jump(adopted).label(unknown);
+        asm.store(pipeline.flags, R1).jump(adopted).label(denied);
+        pipeline.jumpIf(BEGUN.at(R7), NOT_EQUAL, 0, pipeline.deny);
+        asm.label(unknown);
     }
 
     private static void jumpIfExpired(Pipeline pipeline, Label expired) {

@@ -13,7 +13,9 @@ final class Packets {
     static final int ICMPV6 = 58;
     static final int SCTP = 132;
 
+    static final int FIN = 1;
     static final int SYN = 2;
+    static final int RST = 4;
     static final int ACK = 16;
 
     private static final int IPV4 = 0x0800;

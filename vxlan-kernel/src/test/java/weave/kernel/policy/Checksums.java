@@ -1,0 +1,54 @@
+package weave.kernel.policy;
+
+import static weave.kernel.policy.Packets.TCP;
+import static weave.kernel.policy.Packets.UDP;
+
+import java.nio.ByteBuffer;
+
+/** Computes checksums from scratch, as a reference for the programs' incremental updates. */
+final class Checksums {
+    private static final int IP = 14;
+    private static final int TRANSPORT = 34;
+
+    private Checksums() {}
+
+    /** Sets the checksums of a frame with an unfragmented IPv4 packet, and returns it. */
+    static byte[] completed(byte[] frame) {
+        set(frame, IP + 10, IP, TRANSPORT, 0);
+        int protocol = frame[IP + 9];
+        int pseudoHeader = sum(frame, IP + 12, TRANSPORT) + protocol + frame.length - TRANSPORT;
+        switch (protocol) {
+            case TCP -> set(frame, TRANSPORT + 16, TRANSPORT, frame.length, pseudoHeader);
+            case UDP -> set(frame, TRANSPORT + 6, TRANSPORT, frame.length, pseudoHeader);
+            default -> {
+                int quoted = TRANSPORT + 8;
+                set(frame, quoted + 10, quoted, quoted + 20, 0);
+                set(frame, TRANSPORT + 2, TRANSPORT, frame.length, 0);
+            }
+        }
+        return frame;
+    }
+
+    /** Sets only the checksum of the IP header, and returns the frame. */
+    static byte[] withIpChecksum(byte[] frame) {
+        set(frame, IP + 10, IP, TRANSPORT, 0);
+        return frame;
+    }
+
+    private static void set(byte[] frame, int field, int from, int to, int initial) {
+        ByteBuffer.wrap(frame).putShort(field, (short) 0);
+        int sum = initial + sum(frame, from, to);
+        while (sum > 0xFFFF) {
+            sum = (sum & 0xFFFF) + (sum >>> 16);
+        }
+        ByteBuffer.wrap(frame).putShort(field, (short) ~sum);
+    }
+
+    private static int sum(byte[] frame, int from, int to) {
+        int sum = 0;
+        for (int i = from; i < to; i += 2) {
+            sum += Short.toUnsignedInt(ByteBuffer.wrap(frame).getShort(i));
+        }
+        return sum;
+    }
+}
