@@ -69,6 +69,12 @@ class PodLauncherTest {
     }
 
     @Test
+    void shouldPassTheTranslationSwitchWhenItIsSet() throws Exception {
+        assertFalse(run(Map.of()).contains("--service-translation"));
+        assertTrue(run(Map.of("SERVICE_TRANSLATION", "0")).contains(" --service-translation=0 "));
+    }
+
+    @Test
     void shouldKeepTheVariableWhenNoSecretIsMounted() throws Exception {
         Files.createDirectory(secret.resolve("..data"));
         String output = run(Map.of("WEAVE_PASSWORD", "first"));
