@@ -122,7 +122,7 @@ public final class KubernetesService implements Service {
         nodes = all;
         localNode = found;
         translation.ifPresent(service ->
-                service.nodeChanged(found.map(own -> new BackendSelector(own.name(), ""))));
+                service.nodeChanged(found.map(own -> new BackendSelector(own.name(), own.zone()))));
         peers.follow(LocalNode.peerAddresses(all, found, addresses));
         reconciler.nodesChanged(all, found);
         events.nodesChanged(all.size(), found);
