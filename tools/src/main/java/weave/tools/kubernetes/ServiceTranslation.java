@@ -36,7 +36,7 @@ public final class ServiceTranslation implements Service {
     private static final Logger LOG = System.getLogger("weaved.kubernetes");
 
     /** How long the start waits for the services; the mesh connects only afterwards. */
-    private static final Duration FIRST_LIST_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration FIRST_LIST_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration COALESCE_INTERVAL = Duration.ofMillis(20);
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);

@@ -250,7 +250,7 @@ class ServiceTranslationIT {
     }
 
     private JsonNode status() {
-        return ClusterApi.read(one.weave("report").orFail()).path("ServiceTranslation");
+        return ClusterApi.read(one.get("/report")).path("ServiceTranslation");
     }
 
     private int connections() {
