@@ -56,7 +56,7 @@ public final class PortPrograms implements AutoCloseable {
     /** Puts a program at a link, in the place of a predecessor's if there is one. */
     void attach(Link link, String name, BpfProgram program) {
         if (!hasTcx) {
-            control.addClsact(link);
+            control.addClsactKeepingRedirect(link);
             control.setFilter(link, hook(name), PRIORITY, HANDLE, FILTER, program);
             return;
         }

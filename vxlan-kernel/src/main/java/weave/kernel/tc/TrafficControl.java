@@ -19,11 +19,13 @@ import static weave.linux.netlink.TcConstants.TCM_IFINDEX_MAGIC_BLOCK;
 import static weave.linux.netlink.TcConstants.TC_H_CLSACT;
 import static weave.linux.socket.EthernetConstants.ETH_P_ALL;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import weave.kernel.link.Link;
+import weave.kernel.netlink.NetlinkMessage;
 import weave.kernel.netlink.NetlinkSocket;
 import weave.kernel.netlink.RequestWriter;
 import weave.linux.Errno;
@@ -34,11 +36,15 @@ import weave.linux.netlink.Tcmsg;
 /**
  * Attaches BPF programs to the interfaces of the network namespace that the opening thread is in.
  * Interfaces may carry filters of others: those are never changed or removed, and neither is the
- * {@code clsact} that they need. All methods throw a {@link LinuxException} if the kernel refuses.
+ * {@code clsact} that they need; only {@link #addClsactKeepingRedirect} moves one. All methods throw a {@link LinuxException} if the kernel refuses.
  * May be shared by threads.
  */
 public final class TrafficControl implements AutoCloseable {
     private static final String CLSACT = "clsact";
+    private static final String INGRESS = "ingress";
+
+    /** The first priority that {@code tc} assigns by itself. */
+    private static final int MOVED_FILTER_PRIORITY = 49152;
 
     private final NetlinkSocket socket = new NetlinkSocket(NETLINK_ROUTE);
 
@@ -56,6 +62,57 @@ public final class TrafficControl implements AutoCloseable {
             }
             throw refused;
         }
+    }
+
+    /**
+     * Like {@link #addClsact}, but also replaces an {@code ingress} qdisc that is empty or has one
+     * redirecting filter, as the CNI plugin {@code bandwidth} creates it. That filter moves to
+     * priority 49,152 of the {@code clsact}.
+     *
+     * @throws LinuxException {@code EEXIST} if an {@code ingress} qdisc has other filters
+     */
+    public void addClsactKeepingRedirect(Link link) {
+        try {
+            addClsact(link);
+        } catch (LinuxException refused) {
+            if (refused.errno() != Errno.EEXIST) {
+                throw refused;
+            }
+            replaceIngressQdisc(link);
+        }
+    }
+
+    private void replaceIngressQdisc(Link link) {
+        String operation = "replace the ingress qdisc of " + link.name() + " with clsact";
+        List<NetlinkMessage> filters = ingressFilters(link);
+        Optional<RedirectFilter> redirect = onlyRedirect(filters);
+        if (!filters.isEmpty() && redirect.isEmpty()) {
+            throw new LinuxException(
+                    operation, Errno.EEXIST, "it has filters: move them to a clsact qdisc");
+        }
+        List<RequestWriter> requests = new ArrayList<>();
+        requests.add(filterQdisc(RTM_DELQDISC, 0, link.index(), INGRESS));
+        requests.add(addClsact(link.index()));
+        redirect.ifPresent(filter -> requests.add(addRedirect(link.index(), filter)));
+        // One system call, so that a process that is killed cannot lose the filter.
+        socket.requestTogether(operation, requests.toArray(RequestWriter[]::new));
+    }
+
+    /** Whether an interface's only ingress filter is one that redirects packets. */
+    public boolean hasIngressRedirect(Link link) {
+        return onlyRedirect(ingressFilters(link)).isPresent();
+    }
+
+    private List<NetlinkMessage> ingressFilters(Link link) {
+        return socket
+                .dump("list filters of " + link.name(), listFilters(link.index(), Hook.INGRESS))
+                .stream()
+                .filter(RedirectFilter::isFilter)
+                .toList();
+    }
+
+    private static Optional<RedirectFilter> onlyRedirect(List<NetlinkMessage> filters) {
+        return filters.size() == 1 ? RedirectFilter.of(filters.getFirst()) : Optional.empty();
     }
 
     /**
@@ -169,11 +226,11 @@ public final class TrafficControl implements AutoCloseable {
     }
 
     static RequestWriter addClsact(int linkIndex) {
-        return clsact(RTM_NEWQDISC, NLM_F_CREATE | NLM_F_EXCL, linkIndex);
+        return filterQdisc(RTM_NEWQDISC, NLM_F_CREATE | NLM_F_EXCL, linkIndex, CLSACT);
     }
 
     static RequestWriter removeClsact(int linkIndex) {
-        return clsact(RTM_DELQDISC, 0, linkIndex);
+        return filterQdisc(RTM_DELQDISC, 0, linkIndex, CLSACT);
     }
 
     static RequestWriter listQdiscs(int linkIndex) {
@@ -211,10 +268,18 @@ public final class TrafficControl implements AutoCloseable {
         return filter.kind().equals(Filter.BPF) && filter.name().equals(name);
     }
 
-    private static RequestWriter clsact(int type, int flags, int linkIndex) {
+    private static RequestWriter addRedirect(int linkIndex, RedirectFilter filter) {
+        int info = filter.info(MOVED_FILTER_PRIORITY);
+        int flags = NLM_F_CREATE | NLM_F_EXCL;
+        return filter.appendTo(
+                about(RTM_NEWTFILTER, flags, linkIndex, 0, Hook.INGRESS.parent, info));
+    }
+
+    /** {@code clsact} and {@code ingress} have the same handle and parent. */
+    private static RequestWriter filterQdisc(int type, int flags, int linkIndex, String kind) {
         int upperHalf = (int) TC_H_CLSACT & 0xFFFF_0000;
         return about(type, flags, linkIndex, upperHalf, (int) TC_H_CLSACT, 0)
-                .putString(TCA_KIND, CLSACT);
+                .putString(TCA_KIND, kind);
     }
 
     private static int info(int priority) {

@@ -29,6 +29,8 @@ class TrafficControlTest {
     private static final String NAME = "weavetest";
     private static final int PRIORITY = 7;
     private static final int HANDLE = 3;
+    private static final String REDIRECT =
+            "filter add dev ve0 ingress pref 1 protocol all u32 match u32 0 0";
 
     private NetworkNamespace host;
     private Links links;
@@ -65,6 +67,35 @@ class TrafficControlTest {
         assertTrue(control.removeUnusedClsact(link));
         assertTrue(control.removeUnusedClsact(link));
         assertFalse(tc("qdisc show dev ve0").contains("clsact"));
+    }
+
+    @Test
+    void shouldMoveTheRedirectBehindOurFilterWhenAnIngressQdiscIsReplaced() {
+        tc("qdisc add dev ve0 ingress");
+        assertFalse(control.hasIngressRedirect(link));
+        tc(REDIRECT + " action mirred egress redirect dev ve1");
+        assertTrue(control.hasIngressRedirect(link));
+
+        control.addClsactKeepingRedirect(link);
+        control.setFilter(link, Hook.INGRESS, PRIORITY, HANDLE, NAME, program);
+
+        String filters = tc("filter show dev ve0 ingress");
+        String order = "(?s).*pref 7 bpf.*pref 49152 u32.*Egress Redirect to device ve1.*";
+        assertTrue(filters.matches(order), filters);
+        assertTrue(control.hasClsact(link));
+    }
+
+    @Test
+    void shouldKeepAnIngressQdiscWhenItsFilterCannotBeMoved() {
+        tc("qdisc add dev ve0 ingress");
+        String mirror = " action mirred egress mirror dev ve1";
+        tc(REDIRECT + mirror + mirror);
+
+        LinuxException refused =
+                assertThrows(LinuxException.class, () -> control.addClsactKeepingRedirect(link));
+
+        assertEquals(Errno.EEXIST, refused.errno());
+        assertTrue(tc("filter show dev ve0 ingress").contains("pref 1 u32"));
     }
 
     @Test
