@@ -43,8 +43,10 @@ soak_released() {
 }
 
 soak_kernels() {
-    kernel_tests --kernel process --soak
-    kernel_tests --kernel backports
+    kernel_tests --kernel process --soak --tests
+    kernel_tests --kernel backports --tests
+    kernel_tests --kernel oldest --programs
+    kernel_tests --kernel oldest --tests weave.tools.hosts.BandwidthIT
 }
 
 soak_nics() { serial_tests "$WITH_SOAK" '-Dalone.tests=soak&guest'; }

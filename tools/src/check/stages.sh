@@ -66,10 +66,10 @@ build_distribution() {
     maven "-P$profiles" "${COMPILED[@]}" -DskipTests package "${arguments[@]}"
 }
 
+# kernel_tests ARGUMENT...: those of tools/kernel-lab that select a kernel and tests.
 # One CPU: two emulated ones spend much of their time waiting for each other.
 kernel_tests() {
-    "$top/tools/kernel-lab" --no-build --cpus 1 --timeout 2400 "$@" --tests \
-        || complain "tools/kernel-lab $* --tests failed"
+    "$top/tools/kernel-lab" --no-build --cpus 1 --timeout 2400 "$@" || complain "tools/kernel-lab $* failed"
 }
 
 # omit TAG ANNOTATION REASON: leaves tests out, and names their classes in the summary.
@@ -110,7 +110,10 @@ run_gate() {
     # Most modules' unit tests use one CPU, and so does user-mode Linux.
     stage "unit tests, and tests on Linux 6.1"
     if [ "$lab$named" = yesno ]; then
-        kernel_tests --kernel process >"$work/kernel.log" 2>&1 &
+        {
+            kernel_tests --kernel process --programs
+            kernel_tests --kernel process --tests
+        } >"$work/kernel.log" 2>&1 &
         kernel=$!
     fi
     unit_tests -Pprivileged || return

@@ -1,0 +1,32 @@
+package weave.kernel.vxlan;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import weave.kernel.policy.PolicyEnforcer;
+import weave.testkit.Privileged;
+
+/** The running kernel's verifier accepts the endpoint programs and those of the VXLAN datapath. */
+@Privileged
+class DatapathProgramLoadTest {
+    @ParameterizedTest(name = "policy: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldLoadTheEndpointProgramsWhenOpened(boolean hasPolicy) {
+        String bridge = "absent";
+        (hasPolicy ? PolicyEnforcer.open(bridge) : PolicyEnforcer.openWithoutPolicy(bridge))
+                .close();
+    }
+
+    /** The datapath only reports the failure of an optional program, so each one is looked for. */
+    @Test
+    void shouldAttachEveryProgramWhenTheDatapathCarriesTraffic() throws Exception {
+        try (VxlanHost host = VxlanHost.connected()) {
+            assertTrue(host.hasProgram("box0"), "at the port");
+            assertTrue(host.hasProgram(VxlanHost.DEVICE), "at the VXLAN device");
+            assertTrue(host.hasProgram(VxlanHost.PLAIN_DEVICE), "at the plain VXLAN device");
+            assertTrue(host.hasProgram("eth0"), "at the uplink");
+        }
+    }
+}
