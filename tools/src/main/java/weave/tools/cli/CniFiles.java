@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Installs the CNI plugins and their configuration. Each file appears atomically. The configuration
@@ -22,6 +23,9 @@ final class CniFiles {
 
     /** Weave Net's file from before configuration lists existed. */
     private static final String OUTDATED = "10-weave.conf";
+
+    /** Tells our plugin that {@code bandwidth} will limit a container. */
+    private static final String LIMITS_CAPABILITY = " \"bandwidth\": true,";
 
     private static final List<String> PROGRAMS = List.of("weave-net", "weave-ipam");
     private static final int VERSION_TIMEOUT_SECONDS = 10;
@@ -77,7 +81,12 @@ final class CniFiles {
         List<String> messages = new ArrayList<>();
         String wanted = configuration(messages);
         String opposite = wanted.replace(hairpinMode(hairpin), hairpinMode(!hairpin));
-        if (Files.exists(file) && !Files.readString(file).equals(opposite)) {
+        // Earlier versions wrote the same without one capability.
+        List<String> replaceable =
+                Stream.of(opposite, withoutLimits(opposite), withoutLimits(wanted))
+                        .filter(text -> !text.equals(wanted))
+                        .toList();
+        if (Files.exists(file) && !replaceable.contains(Files.readString(file))) {
             return List.of(kept(file));
         }
         Path next = configurations.resolve(".10-weave.new");
@@ -90,6 +99,10 @@ final class CniFiles {
         return messages;
     }
 
+    private static String withoutLimits(String configuration) {
+        return configuration.replace(LIMITS_CAPABILITY, "");
+    }
+
     private static String hairpinMode(boolean isOn) {
         return "\"hairpinMode\": " + isOn;
     }
@@ -98,11 +111,13 @@ final class CniFiles {
     private String configuration(List<String> messages) throws IOException {
         Optional<Path> portmap = find("portmap");
         boolean isRecent = portmap.isEmpty() || supports(portmap.get(), "1.1.0");
+        boolean hasBandwidth = find("bandwidth").isPresent();
         StringJoiner plugins = new StringJoiner(",\n    ");
         plugins.add(
                 "{\"type\": \"weave-net\", "
                         + hairpinMode(hairpin)
                         + ", \"capabilities\": {\"ips\": true,"
+                        + (hasBandwidth ? LIMITS_CAPABILITY : "")
                         + " \"mac\": true, \"io.kubernetes.cri.pod-annotations\": true}}");
         if (portmap.isPresent()) {
             plugins.add(
@@ -111,7 +126,7 @@ final class CniFiles {
         } else {
             messages.add("portmap is not installed: CNI containers cannot publish host ports");
         }
-        if (find("bandwidth").isPresent()) {
+        if (hasBandwidth) {
             plugins.add("{\"type\": \"bandwidth\", \"capabilities\": {\"bandwidth\": true}}");
         }
         return """

@@ -200,9 +200,11 @@ final class AttachmentManager {
             Predicate<Attached> respond) {
         Supplier<List<Cidr>> allocation = beginAllocation(spec);
         Cable veth = veth(spec, namespace);
+        boolean isDelayed = BandwidthChain.delaysPort(spec);
         Link port;
         try {
-            port = host.plugIn(veth, spec.containerName());
+            String name = spec.containerName();
+            port = isDelayed ? host.createDetached(veth, name) : host.plugIn(veth, name);
         } catch (LinuxException refused) {
             throw refused.errno() == Errno.EEXIST ? interfaceExists(spec.attachment()) : refused;
         }
@@ -212,6 +214,14 @@ final class AttachmentManager {
         Routing routing = router.apply(addresses);
         List<ContainerRoute> added =
                 inside.begin(new ContainerInterface.Settings(addresses, routing.routes, false));
+        Attached attached = new Attached(veth, addresses, new Routing(routing.gateway, added));
+        if (isDelayed) {
+            if (!respond.test(attached)) {
+                return false;
+            }
+            BandwidthChain.awaitPlugin(port, spec.bandwidthTimeout());
+            host.plugInDetached(port, veth.hairpin());
+        }
         report(
                 spec.attachment(),
                 spec.containerName(),
@@ -219,7 +229,7 @@ final class AttachmentManager {
                 veth.member().mac(),
                 addresses,
                 spec.dnsNames());
-        if (!respond.test(new Attached(veth, addresses, new Routing(routing.gateway, added)))) {
+        if (!isDelayed && !respond.test(attached)) {
             return false;
         }
         // The runtime does not wait for the gratuitous ARP: the container takes longer to start.

@@ -60,7 +60,8 @@ record CniConfig(
                         mac(request),
                         hairpin(configuration.path("hairpinMode")),
                         addresses(request, defaultSubnet),
-                        Set.of()),
+                        Set.of(),
+                        BandwidthChain.timeout(configuration)),
                 text(ipam, "gateway").map(gateway -> ConfigValues.address("ipam.gateway", gateway)),
                 ipam.path("routes").isMissingNode()
                         ? Optional.empty()

@@ -1,5 +1,6 @@
 package weave.tools.cni;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -14,6 +15,7 @@ import weave.tools.workload.AddressRequest;
  * @param mac 48 bits; random if empty
  * @param hairpin whether the bridge may send a frame back to the port that it came from
  * @param dnsNames to register; the DNS domain is appended to those without a dot
+ * @param bandwidthTimeout see {@link BandwidthChain#timeout}
  */
 record InterfaceSpec(
         Attachment attachment,
@@ -22,4 +24,5 @@ record InterfaceSpec(
         OptionalLong mac,
         boolean hairpin,
         List<AddressRequest> addresses,
-        Set<String> dnsNames) {}
+        Set<String> dnsNames,
+        Duration bandwidthTimeout) {}

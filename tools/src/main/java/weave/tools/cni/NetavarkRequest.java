@@ -7,6 +7,7 @@ import static weave.tools.cni.ConfigValues.texts;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +69,8 @@ record NetavarkRequest(NetavarkNetwork network, InterfaceSpec spec, List<Mapping
                                 .orElse(OptionalLong.empty()),
                         true,
                         addresses(texts(options, "static_ips"), network.subnets(), defaultSubnet),
-                        network.hasDns() ? dnsNames : Set.of()),
+                        network.hasDns() ? dnsNames : Set.of(),
+                        Duration.ZERO),
                 list(input, "port_mappings").stream().flatMap(NetavarkRequest::ports).toList());
     }
 

@@ -12,7 +12,7 @@ final class UnknownKeys {
     private static final List<String> IPAM = List.of("type", "subnet", "ips", "gateway", "routes");
     private static final List<String> ROUTE = List.of("dst", "gw");
 
-    /** Keys of the specification, and Weave Net's that {@link CniConfig} checks itself. */
+    /** Keys of the specification, Weave Net's that {@link CniConfig} checks, and rare ones. */
     private static final Set<String> STANDARD =
             Set.of(
                     "cniVersion",
@@ -25,7 +25,8 @@ final class UnknownKeys {
                     "prevResult",
                     "bridge",
                     "isGateway",
-                    "ipMasq");
+                    "ipMasq",
+                    BandwidthChain.KEY);
 
     private static final int SHOWN_MAX = 5;
     private static final int KEY_LENGTH_MAX = 40;

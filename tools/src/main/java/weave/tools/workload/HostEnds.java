@@ -1,5 +1,7 @@
 package weave.tools.workload;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
 import weave.kernel.link.Link;
@@ -20,6 +22,8 @@ public final class HostEnds {
     private static final long READY_WITHIN_NANOS = 500_000_000;
 
     private static final long LONGEST_PAUSE_MILLIS = 16;
+
+    private static final Logger LOG = System.getLogger("weaved.host");
 
     private final String bridge;
     private final SwitchPorts ports;
@@ -59,6 +63,29 @@ public final class HostEnds {
                 links.deleteIfThere(port.name());
                 throw refused;
             }
+        }
+    }
+
+    /** Creates a veth pair whose host end stays down and off the bridge, and sets its alias. */
+    public Link createDetached(Cable cable, String who) {
+        try (Links links = new Links()) {
+            Link port = links.createVethPair(cable.port(), cable.member(), cable.mtu());
+            if (!who.isEmpty()) {
+                links.setAlias(port, who);
+            }
+            return port;
+        }
+    }
+
+    /**
+     * Adds a port from {@link #createDetached} to the bridge. A failure is only logged: {@link
+     * HostWatch} retries every registered port that is on no bridge.
+     */
+    public void plugInDetached(Link port, boolean hairpin) {
+        try (Links links = new Links()) {
+            plugIn(links, port, bridge(links), hairpin, "");
+        } catch (LinuxException refused) {
+            LOG.log(Level.WARNING, refused.getMessage());
         }
     }
 

@@ -57,6 +57,19 @@ class CniFilesTest {
     }
 
     @Test
+    void shouldDeclareTheBandwidthCapabilityWhenAnEarlierVersionWroteTheFile() throws IOException {
+        install("bandwidth", "\"1.0.0\"");
+        files.installConfiguration();
+        Path file = configurations.resolve("10-weave.conflist");
+        Files.writeString(file, Files.readString(file).replace(" \"bandwidth\": true,", ""));
+        assertFalse(written().at("/plugins/0/capabilities/bandwidth").asBoolean());
+
+        files.installConfiguration();
+
+        assertTrue(written().at("/plugins/0/capabilities/bandwidth").asBoolean());
+    }
+
+    @Test
     void shouldOfferTheNewestVersionWhereAllKnowIt() throws IOException {
         install("portmap", "\"1.0.0\", \"1.1.0\"");
 
