@@ -19,8 +19,8 @@ import weave.testkit.Await;
 import weave.testkit.Soak;
 
 /**
- * The bypass per connection between two hosts with kube-proxy's rules, which drop whatever conntrack
- * finds invalid. One host has network policy and the other has none; each case runs from both.
+ * The bypass per connection between two hosts with kube-proxy's rules, which drop packets that
+ * conntrack finds invalid. Only one host has network policy; each case runs from both.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ConnectionBypassCases {
@@ -198,8 +198,7 @@ abstract class ConnectionBypassCases {
     void shouldObeyAnOperatorsRuleWhenConnectionsAreOpen() {
         List<EchoClient> blocked = connectAll();
         List<EchoClient> spared = connectAll();
-        String rule =
-                " FORWARD -p %s -m multiport --sports %d:%d -j DROP";
+        String rule = " FORWARD -p %s -m multiport --sports %d:%d -j DROP";
         int first = blocked.getFirst().sourcePort();
         int last = blocked.getLast().sourcePort();
         List<String> rules =
@@ -240,7 +239,7 @@ abstract class ConnectionBypassCases {
     @Soak
     void shouldUseTheBridgeInBothDirectionsWhenAPortHasAQdisc() {
         List<EchoClient> clients = connectAll();
-        String all = "for port in $(ls /sys/class/net/weave/brif | grep ^veth); do tc qdisc %s; done";
+        String all = "cd /sys/class/net/weave/brif; for port in veth*; do tc qdisc %s; done";
         Host host = nodes.getLast().host;
         host.namespace().run("sh", "-c", all.formatted("add dev $port root pfifo")).orFail();
         try {

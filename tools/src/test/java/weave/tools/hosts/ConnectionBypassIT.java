@@ -2,15 +2,122 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import weave.kernel.link.Links;
+import weave.linux.bpf.Tcx;
+import weave.testkit.Await;
+import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** The bypass per connection with the VXLAN datapath, which needs no running daemon. */
 @Privileged
 class ConnectionBypassIT extends ConnectionBypassCases {
+    private static final String STAND_IN = "vxlan-6784-br";
+
     ConnectionBypassIT() {
         super("vxlan", "fastdp");
+    }
+
+    @Test
+    void shouldHaveTheHostProgramWhereFramesLeaveTheBridge() {
+        nodes.forEach(node -> awaitHostProgram(node.host(), true));
+    }
+
+    @Test
+    @Soak
+    void shouldRestoreTheHostProgramWhenLinksAreRecreated() {
+        for (Node node : nodes) {
+            node.host().namespace().ip("link del " + STAND_IN);
+            awaitHostProgram(node.host(), true);
+        }
+    }
+
+    @Test
+    @Soak
+    void shouldRemoveTheProgramsWhenNoRuleNeedsThem() {
+        NetworkNamespace plain = nodes.getLast().host().namespace();
+        List<EchoClient> clients = connectAll();
+        plain.run("sysctl", "net.bridge.bridge-nf-call-iptables=0").orFail();
+        try {
+            awaitHostProgram(nodes.getLast().host(), false);
+            clients.forEach(EchoClient::assertEchoes);
+        } finally {
+            plain.run("sysctl", "net.bridge.bridge-nf-call-iptables=1").orFail();
+        }
+        awaitBypass();
+        clients.forEach(EchoClient::assertEchoes);
+    }
+
+    @Test
+    @Soak
+    void shouldLiftAllRestrictionsWhenRestartedWithoutPolicy() throws Exception {
+        Node guarded = nodes.getFirst();
+        Container outsider = nodes.getLast().client();
+        Path file = guarded.host().folder().resolve("policy.yaml");
+        Files.writeString(
+                file,
+                """
+                apiVersion: networking.k8s.io/v1
+                kind: NetworkPolicy
+                metadata: {name: closed}
+                spec: {podSelector: {subnets: [%s/32]}, policyTypes: [Ingress]}
+                """
+                        .formatted(guarded.server().ip()));
+        try {
+            try (EchoClient client = connect(nodes.getLast(), guarded.client())) {
+                Await.until("the server is isolated", Host.SOON, () -> !passes(outsider, guarded));
+                guarded.host().terminate();
+                guarded.host().start("--datapath=vxlan");
+
+                awaitBypass();
+                client.assertEchoes();
+                assertEquals(List.of(), tracked(client));
+            }
+        } finally {
+            Files.writeString(file, "# None.\n");
+            guarded.host().terminate();
+            guarded.host().start(guarded.flags());
+        }
+    }
+
+    private static boolean passes(Container from, Node to) {
+        try {
+            Traffic.udpEcho(from, to.server(), 100, 2);
+            return true;
+        } catch (LostFrames _) {
+            return false;
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static void awaitHostProgram(Host host, boolean isAttached) {
+        for (String link : List.of("weave", "weave-tap", STAND_IN)) {
+            Await.until(
+                    link + (isAttached ? " has" : " loses") + " the host program",
+                    Duration.ofMinutes(1),
+                    () -> hasHostProgram(host, link) == isAttached);
+        }
+    }
+
+    private static boolean hasHostProgram(Host host, String name) {
+        try {
+            return host.namespace()
+                    .call(() -> {
+                        try (Links links = new Links()) {
+                            return links.byName(name).stream()
+                                    .flatMap(link -> Tcx.descriptions(link.index(), false).stream())
+                                    .anyMatch(program -> program.name().equals("weave_policy_h"));
+                        }
+                    });
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
     }
 
     @Test
