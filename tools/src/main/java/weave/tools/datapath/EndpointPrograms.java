@@ -99,7 +99,11 @@ final class EndpointPrograms implements AutoCloseable {
 
     private static Frontend untranslated(Frontend frontend) {
         return new Frontend(
-                frontend.address(), frontend.protocol(), frontend.port(), frontend.backends(), false);
+                frontend.address(),
+                frontend.protocol(),
+                frontend.port(),
+                frontend.backends(),
+                false);
     }
 
     /** Guards a port that is about to join the bridge, if the programs run without policy. */
@@ -152,7 +156,7 @@ final class EndpointPrograms implements AutoCloseable {
                     throw refused;
                 }
                 // A daemon without CAP_BPF is a supported set-up.
-                LOG.log(Level.DEBUG, "cannot remove the previous policies: " + refused.getMessage());
+                LOG.log(Level.DEBUG, "cannot remove previous policies: " + refused.getMessage());
             }
             hasAdopted = true;
         }
