@@ -61,11 +61,14 @@ abstract class ConnectionBypassCases {
                     .service(LOCAL_SERVICE, node.server)
                     .service(REMOTE_SERVICE, other(node).server)
                     .service(OWN_SERVICE, node.client)
-                    .service(node.gateway, node.server)
+                    .hostPort(node.gateway, node.server)
                     .installOn(node.host);
         }
-        // Without a kernel datapath the bypass runs only while there is traffic.
-        open.add(Pings.between(nodes.getFirst().client, nodes.getLast().client, "0.01"));
+        if (overlay.equals("sleeve")) {
+            // Without a kernel datapath the bypass runs only while there is traffic.
+            open.add(Pings.between(nodes.getFirst().client, nodes.getLast().client, "0.01"));
+        }
+        awaitBypass();
     }
 
     private void addNode(Host host, String... flags) throws Exception {
@@ -222,7 +225,7 @@ abstract class ConnectionBypassCases {
 
     private void iptables(String arguments) {
         for (Node node : nodes) {
-            node.host.namespace().run(("iptables --wait " + arguments).split(" ")).orFail();
+            node.host.namespace().run(("iptables -w -t mangle " + arguments).split(" ")).orFail();
         }
     }
 

@@ -7,8 +7,12 @@ import java.util.List;
 
 /** A host's iptables rules in the form that kube-proxy writes, with one backend per service. */
 final class KubeProxyRules {
+    /** weaved moves its ACCEPT to the top of filter's FORWARD, so mangle has the DROP too. */
     private static final String FILTER =
             """
+            *mangle
+            -A FORWARD -m conntrack --ctstate INVALID -j DROP
+            COMMIT
             *filter
             :KUBE-FORWARD - [0:0]
             -I FORWARD -m comment --comment "kubernetes forwarding rules" -j KUBE-FORWARD
@@ -36,7 +40,8 @@ final class KubeProxyRules {
             """
             :KUBE-SVC-%1$s - [0:0]
             :KUBE-SEP-%1$s - [0:0]
-            -A KUBE-SERVICES -d %3$s/32 -p %2$s -m %2$s --dport %5$d -j KUBE-SVC-%1$s
+            -A KUBE-SERVICES -d %3$s/32 -p %2$s -m %2$s --dport %5$d \
+            -m comment --comment "default/echo:%2$s cluster IP" -j KUBE-SVC-%1$s
             -A KUBE-SVC-%1$s -j KUBE-SEP-%1$s
             -A KUBE-SEP-%1$s -s %4$s/32 -j KUBE-MARK-MASQ
             -A KUBE-SEP-%1$s -p %2$s -m %2$s -j DNAT --to-destination %4$s:%6$d
@@ -54,6 +59,17 @@ final class KubeProxyRules {
             services.append(
                     SERVICE.formatted(
                             chain, protocol, address, backend.ip(), SERVICE_PORT, EchoServer.PORT));
+        }
+        return this;
+    }
+
+    /** Publishes a container's server at an address of the host, without source NAT. */
+    KubeProxyRules hostPort(String address, Container backend) {
+        for (String protocol : List.of("tcp", "udp")) {
+            services.append(
+                    "-A PREROUTING -d %s/32 -p %s --dport %d -j DNAT --to-destination %s:%d\n"
+                            .formatted(
+                                    address, protocol, SERVICE_PORT, backend.ip(), EchoServer.PORT));
         }
         return this;
     }
