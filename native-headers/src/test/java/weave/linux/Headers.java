@@ -54,7 +54,7 @@ final class Headers {
         Map<String, Long> constants = new TreeMap<>();
         publicStatics()
                 .filter(f -> f.getType() == int.class || f.getType() == long.class)
-                .filter(f -> !f.getName().equals("SIZE") && !f.getName().endsWith("_OFFSET"))
+                .filter(f -> !f.getName().matches("SIZE|(?!NFTA_).*_OFFSET"))
                 .forEach(f -> put(constants, f));
         return constants;
     }

@@ -29,8 +29,12 @@ class StandardRulesIT extends FilteredHosts {
 
         onTwo("iptables -w -A DOCKER-USER -p udp --dport 7000 -j DROP");
         awaitStatus("has rules, in chain DOCKER-USER");
+
+        // The daemon accepts bridged frames above DOCKER-USER, but not before the mangle table.
+        onTwo("iptables -w -t mangle -I FORWARD -p udp --dport 7000 -j DROP");
         assertThrows(LostFrames.class, () -> Traffic.udpEcho(left, right, SIZE, ATTEMPTS));
 
+        onTwo("iptables -w -t mangle -F FORWARD");
         onTwo("iptables -w -F DOCKER-USER");
         awaitStatus(PER_CONNECTION);
         // Only --ipalloc-range tells this from a ClusterIP.

@@ -95,6 +95,14 @@ public final class Iptables {
 
     /** Reads a table; one that does not exist yet is empty. */
     public SavedRules save(String table) {
+        if (!isLegacy) {
+            // iptables-nft-save fetches the rules of all tables, whichever it is asked for.
+            try {
+                return SavedRules.parse(run("", program, "-t", table, "-S"));
+            } catch (FirewallException _) {
+                // Unlike iptables-save, -S fails for a table with rules that only nft can express.
+            }
+        }
         return SavedRules.parse(run("", program + "-save", "-t", table));
     }
 
@@ -192,8 +200,8 @@ public final class Iptables {
                 !Commands.exist(program)
                         && Commands.exist(DEFAULT)
                         && program.equals(DefaultVariant.IS_LEGACY ? LEGACY : NFT);
-        return SavedRules.parse(
-                Commands.run(List.of((isDefault ? DEFAULT : program) + "-save", "-t", table), ""));
+        return new Iptables(List.of(), isDefault ? DEFAULT : program, program.endsWith("-legacy"))
+                .save(table);
     }
 
     /** The tables of the older kind that were ever used in the calling thread's namespace. */

@@ -18,9 +18,14 @@ import java.util.Set;
  *   -A POSTROUTING -j WEAVE        a rule
  *   COMMIT
  * </pre>
+ *
+ * <p>{@code iptables -S} lists the same chains as {@code -P POSTROUTING ACCEPT} and {@code -N
+ * WEAVE}.
  */
 public final class SavedRules {
     private static final String RULE = "-A ";
+    private static final String POLICY = "-P ";
+    private static final String NEW_CHAIN = "-N ";
 
     /** A comment has up to 255 characters, and each may be escaped. */
     private static final int QUOTED_LENGTH_MAX = 512;
@@ -35,13 +40,11 @@ public final class SavedRules {
         SavedRules saved = new SavedRules();
         for (String line : lines(text)) {
             if (line.startsWith(":")) {
-                String[] words = line.substring(1).split(" ", -1);
-                saved.chains.computeIfAbsent(words[0], _ -> new ArrayList<>());
-                // Those that the kernel has by itself have a policy there.
-                if (words.length > 1 && words[1].equals("DROP")) {
-                    saved.dropping.add(words[0]);
-                }
-                saved.madeChains += words.length > 1 && words[1].equals("-") ? 1 : 0;
+                saved.declare(line.substring(1));
+            } else if (line.startsWith(POLICY)) {
+                saved.declare(line.substring(POLICY.length()));
+            } else if (line.startsWith(NEW_CHAIN)) {
+                saved.declare(line.substring(NEW_CHAIN.length()) + " -");
             } else if (line.startsWith(RULE)) {
                 String[] words = line.substring(RULE.length()).split(" ", 2);
                 saved.chains
@@ -50,6 +53,16 @@ public final class SavedRules {
             }
         }
         return saved;
+    }
+
+    /** A chain's name, then its policy if it is built in and "-" otherwise. */
+    private void declare(String declaration) {
+        String[] words = declaration.split(" ", -1);
+        chains.computeIfAbsent(words[0], _ -> new ArrayList<>());
+        if (words.length > 1 && words[1].equals("DROP")) {
+            dropping.add(words[0]);
+        }
+        madeChains += words.length > 1 && words[1].equals("-") ? 1 : 0;
     }
 
     /**
