@@ -2,6 +2,7 @@ package weave.core.policy;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,6 +27,8 @@ public final class Network {
     private final Set<AddressPrefix> localAddresses = new LinkedHashSet<>();
     private final Map<AddressPrefix, List<Service>> frontends = new LinkedHashMap<>();
 
+    private record FrontendKey(AddressPrefix address, Protocol protocol, int port) {}
+
     /**
      * @param workloads on all hosts; the first one counts if several have the same address
      * @param isEgressToNodeAllowed whether this host's containers may connect to its addresses,
@@ -37,7 +40,7 @@ public final class Network {
             Collection<Service> services,
             boolean isEgressToNodeAllowed) {
         this.nodes = List.copyOf(nodes);
-        this.services = List.copyOf(services);
+        this.services = services.stream().sorted(Comparator.comparing(Service::kind)).toList();
         this.isEgressToNodeAllowed = isEgressToNodeAllowed;
         this.localNode = nodes.stream().filter(Node::isLocal).findFirst();
         workloads.forEach(
@@ -45,16 +48,7 @@ public final class Network {
         localNode.ifPresent(this::add);
         nodes.forEach(this::add);
         localNode.ifPresent(this::addLocalAddresses);
-        services.stream()
-                .filter(one -> one.kind() != Service.Kind.NODE_PORT)
-                .forEach(one -> addFrontend(one.address(), one));
-        for (Service service : services) {
-            if (service.kind() == Service.Kind.NODE_PORT) {
-                localAddresses.stream()
-                        .filter(service.address()::contains)
-                        .forEach(address -> addFrontend(address, service));
-            }
-        }
+        addFrontends();
     }
 
     private void add(Node node) {
@@ -71,14 +65,28 @@ public final class Network {
         localAddresses.removeIf(workloadsByAddress::containsKey);
     }
 
-    private void addFrontend(AddressPrefix address, Service service) {
-        frontends.computeIfAbsent(address, _ -> new ArrayList<>(1)).add(service);
+    /** Any service may claim any external IP, but that does not displace a ClusterIP. */
+    private void addFrontends() {
+        Map<FrontendKey, Service.Kind> kinds = new HashMap<>();
+        for (Service service : services) {
+            Collection<AddressPrefix> addresses =
+                    service.kind() == Service.Kind.NODE_PORT
+                            ? localAddresses.stream().filter(service.address()::contains).toList()
+                            : List.of(service.address());
+            for (AddressPrefix address : addresses) {
+                FrontendKey key = new FrontendKey(address, service.protocol(), service.port());
+                if (kinds.computeIfAbsent(key, _ -> service.kind()) == service.kind()) {
+                    frontends.computeIfAbsent(address, _ -> new ArrayList<>(1)).add(service);
+                }
+            }
+        }
     }
 
     public List<Node> nodes() {
         return nodes;
     }
 
+    /** In order of precedence. */
     public List<Service> services() {
         return services;
     }

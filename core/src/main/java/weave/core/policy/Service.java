@@ -27,7 +27,7 @@ public record Service(
         this(address, protocol, port, backends, "", Kind.CLUSTER_IP, false);
     }
 
-    /** The origin of a frontend's address. */
+    /** The origin of a frontend's address, in order of precedence. */
     public enum Kind {
         CLUSTER_IP,
 

@@ -60,7 +60,9 @@ class RandomNetworkTest {
             if (side.isOpen() || side.direction() == Direction.INGRESS || frontends.isEmpty()) {
                 return isOrdinarilyAllowed(side, address, protocol, port);
             }
-            return frontends.stream().anyMatch(one -> isAllowed(side, address, one));
+            Kind first = frontends.stream().map(Service::kind).sorted().findFirst().orElseThrow();
+            return frontends.stream()
+                    .anyMatch(one -> one.kind() == first && isAllowed(side, address, one));
         }
 
         private boolean isAllowed(Side side, AddressPrefix address, Service service) {

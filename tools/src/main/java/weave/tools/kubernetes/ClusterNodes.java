@@ -81,7 +81,7 @@ public final class ClusterNodes implements PolicySource {
     private boolean trySynchronize() {
         try {
             return takeover.synchronize();
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.log(Level.DEBUG, "cannot share the record of a takeover: " + e.getMessage());
             return false;
         }

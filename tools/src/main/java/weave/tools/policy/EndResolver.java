@@ -13,7 +13,7 @@ import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.Service;
 import weave.core.policy.Workload;
 
-/** Resolves the arguments of {@code explain}: addresses, and names of containers, services, nodes. */
+/** Resolves the arguments of {@code explain} to containers, services, nodes and addresses. */
 final class EndResolver {
     /** The kernel blocks a port that has no entry. */
     private static final Sides BLOCKED = new Sides(PolicyTables.CLOSED, PolicyTables.CLOSED);

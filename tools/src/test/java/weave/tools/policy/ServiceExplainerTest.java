@@ -131,7 +131,8 @@ class ServiceExplainerTest {
     void shouldListEachBackendWhenTheDestinationIsAService() {
         assertEquals(
                 """
-                shop/client (10.32.0.5) -> service shop/web (192.0.2.11), TCP/30001: depends on the backend
+                shop/client (10.32.0.5) -> service shop/web (192.0.2.11), TCP/30001: \
+                depends on the backend
                   backend shop/near (10.32.0.6), TCP/8080: passes
                     leaves:  yes, by shop/client
                     arrives: yes, by shop/near
