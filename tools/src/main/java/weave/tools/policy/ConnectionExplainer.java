@@ -120,6 +120,9 @@ public final class ConnectionExplainer {
                         isFromOwnHost(source, destination)
                                 ? Verdict.FROM_OWN_HOST
                                 : verdicts.at(destination, Direction.INGRESS, seen, port));
+        if (!source.isContainer() && source.node().isEmpty()) {
+            return withMasqueradingNote(result, destination, port);
+        }
         return source.node()
                 .filter(node -> node.bridgeAddresses().isEmpty() && destination.isContainer())
                 .filter(_ -> !isFromOwnHost(source, destination))
@@ -130,6 +133,24 @@ public final class ConnectionExplainer {
                                         + " is known, so traffic from its bridge does not count as"
                                         + " the node's"))
                 .orElse(result);
+    }
+
+    /** Adds the outcome for an outside client that this host forwards, if that differs. */
+    private Explanation withMasqueradingNote(
+            Explanation direct, ConnectionEnd destination, PortSet port) {
+        if (destination.isLocalContainer() && state.enforced().keepsClientAddresses()) {
+            return direct;
+        }
+        return state.enforced()
+                .network()
+                .localNode()
+                .flatMap(node -> EndVerdicts.bridgeAddress(node, destination.address()))
+                .map(bridge -> verdicts.at(destination, Direction.INGRESS, bridge, port))
+                .map(verdict -> verdict.isAllowed() ? Outcome.PASSES : Outcome.BLOCKED)
+                .filter(outcome -> outcome != direct.outcome())
+                .map(outcome ->
+                        direct.with("note: if this host masquerades it, it " + outcome.text()))
+                .orElse(direct);
     }
 
     private static boolean isWithinContainer(ConnectionEnd source, ConnectionEnd destination) {

@@ -172,6 +172,7 @@ class ServiceExplainerTest {
                 "node1 | shop/web | 80 | depends on the backend | its own containers",
                 "203.0.113.9 | node1 | 30002 | passes | source:  10.32.0.1 of node1",
                 "203.0.113.9 | node2 | 30005 | does not pass | backend shop/hook",
+                "203.0.113.9 | hook | 80 | does not pass | masquerades it, it passes",
                 "shop/self | near | 80 | passes | from shop/client (10.32.0.5): passes",
                 "far | shop/web | 80 | does not pass | run explain there",
                 "near | shop/new | 80 | does not pass | is not identified yet",
