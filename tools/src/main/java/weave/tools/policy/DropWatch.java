@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import weave.core.policy.Direction;
@@ -135,6 +136,15 @@ public final class DropWatch implements AutoCloseable {
     }
 
     private void report(Drop drop, long packets, PolicyState now, Remote other) {
+        if (drop.isSpoofed()) {
+            Optional<Workload> sender = Optional.ofNullable(now.localByPort().get(drop.port()));
+            String line = spoofed.add(drop.port(), sender, other, packets);
+            byPolicy.merge(SpoofedDrops.REASON, packets, Long::sum);
+            if (stream.isRead()) {
+                stream.offer("drop", line);
+            }
+            return;
+        }
         String protocol =
                 Protocol.of(drop.protocol()).map(Enum::name).orElseGet(() -> name(drop.protocol()));
         Blocked blocked = new Blocked(protocol, drop.destination());

@@ -71,6 +71,15 @@ class DropWatchTest {
     }
 
     @Test
+    void shouldCountSeparatelyWhenTheSourceIsSpoofed() {
+        Drop denied = drop(7, Direction.INGRESS, 6, 80, 3);
+        look(denied, new Drop(7, true, denied.other(), Direction.EGRESS, 6, 80, 2, 2, true));
+        assertEquals(Map.of(new Blocked("TCP", 80), 3L), watch.byPort());
+        assertEquals(2L, watch.byPolicy().get("source verification"));
+        assertEquals(2, watch.spoofed().total());
+    }
+
+    @Test
     void shouldLimitTheNumberOfSeries() {
         Drop[] scan = new Drop[600];
         for (int i = 0; i < scan.length; i++) {
