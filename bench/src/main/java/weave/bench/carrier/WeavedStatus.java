@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.bench.lab.Lab;
@@ -25,12 +26,15 @@ public final class WeavedStatus {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final JsonMapper JSON = new JsonMapper();
 
+    /** A daemon first reads the host's rules, which is slow with thousands of services. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+
     private WeavedStatus() {}
 
     /** Waits until the daemon on a host answers. */
     static void awaitAnswer(Namespace host) {
         Patience.until(
-                Patience.SOON,
+                START_TIMEOUT,
                 () -> "weaved does not respond to HTTP requests",
                 () -> !connections(host).isEmpty());
     }
