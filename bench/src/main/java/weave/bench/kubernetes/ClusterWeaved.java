@@ -21,10 +21,8 @@ import weave.bench.lab.Side;
  */
 public record ClusterWeaved(String name, String program, List<String> flags, Services services)
         implements Carrier {
-    /** The containers have fixed addresses, so the daemons need no IPAM. */
     private static final List<String> NODE_FLAGS =
-            List.of(
-                    "--kubernetes", "--expect-npc", "--no-dns", "--docker-api=", "--ipalloc-range=");
+            List.of("--kubernetes", "--expect-npc", "--no-dns", "--docker-api=");
 
     @Override
     public List<String> programs() {
