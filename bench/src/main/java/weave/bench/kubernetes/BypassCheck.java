@@ -18,6 +18,9 @@ final class BypassCheck {
     private static final Pattern COUNTER =
             Pattern.compile("^(?:Chain FORWARD \\(policy \\w+)? *(\\d+) ", Pattern.MULTILINE);
 
+    /** A container has one interface: eth0, or ethwe if weaved has attached it. */
+    private static final String READ_SENT = "cat /sys/class/net/eth*/statistics/tx_packets";
+
     private final Lab lab;
     private Counts previous;
 
@@ -50,8 +53,7 @@ final class BypassCheck {
         long sent = 0;
         long filtered = 0;
         for (Side side : Side.values()) {
-            String packets = "/sys/class/net/eth0/statistics/tx_packets";
-            sent += Long.parseLong(lab.container(side).output("cat", packets).strip());
+            sent += Long.parseLong(lab.container(side).output("sh", "-c", READ_SENT).strip());
             filtered += packets(lab.host(side).output(NodeRules.IPTABLES, "-nvxL", "FORWARD"));
         }
         return new Counts(sent, filtered);
