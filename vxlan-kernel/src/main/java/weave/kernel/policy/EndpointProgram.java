@@ -35,24 +35,27 @@ final class EndpointProgram {
     private final Pipeline pipeline;
     private final BpfAssembler asm;
     private final ProgramHook hook;
+    private final int arrivalOffset;
 
     /** The frame's {@code tc_index} on arrival. */
     private final Location tag;
 
     private final Label forward = new Label("forward");
 
-    private EndpointProgram(EndpointMaps maps, ProgramHook hook) {
+    private EndpointProgram(EndpointMaps maps, ProgramHook hook, int arrivalOffset) {
         this.pipeline = new Pipeline(maps, hook);
         this.asm = pipeline.asm;
         this.hook = hook;
+        this.arrivalOffset = arrivalOffset;
         this.tag = pipeline.stack.allocate(Integer.BYTES);
     }
 
     /**
      * @param clock the helper that {@link Clock#findHelper} has found
+     * @param arrivalOffset of the context's field with the interface that a frame arrived by
      */
-    static BpfCode assemble(EndpointMaps maps, ProgramHook hook, int clock) {
-        EndpointProgram program = new EndpointProgram(maps, hook);
+    static BpfCode assemble(EndpointMaps maps, ProgramHook hook, int clock, int arrivalOffset) {
+        EndpointProgram program = new EndpointProgram(maps, hook, arrivalOffset);
         program.begin(clock);
         program.parse();
         if (hook == ProgramHook.BRIDGE_EXIT) {
@@ -101,7 +104,7 @@ final class EndpointProgram {
         asm.store(pipeline.isDirect, 1);
         pipeline.copy(pipeline.bridgeEntry, ProgramWriter.context(PortHandover.BRIDGE_ENTRY));
         asm.jump(forwarded).label(bridged);
-        pipeline.jumpIf(ProgramWriter.context(SkBuff.INGRESS_IFINDEX_OFFSET), NOT_EQUAL, 0, forwarded);
+        pipeline.jumpIf(ProgramWriter.context(arrivalOffset), NOT_EQUAL, 0, forwarded);
         asm.store(pipeline.opener, Connection.OPENED_BY_HOST).label(forwarded);
     }
 

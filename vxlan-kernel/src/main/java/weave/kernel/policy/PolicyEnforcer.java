@@ -16,6 +16,7 @@ import weave.linux.LinuxException;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
+import weave.linux.bpf.SkBuff;
 
 /**
  * Loads the endpoint programs, attaches them to containers' ports and writes their tables. The
@@ -27,6 +28,7 @@ import weave.linux.bpf.BpfProgram;
  */
 public final class PolicyEnforcer implements AutoCloseable {
     private final EndpointMaps maps;
+    private final int arrivalOffset;
     private final PortPrograms attachments = new PortPrograms();
     private final Map<ProgramHook, BpfProgram> programs = new EnumMap<>(ProgramHook.class);
     private final SourceTable sources;
@@ -37,8 +39,9 @@ public final class PolicyEnforcer implements AutoCloseable {
     /** Is kept until the next change, as packets may still be reading it. */
     private Optional<Epoch> before = Optional.empty();
 
-    private PolicyEnforcer(EndpointMaps maps) {
+    private PolicyEnforcer(EndpointMaps maps, int arrivalOffset) {
         this.maps = maps;
+        this.arrivalOffset = arrivalOffset;
         this.sources = new SourceTable(maps);
         this.services = new ServiceTable(maps);
         this.generation = maps.inheritedGeneration();
@@ -52,7 +55,7 @@ public final class PolicyEnforcer implements AutoCloseable {
      * @param bridge whose ports are looked at; another one's are another daemon's
      */
     public static PolicyEnforcer open(String bridge) {
-        return open(bridge, true);
+        return open(bridge, true, SkBuff.INGRESS_IFINDEX_OFFSET);
     }
 
     /**
@@ -60,12 +63,14 @@ public final class PolicyEnforcer implements AutoCloseable {
      * neither verify sources nor block anything. {@link #enforce} and {@link #sources} do not apply.
      */
     public static PolicyEnforcer openWithoutPolicy(String bridge) {
-        return open(bridge, false);
+        return open(bridge, false, SkBuff.INGRESS_IFINDEX_OFFSET);
     }
 
-    private static PolicyEnforcer open(String bridge, boolean hasPolicy) {
+    /** Tests pass another offset where the kernel's test runs cannot set that field. */
+    static PolicyEnforcer open(String bridge, boolean hasPolicy, int arrivalOffset) {
         PolicyEnforcer enforcer =
-                new PolicyEnforcer(EndpointMaps.open(predecessorMaps(bridge), hasPolicy));
+                new PolicyEnforcer(
+                        EndpointMaps.open(predecessorMaps(bridge), hasPolicy), arrivalOffset);
         try {
             enforcer.publishNextGeneration();
             int clock = Clock.findHelper();
@@ -81,7 +86,7 @@ public final class PolicyEnforcer implements AutoCloseable {
     }
 
     private void load(String name, ProgramHook hook, int clock) {
-        BpfCode code = EndpointProgram.assemble(maps, hook, clock);
+        BpfCode code = EndpointProgram.assemble(maps, hook, clock, arrivalOffset);
         programs.put(hook, BpfProgram.load(name, BPF_PROG_TYPE_SCHED_CLS, code));
     }
 

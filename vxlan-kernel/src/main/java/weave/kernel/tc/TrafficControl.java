@@ -36,8 +36,8 @@ import weave.linux.netlink.Tcmsg;
 /**
  * Attaches BPF programs to the interfaces of the network namespace that the opening thread is in.
  * Interfaces may carry filters of others: those are never changed or removed, and neither is the
- * {@code clsact} that they need; only {@link #addClsactKeepingRedirect} moves one. All methods throw a {@link LinuxException} if the kernel refuses.
- * May be shared by threads.
+ * {@code clsact} that they need; only {@link #addClsactKeepingRedirect} moves one. All methods
+ * throw a {@link LinuxException} if the kernel refuses. May be shared by threads.
  */
 public final class TrafficControl implements AutoCloseable {
     private static final String CLSACT = "clsact";

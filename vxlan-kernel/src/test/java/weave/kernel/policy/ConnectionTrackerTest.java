@@ -51,7 +51,7 @@ class ConnectionTrackerTest {
     private static final int OPEN = PolicyTables.OPEN;
     private static final int CLOSED = PolicyTables.CLOSED;
 
-    private final TestPort port = new TestPort(PolicyEnforcer.open("lo"));
+    private final TestPort port = new TestPort(TestRuns.open());
 
     @AfterEach
     void close() {
@@ -162,7 +162,7 @@ class ConnectionTrackerTest {
 
     @Test
     void shouldPassAndTrackEverythingWhenPolicyIsOff() {
-        try (TestPort open = new TestPort(PolicyEnforcer.openWithoutPolicy("lo"))) {
+        try (TestPort open = new TestPort(TestRuns.openWithoutPolicy())) {
             assertTrue(open.send(out(1000, 80, SYN)).mayBypass());
             assertTrue(open.deliversDirectly(in(80, 1000, SYN | ACK)));
             assertTrue(open.send(frame(0x88CC, new byte[50])).passed());
@@ -193,7 +193,7 @@ class ConnectionTrackerTest {
         try (NetworkNamespace host = NetworkNamespace.create("legacy")) {
             host.call(() -> {
                 attachLegacyFlows(1000, 1001);
-                try (TestPort upgraded = new TestPort(PolicyEnforcer.open("lo"))) {
+                try (TestPort upgraded = new TestPort(TestRuns.open())) {
                     upgraded.enforce(CLOSED, TestPort.SOME);
                     assertTrue(upgraded.receive(in(80, 1000, ACK)).passed());
                     assertFalse(upgraded.receive(in(80, 1002, ACK)).passed());

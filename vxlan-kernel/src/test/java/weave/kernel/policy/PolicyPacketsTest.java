@@ -79,7 +79,7 @@ class PolicyPacketsTest {
 
     private static final int CONTEXT_ROOM = 512;
 
-    private final PolicyEnforcer enforcer = PolicyEnforcer.open("lo");
+    private final PolicyEnforcer enforcer = TestRuns.open();
     private AddressPrefix own;
     private AddressPrefix other;
 
@@ -116,7 +116,7 @@ class PolicyPacketsTest {
             MemorySegment packet = arena.allocate(frame.length, Long.BYTES);
             MemorySegment.copy(frame, 0, packet, JAVA_BYTE, 0, frame.length);
             MemorySegment context = arena.allocate(SkBuff.LAYOUT);
-            context.set(JAVA_INT, SkBuff.INGRESS_IFINDEX_OFFSET, cameFrom);
+            context.set(JAVA_INT, TestRuns.ARRIVAL_OFFSET, cameFrom);
             return enforcer.program(isLeaving)
                             .testRun(
                                     packet,

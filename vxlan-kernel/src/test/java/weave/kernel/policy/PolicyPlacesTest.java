@@ -70,7 +70,7 @@ class PolicyPlacesTest {
             MemorySegment packet = arena.allocate(frame.length, Long.BYTES);
             MemorySegment.copy(frame, 0, packet, JAVA_BYTE, 0, frame.length);
             MemorySegment context = arena.allocate(SkBuff.LAYOUT);
-            context.set(JAVA_INT, SkBuff.INGRESS_IFINDEX_OFFSET, 2);
+            context.set(JAVA_INT, TestRuns.ARRIVAL_OFFSET, 2);
             context.set(JAVA_INT, SkBuff.CB_OFFSET, port);
             return program.testRun(
                             packet,
@@ -85,7 +85,7 @@ class PolicyPlacesTest {
     @Test
     void shouldJudgeForThePortThatADatapathNames() throws Exception {
         onHost(() -> {
-            try (PolicyEnforcer enforcer = PolicyEnforcer.open("lo")) {
+            try (PolicyEnforcer enforcer = TestRuns.open()) {
                 enforcer.enforce(
                         TABLES,
                         Map.of(PORT, new Sides(SOME, SOME), PORT + 1, Sides.BOTH_OPEN));
@@ -109,20 +109,20 @@ class PolicyPlacesTest {
             try (Links links = new Links()) {
                 Link lo = links.byName("lo").orElseThrow();
                 byte[] reply = ip(other, own, TCP, tcp(80, 1000, ACK));
-                try (PolicyEnforcer before = PolicyEnforcer.open("lo")) {
+                try (PolicyEnforcer before = TestRuns.open()) {
                     before.enforce(TABLES, sides);
                     before.guard(lo);
                     byte[] opening = ip(own, other, TCP, tcp(1000, 80, SYN));
                     assertEquals(PASSED, run(before.program(true), opening, 0));
                 }
-                try (PolicyEnforcer next = PolicyEnforcer.open("lo")) {
+                try (PolicyEnforcer next = TestRuns.open()) {
                     assertEquals(DROPPED, run(next.program(false), reply, 0), "it knows nobody");
                     next.enforce(TABLES, sides);
                     next.guard(lo);
                     assertEquals(PASSED, run(next.program(false), reply, 0));
                 }
                 assertEquals(1, PolicyEnforcer.removeAll("lo"));
-                try (PolicyEnforcer late = PolicyEnforcer.open("lo")) {
+                try (PolicyEnforcer late = TestRuns.open()) {
                     late.enforce(TABLES, sides);
                     assertEquals(DROPPED, run(late.program(false), reply, 0), "all is forgotten");
                 }

@@ -41,7 +41,7 @@ class ServiceTranslatorTest {
     private static final Frontend.Backend FIRST = backend("10.32.0.2", 80);
     private static final Frontend.Backend SECOND = backend("10.32.0.3", 53);
 
-    private final TestPort port = new TestPort(PolicyEnforcer.open("lo"));
+    private final TestPort port = new TestPort(TestRuns.open());
 
     @BeforeEach
     void isolate() {

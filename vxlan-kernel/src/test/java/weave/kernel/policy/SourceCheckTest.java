@@ -39,7 +39,7 @@ class SourceCheckTest {
     private static final AddressPrefix FREE = TestPort.address("10.32.0.4");
     private static final AddressPrefix LINK_LOCAL = TestPort.address("fe80::1");
 
-    private final TestPort port = new TestPort(PolicyEnforcer.open("lo"));
+    private final TestPort port = new TestPort(TestRuns.open());
 
     @AfterEach
     void close() {

@@ -97,7 +97,7 @@ final class TestPort implements AutoCloseable {
 
     private Result run(BpfProgram program, byte[] frame, int arrivedBy, int bridgeEntry) {
         MemorySegment.copy(frame, 0, before, JAVA_BYTE, 0, frame.length);
-        context.set(JAVA_INT, SkBuff.INGRESS_IFINDEX_OFFSET, arrivedBy);
+        context.set(JAVA_INT, TestRuns.ARRIVAL_OFFSET, arrivedBy);
         context.set(JAVA_INT, PortHandover.PORT, INDEX);
         context.set(JAVA_INT, PortHandover.BRIDGE_ENTRY, bridgeEntry);
         BpfProgram.TestRun run =
