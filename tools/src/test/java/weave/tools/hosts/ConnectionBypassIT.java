@@ -57,7 +57,7 @@ class ConnectionBypassIT extends ConnectionBypassCases {
     @Soak
     void shouldLiftAllRestrictionsWhenRestartedWithoutPolicy() throws Exception {
         Node guarded = nodes.getFirst();
-        Container outsider = nodes.getLast().client();
+        EchoClient isolated = connect(nodes.getLast(), guarded.server());
         Path file = guarded.host().folder().resolve("policy.yaml");
         Files.writeString(
                 file,
@@ -68,13 +68,14 @@ class ConnectionBypassIT extends ConnectionBypassCases {
                 spec: {podSelector: {subnets: [%s/32]}, policyTypes: [Ingress]}
                 """
                         .formatted(guarded.server().ip()));
-        try {
+        try (isolated) {
             try (EchoClient client = connect(nodes.getLast(), guarded.client())) {
-                Await.until("the server is isolated", Host.SOON, () -> !passes(outsider, guarded));
+                Await.until("the policy applies", Host.SOON, () -> !isolated.echoesUdp(1_000));
                 guarded.host().terminate();
                 guarded.host().start("--datapath=vxlan");
 
                 awaitBypass();
+                isolated.assertEchoes();
                 client.assertEchoes();
                 assertEquals(List.of(), tracked(client));
             }
@@ -82,17 +83,6 @@ class ConnectionBypassIT extends ConnectionBypassCases {
             Files.writeString(file, "# None.\n");
             guarded.host().terminate();
             guarded.host().start(guarded.flags());
-        }
-    }
-
-    private static boolean passes(Container from, Node to) {
-        try {
-            Traffic.udpEcho(from, to.server(), 100, 2);
-            return true;
-        } catch (LostFrames _) {
-            return false;
-        } catch (Exception e) {
-            throw new AssertionError(e);
         }
     }
 

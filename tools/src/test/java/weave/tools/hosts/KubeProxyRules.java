@@ -69,7 +69,11 @@ final class KubeProxyRules {
             services.append(
                     "-A PREROUTING -d %s/32 -p %s --dport %d -j DNAT --to-destination %s:%d\n"
                             .formatted(
-                                    address, protocol, SERVICE_PORT, backend.ip(), EchoServer.PORT));
+                                    address,
+                                    protocol,
+                                    SERVICE_PORT,
+                                    backend.ip(),
+                                    EchoServer.PORT));
         }
         return this;
     }
