@@ -218,6 +218,19 @@ class ServiceTranslationIT {
         addBackend(two, new CniRuntime(two), REMOTE);
         api.lists().put(Kind.SERVICES, ServiceObjects.service("web", CLUSTER_IP));
         select(LOCAL, REMOTE);
+        // Without policy, the first translated service starts the attachment of the programs.
+        Await.until("a translated connection", Host.SOON, this::canConnect);
+    }
+
+    private boolean canConnect() {
+        try {
+            connect(SHORT_TIMEOUT_MILLIS).close();
+            return true;
+        } catch (IOException _) {
+            return false;
+        } catch (Exception unexpected) {
+            throw new AssertionError(unexpected);
+        }
     }
 
     private void start(Host host, String... more) {
