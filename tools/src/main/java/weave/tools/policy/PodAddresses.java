@@ -76,11 +76,18 @@ public final class PodAddresses {
         }
         // A confirmed sandbox that is no longer listed belongs to a deleted pod of this name.
         List<Sandbox> fresh = own.stream().filter(one -> !confirmed.contains(one)).toList();
-        if (fresh.size() == 1) {
+        if (fresh.size() == 1 && supersedes(sandboxes.get(fresh.getFirst()), pod.addresses())) {
             return new LinkedHashSet<>(sandboxes.get(fresh.getFirst()));
         }
         addresses.removeIf(attached::contains);
         return addresses;
+    }
+
+    /** Listed addresses of another family alone were not assigned by us, and may be current. */
+    private static boolean supersedes(List<AddressPrefix> attached, List<AddressPrefix> listed) {
+        List<Boolean> families = attached.stream().map(AddressPrefix::isIpv4).toList();
+        return listed.isEmpty()
+                || listed.stream().map(AddressPrefix::isIpv4).anyMatch(families::contains);
     }
 
     private static Map<Sandbox, List<AddressPrefix>> sandboxes(WorkloadSnapshot snapshot) {

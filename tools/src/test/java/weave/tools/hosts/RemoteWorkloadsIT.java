@@ -57,6 +57,7 @@ class RemoteWorkloadsIT {
                 "--plugin",
                 "--docker-api=" + far.endpoint(),
                 "--policy=" + policy,
+                "--strict-sources",
                 "--peers=" + one.address());
         one.awaitConnectedTo(two);
     }
@@ -100,6 +101,9 @@ class RemoteWorkloadsIT {
         for (String place : List.of("queue", id.substring(0, 12), "jobs", mac("queue"))) {
             awaitOnTwo(place);
         }
+        far.sleeper("worker", QUICK, "--network=weave");
+        String queue = two.weave("ps", "queue").orFail().split("[ /]")[2];
+        Await.until("their own sources pass", Host.SOON, () -> pings(far, "worker", queue));
     }
 
     @Test

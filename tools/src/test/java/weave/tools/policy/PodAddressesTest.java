@@ -45,6 +45,12 @@ class PodAddressesTest {
     }
 
     @Test
+    void shouldKeepTheListedAddressWhenGossipHasOnlyAnotherFamily() {
+        announce("a", "web", NEW);
+        assertEquals(List.of(pod("web", "fd00::2")), joined(pod("web", "fd00::2")));
+    }
+
+    @Test
     void shouldTakeAnAddressFromAStaleRecordWhenAnotherPodHasIt() {
         announce("a", "new", OLD);
         assertEquals(List.of(), joined(pod("deleted", OLD)));
