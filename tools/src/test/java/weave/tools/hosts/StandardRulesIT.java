@@ -29,12 +29,16 @@ class StandardRulesIT extends FilteredHosts {
 
         onTwo("iptables -w -A DOCKER-USER -p udp --dport 7000 -j DROP");
         awaitStatus("has rules, in chain DOCKER-USER");
-
-        // The daemon accepts bridged frames above DOCKER-USER, but not before the mangle table.
-        onTwo("iptables -w -t mangle -I FORWARD -p udp --dport 7000 -j DROP");
+        Await.until(
+                "the daemon's rules are at the top of FORWARD",
+                Host.SOON,
+                () ->
+                        two.namespace()
+                                .run("iptables", "-w", "-S", "FORWARD")
+                                .orFail()
+                                .contains("-i weave -o weave -j DOCKER-USER"));
         assertThrows(LostFrames.class, () -> Traffic.udpEcho(left, right, SIZE, ATTEMPTS));
 
-        onTwo("iptables -w -t mangle -F FORWARD");
         onTwo("iptables -w -F DOCKER-USER");
         awaitStatus(PER_CONNECTION);
         // Only --ipalloc-range tells this from a ClusterIP.

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
  *
  * <pre>
  *   filter  INPUT         keep others from the control port that loopback has
- *           FORWARD       what comes from or goes to the bridge
+ *           FORWARD       what comes from or goes to the bridge; bridged frames pass
+ *                         DOCKER-USER first, if that exists
  *           WEAVE-EXPOSE  one for each exposed network
  *   nat     POSTROUTING   to WEAVE
  *           WEAVE         one for each network that is not to be masqueraded, and then
@@ -45,6 +46,7 @@ public record HostRules(
     private static final String CANARY = "WEAVE-CANARY";
     private static final String EXPOSE = "WEAVE-EXPOSE";
     private static final String WEAVE = "WEAVE";
+    private static final String DOCKER_USER = "DOCKER-USER";
     private static final Pattern JUMP = Pattern.compile("-o (\\S+) -j " + EXPOSE);
     private static final Pattern WHOSE = Pattern.compile("--comment \"?weaved-([^\\s\"]+)");
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_-]+");
@@ -95,7 +97,17 @@ public record HostRules(
         DockerBridge docker = new DockerBridge(dockerBridge, "");
         return bridges(saved).stream()
                 .flatMap(one -> forward(one, docker).stream())
+                .filter(rule -> !isDockerUserJump(rule))
                 .collect(Collectors.toSet());
+    }
+
+    private static boolean isDockerUserJump(String rule) {
+        return rule.endsWith(" -j " + DOCKER_USER);
+    }
+
+    /** The jump to the operator's chain is possible only once Docker has created that. */
+    static boolean canBeAdded(String rule, SavedRules saved) {
+        return !isDockerUserJump(rule) || saved.hasChain(DOCKER_USER);
     }
 
     /** The rule in FORWARD that lets frames pass that a bridge passes on. */
@@ -173,6 +185,7 @@ public record HostRules(
         if (docker != null) {
             rules.add("-i " + docker.name + " -o " + bridge + " -j DROP");
         }
+        rules.add("-i " + bridge + " -o " + bridge + " -j " + DOCKER_USER);
         rules.add(accepting(bridge));
         rules.add("-o " + bridge + " -j " + EXPOSE);
         rules.add("-i " + bridge + " ! -o " + bridge + " -j ACCEPT");

@@ -39,7 +39,9 @@ public record WantedTable(
                 rules.forEach(rule -> lines.add("-A " + chain + " " + rule));
             }
         });
-        first.forEach((chain, rules) -> {
+        first.forEach((chain, wanted) -> {
+            List<String> rules =
+                    wanted.stream().filter(rule -> HostRules.canBeAdded(rule, saved)).toList();
             List<String> present = withoutTheirs(saved.rules(chain));
             boolean atTop =
                     present.size() >= rules.size()
