@@ -24,6 +24,8 @@ final class Cluster implements AutoCloseable {
     /** The API server's address, outside the nodes. */
     static final String OUTSIDE_ADDRESS = "192.0.2.1";
 
+    static final List<Integer> NODES = List.of(1, 2, 3);
+
     private static final String PROGRAM = "../tools/cluster";
 
     private final Path folder;
@@ -76,6 +78,14 @@ final class Cluster implements AutoCloseable {
 
     void apply(String namespace, String manifest) {
         run(manifest, "kubectl", "-n", namespace, "apply", "-f", "-").orFail();
+    }
+
+    /**
+     * Applies objects that name their namespace. Unlike the client, the server tells a TCP and a
+     * UDP port with one number apart.
+     */
+    void applyOnServer(String manifest) {
+        run(manifest, "kubectl", "apply", "--server-side", "--force-conflicts", "-f", "-").orFail();
     }
 
     /** Runs a line of the shell on a node, and returns its output. */

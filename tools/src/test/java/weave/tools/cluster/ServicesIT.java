@@ -133,6 +133,39 @@ class ServicesIT {
     }
 
     @Test
+    void shouldBypassConntrackWhenPodsTalkDirectlyOrThroughAClusterIp() {
+        try (Daemons daemons = new Daemons(cluster)) {
+            daemons.awaitReports(
+                    "translation is on",
+                    report -> report.at("/ServiceTranslation/TranslatedServices").asInt() > 0);
+        }
+        for (Endpoint client : List.of(near, far)) {
+            for (String address : List.of(web.address(), service.address())) {
+                client.await(address, "0 tracked", () -> trackedConnections(client, address));
+            }
+        }
+        // The hairpin is kube-proxy's, and shows that conntrack would list the others.
+        web.await("itself", "2 tracked", () -> trackedConnections(web, service.address()));
+    }
+
+    /** Makes a TCP and a UDP connection, and counts their conntrack entries on both pods' nodes. */
+    private String trackedConnections(Endpoint client, String address) {
+        String filter = " -s " + client.address() + " -d " + address;
+        List<Integer> nodes = List.of(1, 2);
+        nodes.forEach(node -> cluster.onNode(node, "conntrack -D" + filter + " || true"));
+        String expected = client == web ? WEB : response(web, client);
+        if (!client.tcp(address, TCP_PORT).matches(expected)
+                || !client.udp(address, 1).matches(expected)) {
+            return NO_RESPONSE;
+        }
+        List<String> entries =
+                nodes.stream()
+                        .flatMap(node -> cluster.onNode(node, "conntrack -L" + filter).lines())
+                        .toList();
+        return entries.size() + " tracked";
+    }
+
+    @Test
     void shouldDeliverADatagramWhenItIsFragmented() {
         far.awaitUdp(service.address(), 9_000, response(web, far));
     }

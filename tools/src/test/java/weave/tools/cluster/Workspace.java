@@ -21,6 +21,10 @@ final class Workspace implements AutoCloseable {
                 () -> cluster.tryKubectl("-n " + name + " get serviceaccount default").exit() == 0);
     }
 
+    String name() {
+        return name;
+    }
+
     String kubectl(String arguments) {
         return cluster.kubectl("-n " + name + " " + arguments);
     }

@@ -1,0 +1,106 @@
+package weave.tools.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.Socket;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import weave.testkit.Await;
+import weave.testkit.NetworkNamespace;
+import weave.tools.cluster.Scenario.Transport;
+
+/** The cluster's daemons, through their HTTP API. Nodes are given by name. */
+final class Daemons implements AutoCloseable {
+    private static final int HTTP_PORT = 6784;
+    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Cluster cluster;
+    private final Map<String, NetworkNamespace> nodes = new LinkedHashMap<>();
+    private boolean isTranslating = true;
+
+    Daemons(Cluster cluster) {
+        this.cluster = cluster;
+        Cluster.NODES.forEach(node -> nodes.put("node" + node, cluster.namespace("node" + node)));
+    }
+
+    Explanation explain(String node, String from, String to, Transport transport, int port) {
+        String protocol = transport.name().toLowerCase(Locale.ROOT);
+        String path = "/policy/explain?from=%s&to=%s&port=%s/%d";
+        return new Explanation(get(node, path.formatted(from, to, protocol, port)));
+    }
+
+    /** The report; an empty one while the daemon does not respond. */
+    JsonNode report(String node) {
+        try {
+            return JSON.readTree(get(node, "/report"));
+        } catch (IOException _) {
+            return JSON.createObjectNode();
+        }
+    }
+
+    void awaitReports(String what, Predicate<JsonNode> condition) {
+        for (String node : nodes.keySet()) {
+            Await.until(
+                    () -> what + " on " + node + ":\n" + get(node, "/status"),
+                    Endpoint.SOON,
+                    () -> condition.test(report(node)));
+        }
+    }
+
+    /** Restarts all daemons at once if the setting changes, and waits until they are connected. */
+    void useTranslation(boolean isOn) {
+        if (isOn != isTranslating) {
+            isTranslating = isOn;
+            String variable = isOn ? "SERVICE_TRANSLATION-" : "SERVICE_TRANSLATION=0";
+            cluster.kubectl("-n kube-system set env daemonset/weave-net " + variable);
+            cluster.kubectl(
+                    "-n kube-system delete pods -l name=weave-net --wait=false --ignore-not-found");
+        }
+        awaitReports(
+                "translation is " + (isOn ? "on" : "off"),
+                report ->
+                        isConnected(report)
+                                && report.at("/ServiceTranslation/Active").asBoolean() == isOn);
+    }
+
+    private boolean isConnected(JsonNode report) {
+        long established =
+                report.at("/Router/Connections")
+                        .valueStream()
+                        .filter(one -> one.path("State").asText().equals("established"))
+                        .count();
+        return report.path("Ready").asBoolean() && established == nodes.size() - 1;
+    }
+
+    /** Returns the response's body, or the error. A pooled connection could be another node's. */
+    String get(String node, String path) {
+        String request =
+                "GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n";
+        try (Socket socket = nodes.get(node).call(() -> new Socket("127.0.0.1", HTTP_PORT))) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+            String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
+            return response.replaceFirst("(?s)^.*?\r\n\r\n", "");
+        } catch (Exception e) {
+            return e.toString();
+        }
+    }
+
+    /** Restores the manifest's setting. */
+    @Override
+    public void close() {
+        try {
+            if (!isTranslating) {
+                useTranslation(true);
+            }
+        } finally {
+            nodes.values().forEach(NetworkNamespace::close);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package weave.tools.cluster;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import weave.testkit.Seed;
+import weave.testkit.Soak;
+
+/**
+ * Real connections, {@code weave policy explain} and an independent model must agree. Each round
+ * changes pods and services, replaces the policies, and compares random connections.
+ */
+@InCluster
+class DifferentialIT {
+    private static final int CONNECTIONS_PER_ROUND = 500;
+
+    private record Setup(String proxyMode, boolean isTranslating) {}
+
+    /** This order needs the fewest restarts, and ends with the manifest's translation setting. */
+    private static final List<Setup> SETUPS =
+            List.of(
+                    new Setup("iptables", true),
+                    new Setup("iptables", false),
+                    new Setup("nftables", false),
+                    new Setup("nftables", true));
+
+    @Test
+    void shouldAgreeWithExplainAndTheModelWhenScenariosAreRandom(Cluster cluster) throws Exception {
+        compare(cluster, "random", 1);
+    }
+
+    @Soak
+    @Test
+    @Timeout(3600)
+    void shouldAgreeWithExplainAndTheModelWhenThereAre20000Connections(Cluster cluster)
+            throws Exception {
+        compare(cluster, "soak", Seed.rounds(10));
+    }
+
+    private static void compare(Cluster cluster, String hint, int roundsPerSetup) throws Exception {
+        Dice dice = new Dice(Seed.next(DifferentialIT.class));
+        try (Daemons daemons = new Daemons(cluster);
+                SyncMarker marker = new SyncMarker(cluster, daemons, hint);
+                ProbeServers servers = new ProbeServers();
+                Deployment deployment = new Deployment(cluster, servers, hint)) {
+            RandomWorkloads workloads =
+                    new RandomWorkloads(dice, deployment.namespaceNames(), deployment.nodes());
+            ProbeClients clients = new ProbeClients(deployment::networkNamespace);
+            Comparison comparison = new Comparison(daemons, clients, servers);
+            Scenario next = workloads.first();
+            for (Setup setup : SETUPS) {
+                cluster.useProxyMode(setup.proxyMode());
+                daemons.useTranslation(setup.isTranslating());
+                for (int round = 1; round <= roundsPerSetup; round++) {
+                    Scenario scenario = deployment.applyWorkloads(next);
+                    scenario = scenario.withPolicies(new RandomPolicies(dice, scenario).create());
+                    deployment.applyPolicies(scenario);
+                    marker.await();
+                    List<Probe> probes =
+                            new RandomProbes(dice, scenario).create(CONNECTIONS_PER_ROUND);
+                    comparison.check(setup + ", round " + round, scenario, probes);
+                    next = workloads.next(scenario);
+                }
+            }
+            comparison.assertEveryKindWasCompared();
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package weave.tools.cluster;
+
+import static weave.tools.cluster.PolicyModel.IpBlock.range;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import weave.tools.cluster.PolicyModel.AllPorts;
+import weave.tools.cluster.PolicyModel.Direction;
+import weave.tools.cluster.PolicyModel.IpBlock;
+import weave.tools.cluster.PolicyModel.NamedPort;
+import weave.tools.cluster.PolicyModel.Peer;
+import weave.tools.cluster.PolicyModel.Pods;
+import weave.tools.cluster.PolicyModel.Policy;
+import weave.tools.cluster.PolicyModel.PortRange;
+import weave.tools.cluster.PolicyModel.Ports;
+import weave.tools.cluster.PolicyModel.Requirement;
+import weave.tools.cluster.PolicyModel.Rule;
+import weave.tools.cluster.PolicyModel.Selector;
+import weave.tools.cluster.Scenario.Transport;
+
+/** Creates random policies for a scenario whose pods have their addresses. */
+final class RandomPolicies {
+    private static final String NODE_RANGE = range(Cluster.OUTSIDE_ADDRESS, 24);
+
+    private final Dice dice;
+    private final Scenario scenario;
+
+    RandomPolicies(Dice dice, Scenario scenario) {
+        this.dice = dice;
+        this.scenario = scenario;
+    }
+
+    /** Names recur in each round, so that policies are created, updated and deleted. */
+    List<Policy> create() {
+        List<Policy> policies = new ArrayList<>();
+        for (String namespace : scenario.namespaces().keySet()) {
+            for (int i = 2 + dice.below(3); i > 0; i--) {
+                policies.add(new Policy(namespace, "policy" + i, podSelector(), rules()));
+            }
+        }
+        return policies;
+    }
+
+    private Map<Direction, List<Rule>> rules() {
+        Map<Direction, List<Rule>> rules = new EnumMap<>(Direction.class);
+        List<Direction> both = List.of(Direction.values());
+        for (Direction direction : dice.oneIn(3) ? both : List.of(dice.pick(both))) {
+            rules.put(direction, dice.oneIn(8) ? List.of() : dice.several(1, 3, this::rule));
+        }
+        return rules;
+    }
+
+    private Rule rule() {
+        return new Rule(
+                dice.oneIn(10) ? List.of() : dice.several(1, 3, this::peer),
+                dice.oneIn(3) ? List.of() : dice.several(1, 3, this::ports));
+    }
+
+    private Peer peer() {
+        return switch (dice.below(6)) {
+            case 0 -> new Pods(Optional.of(podSelector()), Optional.empty());
+            case 1 -> new Pods(Optional.empty(), Optional.of(namespaceSelector()));
+            case 2 -> new Pods(Optional.of(podSelector()), Optional.of(namespaceSelector()));
+            default -> ipBlock();
+        };
+    }
+
+    private Selector podSelector() {
+        List<Requirement> requirements = new ArrayList<>();
+        if (dice.oneIn(2)) {
+            requirements.add(requirement("app", RandomWorkloads.APPS));
+        }
+        if (dice.oneIn(3)) {
+            requirements.add(requirement("tier", RandomWorkloads.TIERS));
+        }
+        return new Selector(requirements);
+    }
+
+    private Selector namespaceSelector() {
+        return new Selector(
+                dice.oneIn(3) ? List.of() : List.of(requirement("team", RandomWorkloads.TEAMS)));
+    }
+
+    private Requirement requirement(String key, List<String> values) {
+        String operator = dice.pick(List.of("=", "=", "In", "NotIn", "Exists", "DoesNotExist"));
+        return new Requirement(
+                key,
+                operator,
+                switch (operator) {
+                    case "Exists", "DoesNotExist" -> List.of();
+                    case "In" -> dice.several(1, 2, () -> dice.pick(values));
+                    default -> List.of(dice.pick(values));
+                });
+    }
+
+    private IpBlock ipBlock() {
+        String pod = dice.pick(scenario.pods()).address();
+        String node = range(dice.pick(scenario.nodes()).address(), 32);
+        String outside = range(Cluster.OUTSIDE_ADDRESS, 32);
+        return switch (dice.below(9)) {
+            case 0 -> block(range(pod, 32));
+            case 1 -> block(range(pod, dice.pick(List.of(16, 30))));
+            case 2 -> block(Scenario.POD_RANGE, range(pod, 32), range(pod, 16));
+            case 3 -> block(node);
+            case 4 -> block(outside);
+            case 5, 6 -> block(NODE_RANGE, node, outside);
+            // A service's own address must not open its backends.
+            case 7 -> block(dice.pick(List.of(Scenario.SERVICE_RANGE, Scenario.EXTERNAL_RANGE)));
+            default ->
+                    block(
+                            "0.0.0.0/0",
+                            Scenario.POD_RANGE,
+                            Scenario.SERVICE_RANGE,
+                            NODE_RANGE,
+                            node,
+                            range(pod, 32));
+        };
+    }
+
+    private IpBlock block(String cidr, String... possibleExceptions) {
+        List<String> except = new ArrayList<>();
+        for (String exception : possibleExceptions) {
+            if (dice.oneIn(3)) {
+                except.add(exception);
+            }
+        }
+        return new IpBlock(cidr, except);
+    }
+
+    private Ports ports() {
+        Transport transport = dice.pick(List.of(Transport.values()));
+        int port = dice.pick(List.of(80, 81, 443, 8080, Scenario.HOST_PORT));
+        return switch (dice.below(8)) {
+            case 0 -> new AllPorts(transport);
+            case 1, 2 -> new NamedPort(transport);
+            case 3 -> new PortRange(transport, port, dice.pick(List.of(port + 1, 9200, 32_767)));
+            case 4 -> new PortRange(transport, 30_000, 32_767);
+            default -> new PortRange(transport, port, port);
+        };
+    }
+}
