@@ -44,6 +44,16 @@ final class Daemons implements AutoCloseable {
         }
     }
 
+    /** The value of a series, which is given with its labels. */
+    double metric(String node, String series) {
+        String metrics = get(node, "/metrics");
+        return metrics.lines()
+                .filter(line -> line.startsWith(series + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no " + series + " in:\n" + metrics));
+    }
+
     void awaitReports(String what, Predicate<JsonNode> condition) {
         for (String node : nodes.keySet()) {
             Await.until(

@@ -1,6 +1,7 @@
 package weave.tools.cluster;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import weave.testkit.Seed;
@@ -11,6 +12,7 @@ import weave.testkit.Soak;
  * changes pods and services, replaces the policies, and compares random connections.
  */
 @InCluster
+@Tag("policy")
 class DifferentialIT {
     private static final int CONNECTIONS_PER_ROUND = 500;
 

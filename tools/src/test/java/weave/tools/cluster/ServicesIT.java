@@ -27,6 +27,9 @@ import weave.testkit.Await;
 class ServicesIT {
     private static final int HOST_PORT = 8080;
     private static final String WEB = "web .*";
+    private static final String PER_CONNECTION = "weave_bypass_mode{mode=\"per_connection\"}";
+    private static final String DIRECT_BYTES = "weave_bypass_received_bytes_total{path=\"direct\"}";
+    private static final String TRANSLATED_BYTES = "weave_service_translated_bytes_total";
 
     @Parameter String proxyMode;
 
@@ -136,13 +139,22 @@ class ServicesIT {
     void shouldBypassConntrackWhenPodsTalkDirectlyOrThroughAClusterIp() {
         try (Daemons daemons = new Daemons(cluster)) {
             daemons.awaitReports(
-                    "translation is on",
+                    "services are translated",
                     report -> report.at("/ServiceTranslation/TranslatedServices").asInt() > 0);
-        }
-        for (Endpoint client : List.of(near, far)) {
-            for (String address : List.of(web.address(), service.address())) {
-                client.await(address, "0 tracked", () -> trackedConnections(client, address));
+            double direct = daemons.metric("node2", DIRECT_BYTES);
+            double translated = daemons.metric("node2", TRANSLATED_BYTES);
+            for (Endpoint client : List.of(near, far)) {
+                for (String address : List.of(web.address(), service.address())) {
+                    client.await(address, "0 tracked", () -> trackedConnections(client, address));
+                }
             }
+            Await.until(
+                    () -> "the metrics count far's traffic: " + daemons.get("node2", "/status"),
+                    Endpoint.SOON,
+                    () ->
+                            daemons.metric("node2", PER_CONNECTION) == 1
+                                    && daemons.metric("node2", DIRECT_BYTES) > direct
+                                    && daemons.metric("node2", TRANSLATED_BYTES) > translated);
         }
         // The hairpin is kube-proxy's, and shows that conntrack would list the others.
         web.await("itself", "2 tracked", () -> trackedConnections(web, service.address()));
