@@ -85,7 +85,9 @@ final class Cluster implements AutoCloseable {
      * UDP port with one number apart.
      */
     void applyOnServer(String manifest) {
-        run(manifest, "kubectl", "apply", "--server-side", "--force-conflicts", "-f", "-").orFail();
+        // The default manager would take over, and drop, the fields of an earlier `apply`.
+        String command = "kubectl apply --server-side --field-manager=test -f -";
+        run(manifest, command.split(" ")).orFail();
     }
 
     /** Runs a line of the shell on a node, and returns its output. */

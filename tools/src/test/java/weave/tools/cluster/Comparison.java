@@ -37,7 +37,8 @@ final class Comparison {
             checks.add(check);
             count(probe, prediction);
             String node = model.firstNode(probe).name();
-            String from = probe.client().address();
+            // For a pod's own address, explain assumes that a client enters at the pod's node.
+            String from = (model.isRelayed(probe) ? scenario.gateway() : probe.client()).address();
             Explanation explanation =
                     daemons.explain(node, from, probe.address(), probe.transport(), probe.port());
             if (!explanation.agreesWith(probe, prediction)) {

@@ -69,11 +69,15 @@ final class ConnectionModel {
 
     private boolean toPod(Probe probe, Pod server) {
         Backend backend = new Backend(server, probe.port());
-        Node entry = firstNode(probe);
-        // A node masquerades an outside client unless the pod is its own.
-        boolean isMasqueraded = probe.client() instanceof Outside && !server.node().equals(entry);
         return mayLeaveFor(probe, backend)
-                && mayArrive(probe, probe.client(), entry, isMasqueraded, backend);
+                && mayArrive(probe, probe.client(), firstNode(probe), isRelayed(probe), backend);
+    }
+
+    /** Whether a node forwards an outside client to another node's pod, and so masquerades it. */
+    boolean isRelayed(Probe probe) {
+        return probe.client() instanceof Outside
+                && probe.owner().orElse(null) instanceof Pod pod
+                && !pod.node().equals(scenario.gateway());
     }
 
     private Prediction throughService(Probe probe) {
