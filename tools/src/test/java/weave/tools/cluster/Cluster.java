@@ -85,9 +85,7 @@ final class Cluster implements AutoCloseable {
      * UDP port with one number apart.
      */
     void applyOnServer(String manifest) {
-        // The default manager would take over, and drop, the fields of an earlier `apply`.
-        String command = "kubectl apply --server-side --field-manager=test -f -";
-        run(manifest, command.split(" ")).orFail();
+        run(manifest, "kubectl", "apply", "--server-side", "--force-conflicts", "-f", "-").orFail();
     }
 
     /** Runs a line of the shell on a node, and returns its output. */

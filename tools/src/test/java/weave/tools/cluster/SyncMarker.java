@@ -24,10 +24,6 @@ final class SyncMarker implements AutoCloseable {
             kind: Namespace
             metadata: {name: %1$s, labels: {mark: "%2$d"}}
             ---
-            apiVersion: v1
-            kind: Pod
-            metadata: {namespace: %1$s, name: marker, labels: {mark: "%2$d"}}
-            ---
             apiVersion: networking.k8s.io/v1
             kind: NetworkPolicy
             metadata: {namespace: %1$s, name: marker}
@@ -67,6 +63,7 @@ final class SyncMarker implements AutoCloseable {
             pod = space.pod("marker");
         }
         cluster.applyOnServer(OBJECTS.formatted(space.name(), ++port));
+        space.kubectl("label --overwrite pod marker mark=" + port);
         if (serviceAddress == null) {
             serviceAddress = space.kubectl("get service marker -o jsonpath={.spec.clusterIP}");
         }
