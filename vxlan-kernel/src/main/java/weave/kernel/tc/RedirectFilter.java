@@ -5,6 +5,8 @@ import static weave.linux.netlink.RtnetlinkConstants.TCA_OPTIONS;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import weave.kernel.netlink.AttributeReader;
 import weave.kernel.netlink.NetlinkMessage;
@@ -12,9 +14,9 @@ import weave.kernel.netlink.RequestWriter;
 import weave.linux.netlink.Tcmsg;
 
 /**
- * A {@code u32} filter whose only action is {@code mirred}. The CNI plugin {@code bandwidth} uses
- * one to send a container's frames through a rate-limited {@code ifb} device. It is read from the
- * kernel so that it can be created again under another qdisc.
+ * A {@code u32} filter whose actions are all {@code mirred}. The CNI plugin {@code bandwidth} uses
+ * one, with the same action twice, to send a container's frames through a rate-limited {@code ifb}
+ * device. It is read from the kernel so that it can be created again under another qdisc.
  */
 final class RedirectFilter {
     private static final String U32 = "u32";
@@ -37,12 +39,14 @@ final class RedirectFilter {
 
     private final short protocol;
     private final byte[] selector;
-    private final byte[] action;
 
-    private RedirectFilter(short protocol, byte[] selector, byte[] action) {
+    /** A {@code struct tc_mirred} for each action. */
+    private final List<byte[]> actions;
+
+    private RedirectFilter(short protocol, byte[] selector, List<byte[]> actions) {
         this.protocol = protocol;
         this.selector = selector;
-        this.action = action;
+        this.actions = actions;
     }
 
     /** False for the entries that the kernel lists for a priority or a hash table. */
@@ -61,11 +65,11 @@ final class RedirectFilter {
             return Optional.empty();
         }
         byte[] selector = null;
-        Optional<byte[]> action = Optional.empty();
+        List<byte[]> actions = List.of();
         for (AttributeReader option = options.nested(); option.next(); ) {
             switch (option.type()) {
                 case TCA_U32_SEL -> selector = option.asBytes();
-                case TCA_U32_ACT -> action = onlyMirred(option.nested());
+                case TCA_U32_ACT -> actions = allMirred(option.nested());
                 case TCA_U32_LINK, TCA_U32_POLICE, TCA_U32_INDEV, TCA_U32_MARK -> {
                     return Optional.empty();
                 }
@@ -73,24 +77,31 @@ final class RedirectFilter {
             }
         }
         short protocol = (short) Tcmsg.tcm_info(message.memory(), message.body(Tcmsg.SIZE));
-        return selector == null || action.isEmpty()
+        return selector == null || actions.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new RedirectFilter(protocol, selector, action.get()));
+                : Optional.of(new RedirectFilter(protocol, selector, actions));
     }
 
-    /** Returns the {@code struct tc_mirred} of a list that has no other action. */
-    private static Optional<byte[]> onlyMirred(AttributeReader actions) {
-        if (!actions.next()) {
+    /** Empty if the list has another kind of action. */
+    private static List<byte[]> allMirred(AttributeReader list) {
+        List<byte[]> actions = new ArrayList<>();
+        while (list.next()) {
+            Optional<byte[]> action = mirred(list.nested());
+            if (action.isEmpty()) {
+                return List.of();
+            }
+            actions.add(action.get());
+        }
+        return actions;
+    }
+
+    private static Optional<byte[]> mirred(AttributeReader action) {
+        if (!seek(action, TCA_ACT_KIND)
+                || !action.asString().equals(MIRRED)
+                || !seek(action, TCA_ACT_OPTIONS)) {
             return Optional.empty();
         }
-        AttributeReader first = actions.nested();
-        if (actions.next()
-                || !seek(first, TCA_ACT_KIND)
-                || !first.asString().equals(MIRRED)
-                || !seek(first, TCA_ACT_OPTIONS)) {
-            return Optional.empty();
-        }
-        AttributeReader options = first.nested();
+        AttributeReader options = action.nested();
         if (!seek(options, TCA_MIRRED_PARMS)) {
             return Optional.empty();
         }
@@ -124,13 +135,16 @@ final class RedirectFilter {
                                         .putNested(TCA_U32_ACT, this::appendActions));
     }
 
-    private void appendActions(RequestWriter actions) {
-        actions.putNested(
-                FIRST_ACTION,
-                first ->
-                        first.putString(TCA_ACT_KIND, MIRRED)
-                                .putNested(
-                                        TCA_ACT_OPTIONS,
-                                        options -> options.putBytes(TCA_MIRRED_PARMS, action)));
+    private void appendActions(RequestWriter list) {
+        int order = FIRST_ACTION;
+        for (byte[] parameters : actions) {
+            list.putNested(order++, action -> appendMirred(action, parameters));
+        }
+    }
+
+    private static void appendMirred(RequestWriter action, byte[] parameters) {
+        action.putString(TCA_ACT_KIND, MIRRED)
+                .putNested(
+                        TCA_ACT_OPTIONS, options -> options.putBytes(TCA_MIRRED_PARMS, parameters));
     }
 }

@@ -31,6 +31,7 @@ class TrafficControlTest {
     private static final int HANDLE = 3;
     private static final String REDIRECT =
             "filter add dev ve0 ingress pref 1 protocol all u32 match u32 0 0";
+    private static final String ACTION = " action mirred egress redirect dev ve1";
 
     private NetworkNamespace host;
     private Links links;
@@ -73,7 +74,7 @@ class TrafficControlTest {
     void shouldMoveTheRedirectBehindOurFilterWhenAnIngressQdiscIsReplaced() {
         tc("qdisc add dev ve0 ingress");
         assertFalse(control.hasIngressRedirect(link));
-        tc(REDIRECT + " action mirred egress redirect dev ve1");
+        tc(REDIRECT + ACTION + ACTION);
         assertTrue(control.hasIngressRedirect(link));
 
         control.addClsactKeepingRedirect(link);
@@ -86,10 +87,10 @@ class TrafficControlTest {
     }
 
     @Test
-    void shouldKeepAnIngressQdiscWhenItsFilterCannotBeMoved() {
+    void shouldKeepAnIngressQdiscWhenItHasSeveralFilters() {
         tc("qdisc add dev ve0 ingress");
-        String mirror = " action mirred egress mirror dev ve1";
-        tc(REDIRECT + mirror + mirror);
+        tc(REDIRECT + ACTION);
+        tc(REDIRECT + ACTION);
 
         LinuxException refused =
                 assertThrows(LinuxException.class, () -> control.addClsactKeepingRedirect(link));
