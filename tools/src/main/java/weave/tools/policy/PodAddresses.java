@@ -84,7 +84,7 @@ public final class PodAddresses {
     }
 
     /** Listed addresses of another family alone were not assigned by us, and may be current. */
-    private static boolean supersedes(List<AddressPrefix> attached, List<AddressPrefix> listed) {
+    static boolean supersedes(List<AddressPrefix> attached, List<AddressPrefix> listed) {
         List<Boolean> families = attached.stream().map(AddressPrefix::isIpv4).toList();
         return listed.isEmpty()
                 || listed.stream().map(AddressPrefix::isIpv4).anyMatch(families::contains);

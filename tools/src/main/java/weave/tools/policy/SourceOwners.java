@@ -82,7 +82,12 @@ final class SourceOwners {
                         .sorted(WEAKEST_FIRST)
                         .toList();
         local.stream().filter(one -> unidentified.contains(one.port())).forEach(this::claim);
-        workloads.forEach(one -> claim(one.addresses(), 0, Sources.ELSEWHERE));
+        Map<String, Interface> localPods = new HashMap<>();
+        registry.local().stream()
+                .filter(one -> one.isPod())
+                .forEach(pod -> localPods.put(pod.displayName(), pod.interfaces().getFirst()));
+        workloads.forEach(
+                one -> claim(one.addresses(), 0, ownerOfListed(one, localPods.get(one.fullName()))));
         registry.gossiped().forEach(one -> one.interfaces().forEach(this::claim));
         for (Node node : nodes) {
             claim(node.addresses(), 0, Sources.ELSEWHERE);
@@ -91,6 +96,19 @@ final class SourceOwners {
         }
         local.stream().filter(one -> !unidentified.contains(one.port())).forEach(this::claim);
         nodes.stream().filter(Node::isLocal).forEach(this::claimBridge);
+    }
+
+    /**
+     * A local pod also owns its listed addresses if they are of a family that we did not assign.
+     *
+     * @param local the interface of the local pod of this name, or {@code null}
+     */
+    private static int ownerOfListed(Workload listed, Interface local) {
+        return local == null
+                        || PodAddresses.supersedes(
+                                LocalEndpoint.prefixes(local.addresses()), listed.addresses())
+                ? Sources.ELSEWHERE
+                : local.port();
     }
 
     private void claimBridge(Node node) {

@@ -101,6 +101,17 @@ class SourceOwnersTest {
     }
 
     @Test
+    void shouldGiveALocalPodItsListedAddressOnlyWhenTheFamilyDiffers() {
+        List<Cidr> own = List.of(Cidr.ofOne(InetAddress.ofLiteral(A)));
+        gossip.registry().attached("c", "shop/six", new Interface(Source.CNI, 7, 0x70, own));
+        List<Workload> listed =
+                List.of(Texts.workload("shop", "six", "fd00::6"), Texts.workload("shop", "six", B));
+        Sources sources = table().build(Map.of(), List.of(), listed, List.of());
+        assertEquals(7, owner(sources, "fd00::6"));
+        assertEquals(Sources.ELSEWHERE, owner(sources, B));
+    }
+
+    @Test
     void shouldExemptOnlyWhenNamespaceAndNameMatch() {
         Map<Integer, Workload> local =
                 Map.of(
