@@ -31,9 +31,75 @@ final class NodeRules {
     private static final int BASE32_BITS = 5;
     private static final int CHAIN_HASH_LENGTH = 16;
 
-    /** Its placeholders are the services' chains and their rules. */
-    private static final String TEMPLATE =
-            """
+
+
+    private NodeRules() {}
+
+    /** Whether the kernel can pass bridged frames to iptables. */
+    static boolean hasBridgeNetfilter() {
+        return Files.exists(BRIDGE_NETFILTER);
+    }
+
+    /** Replaces the rules of both hosts, and sets the sysctls that a node needs. */
+    static void install(Lab lab, Services services) {
+        if (!hasBridgeNetfilter()) {
+            throw new BenchException(
+                    "cannot apply a Kubernetes node's rules to bridged frames: run modprobe"
+                            + " br_netfilter");
+        }
+        Path rules = lab.write(Side.LEFT, "node.rules", text(services));
+        for (Side side : Side.values()) {
+            Namespace host = lab.host(side);
+            host.output(
+                    SYSCTL, "-qw", "net.ipv4.ip_forward=1", "net.bridge.bridge-nf-call-iptables=1");
+            host.output(RESTORE, rules.toString());
+        }
+    }
+
+    /** Returns the rules as input for iptables-restore. */
+    static String text(Services services) {
+        StringBuilder chains = new StringBuilder();
+        StringBuilder rules = new StringBuilder();
+        for (Services.Service service : services.all()) {
+            for (ServicePort port : service.ports()) {
+                String name =
+                        Services.NAMESPACE + "/" + service.name() + ":" + Services.portName(port);
+                String endpoint = Services.BACKEND_IP + ":" + port.backendPort();
+                String serviceChain = chain("KUBE-SVC-", name + "tcp");
+                String endpointChain = chain("KUBE-SEP-", name + "tcp" + endpoint);
+                chains.append(":%s - [0:0]\n:%s - [0:0]\n".formatted(serviceChain, endpointChain));
+                rules.append(
+                        portRules(name, port, endpoint, serviceChain, endpointChain));
+            }
+        }
+        return tables(chains, rules);
+    }
+
+    /** Names a chain as kube-proxy does: by the start of a SHA-256 hash in Base32. */
+    static String chain(String prefix, String identity) {
+        byte[] hash = sha256(identity);
+        StringBuilder name = new StringBuilder(prefix);
+        for (int i = 0; i < CHAIN_HASH_LENGTH; i++) {
+            int digit = 0;
+            for (int bit = i * BASE32_BITS; bit < (i + 1) * BASE32_BITS; bit++) {
+                digit = (digit << 1) | ((hash[bit / Byte.SIZE] >> (7 - bit % Byte.SIZE)) & 1);
+            }
+            name.append(BASE32.charAt(digit));
+        }
+        return name.toString();
+    }
+
+    private static byte[] sha256(String text) {
+        try {
+            return MessageDigest.getInstance("SHA-256")
+                    .digest(text.getBytes(StandardCharsets.UTF_8));
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every JVM has SHA-256", e);
+        }
+    }
+
+    private static String tables(CharSequence serviceChains, CharSequence serviceRules) {
+        return """
             *mangle
             :PREROUTING ACCEPT [0:0]
             :INPUT ACCEPT [0:0]
@@ -118,11 +184,12 @@ final class NodeRules {
             "kubernetes service nodeports; NOTE: this must be the last rule in this chain" \
             -m addrtype --dst-type LOCAL -j KUBE-NODEPORTS
             COMMIT
-            """;
+            """.formatted(serviceChains, serviceRules);
+    }
 
     /** The rules for one port of a service with one endpoint. */
-    private static final String PORT_RULES =
-            """
+    private static String portRules(String name, ServicePort port, String endpoint, String serviceChain, String endpointChain) {
+        return """
             -A KUBE-SERVICES -d %2$s/32 -p tcp -m comment --comment "%1$s cluster IP" \
             -m tcp --dport %3$s -j %6$s
             -A %6$s ! -s %8$s -d %2$s/32 -p tcp -m comment --comment "%1$s cluster IP" \
@@ -130,78 +197,6 @@ final class NodeRules {
             -A %6$s -m comment --comment "%1$s -> %5$s" -j %7$s
             -A %7$s -s %4$s/32 -m comment --comment "%1$s" -j KUBE-MARK-MASQ
             -A %7$s -p tcp -m comment --comment "%1$s" -m tcp -j DNAT --to-destination %5$s
-            """;
-
-    private NodeRules() {}
-
-    /** Whether the kernel can pass bridged frames to iptables. */
-    static boolean hasBridgeNetfilter() {
-        return Files.exists(BRIDGE_NETFILTER);
-    }
-
-    /** Replaces the rules of both hosts, and sets the sysctls that a node needs. */
-    static void install(Lab lab, Services services) {
-        if (!hasBridgeNetfilter()) {
-            throw new BenchException(
-                    "cannot apply a Kubernetes node's rules to bridged frames: run modprobe"
-                            + " br_netfilter");
-        }
-        Path rules = lab.write(Side.LEFT, "node.rules", text(services));
-        for (Side side : Side.values()) {
-            Namespace host = lab.host(side);
-            host.output(
-                    SYSCTL, "-qw", "net.ipv4.ip_forward=1", "net.bridge.bridge-nf-call-iptables=1");
-            host.output(RESTORE, rules.toString());
-        }
-    }
-
-    /** Returns the rules as input for iptables-restore. */
-    static String text(Services services) {
-        StringBuilder chains = new StringBuilder();
-        StringBuilder rules = new StringBuilder();
-        for (Services.Service service : services.all()) {
-            for (ServicePort port : service.ports()) {
-                String name =
-                        Services.NAMESPACE + "/" + service.name() + ":" + Services.portName(port);
-                String endpoint = Services.BACKEND_IP + ":" + port.backendPort();
-                String serviceChain = chain("KUBE-SVC-", name + "tcp");
-                String endpointChain = chain("KUBE-SEP-", name + "tcp" + endpoint);
-                chains.append(":%s - [0:0]\n:%s - [0:0]\n".formatted(serviceChain, endpointChain));
-                rules.append(
-                        PORT_RULES.formatted(
-                                name,
-                                port.ip(),
-                                port.port(),
-                                Services.BACKEND_IP,
-                                endpoint,
-                                serviceChain,
-                                endpointChain,
-                                POD_RANGE));
-            }
-        }
-        return TEMPLATE.formatted(chains, rules);
-    }
-
-    /** Names a chain as kube-proxy does: by the start of a SHA-256 hash in Base32. */
-    static String chain(String prefix, String identity) {
-        byte[] hash = sha256(identity);
-        StringBuilder name = new StringBuilder(prefix);
-        for (int i = 0; i < CHAIN_HASH_LENGTH; i++) {
-            int digit = 0;
-            for (int bit = i * BASE32_BITS; bit < (i + 1) * BASE32_BITS; bit++) {
-                digit = (digit << 1) | ((hash[bit / Byte.SIZE] >> (7 - bit % Byte.SIZE)) & 1);
-            }
-            name.append(BASE32.charAt(digit));
-        }
-        return name.toString();
-    }
-
-    private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256")
-                    .digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JVM has SHA-256", e);
-        }
+            """.formatted(name, port.ip(), port.port(), Services.BACKEND_IP, endpoint, serviceChain, endpointChain, POD_RANGE);
     }
 }

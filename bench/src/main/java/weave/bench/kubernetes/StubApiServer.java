@@ -33,15 +33,6 @@ final class StubApiServer {
             "{\"type\":\"BOOKMARK\",\"object\":{\"metadata\":{\"resourceVersion\":\""
                     + ClusterObjects.VERSION
                     + "\"}}}\n";
-    private static final String KUBECONFIG =
-            """
-            current-context: lab
-            contexts: [{name: lab, context: {cluster: lab, user: weaved}}]
-            users: [{name: weaved, user: {token: unchecked}}]
-            clusters:
-            - name: lab
-              cluster: {server: "https://%s:%s", certificate-authority: "%s"}
-            """;
 
     private final ServerSocket listener;
     private final Map<String, String> lists;
@@ -65,7 +56,7 @@ final class StubApiServer {
             Thread.ofVirtual().name("bench-api").start(server::accept);
         }
         return lab.write(
-                Side.LEFT, "kubeconfig", KUBECONFIG.formatted(ADDRESS, PORT, certificate.file()));
+                Side.LEFT, "kubeconfig", kubeconfig(certificate));
     }
 
     private static ServerSocket listen(ServerCertificate certificate) throws IOException {
@@ -163,5 +154,16 @@ final class StubApiServer {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static String kubeconfig(ServerCertificate certificate) {
+        return """
+            current-context: lab
+            contexts: [{name: lab, context: {cluster: lab, user: weaved}}]
+            users: [{name: weaved, user: {token: unchecked}}]
+            clusters:
+            - name: lab
+              cluster: {server: "https://%s:%s", certificate-authority: "%s"}
+            """.formatted(ADDRESS, PORT, certificate.file());
     }
 }

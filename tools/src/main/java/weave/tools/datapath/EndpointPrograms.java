@@ -241,7 +241,8 @@ final class EndpointPrograms implements AutoCloseable {
         return Optional.ofNullable(enforcer).map(PolicyEnforcer::traffic);
     }
 
-    synchronized Optional<ConnectionCounts> connections() {
+    /** Takes no lock, so that reading the table delays no change of services. */
+    Optional<ConnectionCounts> connections() {
         return Optional.ofNullable(enforcer).map(PolicyEnforcer::connections);
     }
 

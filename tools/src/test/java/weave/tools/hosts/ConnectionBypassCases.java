@@ -146,6 +146,10 @@ abstract class ConnectionBypassCases {
 
     @Test
     void shouldHideConnectionsFromConntrackWhenTheyAreBetweenContainers() {
+        assertHiddenFromConntrack();
+    }
+
+    void assertHiddenFromConntrack() {
         for (Node node : nodes) {
             for (Container server : servers(node)) {
                 assertEquals(List.of(), trackedOfNewConnection(node, server));
@@ -165,6 +169,10 @@ abstract class ConnectionBypassCases {
 
     @Test
     void shouldReachTheBackendWhenNetfilterTranslatesTheAddress() {
+        assertNetfilterTranslates();
+    }
+
+    void assertNetfilterTranslates() {
         for (Node node : nodes) {
             for (String service :
                     List.of(LOCAL_SERVICE, REMOTE_SERVICE, OWN_SERVICE, other(node).gateway)) {
@@ -179,6 +187,10 @@ abstract class ConnectionBypassCases {
 
     @Test
     void shouldTranslateRepliesWhenATupleWasFirstUsedDirectly() {
+        assertReusedTuplesAreTranslated();
+    }
+
+    void assertReusedTuplesAreTranslated() {
         for (Node node : nodes) {
             assertReusable(node, node.server, LOCAL_SERVICE);
             assertReusable(node, other(node).server, REMOTE_SERVICE);

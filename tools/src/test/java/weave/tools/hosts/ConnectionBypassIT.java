@@ -113,7 +113,7 @@ class ConnectionBypassIT extends ConnectionBypassCases {
     @Test
     void shouldKeepEachConnectionOnItsPathWhenTheDaemonsAreKilledAndRestarted() {
         // The kernel forwards only to addresses that a daemon has learned.
-        shouldReachTheBackendWhenNetfilterTranslatesTheAddress();
+        assertNetfilterTranslates();
         List<EchoClient> direct = connectAll();
         try (EchoClient translated = connect(nodes.getFirst(), nodes.getLast().gateway())) {
             nodes.forEach(node -> node.host().pause());
@@ -121,9 +121,9 @@ class ConnectionBypassIT extends ConnectionBypassCases {
             try {
                 direct.forEach(EchoClient::assertEchoes);
                 translated.assertEchoes();
-                shouldHideConnectionsFromConntrackWhenTheyAreBetweenContainers();
-                shouldReachTheBackendWhenNetfilterTranslatesTheAddress();
-                shouldTranslateRepliesWhenATupleWasFirstUsedDirectly();
+                assertHiddenFromConntrack();
+                assertNetfilterTranslates();
+                assertReusedTuplesAreTranslated();
             } finally {
                 startDaemons();
             }

@@ -32,16 +32,6 @@ class ConnectionTableIT {
     private static final int PORT = 8080;
     private static final int IDLE_CONNECTIONS = 100;
 
-    /** Both clients accept no connection, so replies reach them only by the table's entries. */
-    private static final String POLICY =
-            """
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {name: clients}
-            spec:
-              podSelector: {subnets: [%s/32, %s/32]}
-              policyTypes: [Ingress]
-            """;
 
     @RegisterExtension final Lab lab = Lab.vxlan();
 
@@ -58,7 +48,7 @@ class ConnectionTableIT {
         quiet = lab.attached(host);
         busy = lab.attached(host);
         server = lab.attached(host);
-        Files.writeString(file, POLICY.formatted(quiet.ip(), busy.ip()));
+        Files.writeString(file, policy(quiet.ip(), busy.ip()));
         Await.until("isolation", Host.SOON, () -> host.get("/policy").contains("default/clients"));
         busy.awaitReaches(server, Host.SOON);
     }
@@ -140,5 +130,17 @@ class ConnectionTableIT {
     private static long packetsReceivedBy(Container container) {
         String counters = container.namespace().run("nstat", "-asz", "IpInReceives").orFail();
         return Long.parseLong(counters.replaceFirst("(?s).*IpInReceives +(\\d+).*", "$1"));
+    }
+
+    /** Both clients accept no connection, so replies reach them only by the table's entries. */
+    private static String policy(String quiet, String busy) {
+        return """
+            apiVersion: networking.k8s.io/v1
+            kind: NetworkPolicy
+            metadata: {name: clients}
+            spec:
+              podSelector: {subnets: [%s/32, %s/32]}
+              policyTypes: [Ingress]
+            """.formatted(quiet, busy);
     }
 }

@@ -35,17 +35,6 @@ final class KubeProxyRules {
             -A KUBE-POSTROUTING -j MASQUERADE --random-fully
             """;
 
-    /** Takes the chains' suffix, the protocol, the service address, the backend and both ports. */
-    private static final String SERVICE =
-            """
-            :KUBE-SVC-%1$s - [0:0]
-            :KUBE-SEP-%1$s - [0:0]
-            -A KUBE-SERVICES -d %3$s/32 -p %2$s -m %2$s --dport %5$d \
-            -m comment --comment "default/echo:%2$s cluster IP" -j KUBE-SVC-%1$s
-            -A KUBE-SVC-%1$s -j KUBE-SEP-%1$s
-            -A KUBE-SEP-%1$s -s %4$s/32 -j KUBE-MARK-MASQ
-            -A KUBE-SEP-%1$s -p %2$s -m %2$s -j DNAT --to-destination %4$s:%6$d
-            """;
 
     static final int SERVICE_PORT = 80;
 
@@ -57,8 +46,7 @@ final class KubeProxyRules {
         for (String protocol : List.of("tcp", "udp")) {
             String chain = String.valueOf(suffix++).repeat(16);
             services.append(
-                    SERVICE.formatted(
-                            chain, protocol, address, backend.ip(), SERVICE_PORT, EchoServer.PORT));
+                    serviceRules(chain, protocol, address, backend.ip()));
         }
         return this;
     }
@@ -85,5 +73,17 @@ final class KubeProxyRules {
         host.namespace()
                 .run("sysctl", "net.ipv4.ip_forward=1", "net.bridge.bridge-nf-call-iptables=1")
                 .orFail();
+    }
+
+    private static String serviceRules(String suffix, String protocol, String address, String backend) {
+        return """
+            :KUBE-SVC-%1$s - [0:0]
+            :KUBE-SEP-%1$s - [0:0]
+            -A KUBE-SERVICES -d %3$s/32 -p %2$s -m %2$s --dport %5$d \
+            -m comment --comment "default/echo:%2$s cluster IP" -j KUBE-SVC-%1$s
+            -A KUBE-SVC-%1$s -j KUBE-SEP-%1$s
+            -A KUBE-SEP-%1$s -s %4$s/32 -j KUBE-MARK-MASQ
+            -A KUBE-SEP-%1$s -p %2$s -m %2$s -j DNAT --to-destination %4$s:%6$d
+            """.formatted(suffix, protocol, address, backend, SERVICE_PORT, EchoServer.PORT);
     }
 }

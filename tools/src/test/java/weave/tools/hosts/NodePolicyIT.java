@@ -14,16 +14,6 @@ import weave.testkit.Privileged;
 /** Policies and the addresses of hosts, with real daemons. */
 @Privileged
 class NodePolicyIT {
-    private static final String POLICY =
-            """
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {name: hosts}
-            spec:
-              podSelector: {}
-              policyTypes: [Ingress, Egress]
-              ingress: [{from: [{ipBlock: {cidr: %s/32}}]}]
-            """;
 
     @RegisterExtension final Lab lab = new Lab();
 
@@ -42,7 +32,7 @@ class NodePolicyIT {
         Host two = lab.host("two");
         lab.cable(one, two);
         Path file = two.folder().resolve("policy.yaml");
-        Files.writeString(file, POLICY.formatted(one.address()));
+        Files.writeString(file, policy(one.address()));
         Files.writeString(two.folder().resolve("weave-netdata.db"), "");
         one.start();
         two.start("--policy=" + file, "--peers=" + one.address());
@@ -81,5 +71,17 @@ class NodePolicyIT {
                 "the address no longer counts as one's",
                 Host.SOON,
                 () -> !isExplainedToPass(two, bridgeOfOne, subject.ip()));
+    }
+
+    private static String policy(String allowedHost) {
+        return """
+            apiVersion: networking.k8s.io/v1
+            kind: NetworkPolicy
+            metadata: {name: hosts}
+            spec:
+              podSelector: {}
+              policyTypes: [Ingress, Egress]
+              ingress: [{from: [{ipBlock: {cidr: %s/32}}]}]
+            """.formatted(allowedHost);
     }
 }

@@ -28,21 +28,6 @@ class PolicyAfterNatIT {
     private static final int PORT = 80;
     private static final int TIMEOUT_MILLIS = 300;
 
-    /** The client may reach the virtual addresses and one block, and be reached only by itself. */
-    private static final String POLICY =
-            """
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {name: client}
-            spec:
-              podSelector: {subnets: [%1$s/32]}
-              ingress: [{from: [{ipBlock: {cidr: %1$s/32}}]}]
-              egress:
-              - to:
-                - ipBlock: {cidr: 10.96.0.0/16}
-                - ipBlock: {cidr: %1$s/32}
-                - ipBlock: {cidr: %2$s/32}
-            """;
 
     @RegisterExtension final Lab lab = new Lab();
 
@@ -84,7 +69,7 @@ class PolicyAfterNatIT {
             awaitAnswers(virtual(i, true));
         }
         try (Socket open = client.call(() -> new Socket(virtual(3, false), PORT))) {
-            Files.writeString(file, POLICY.formatted(client.ip(), allowed.ip()));
+            Files.writeString(file, policy(client.ip(), allowed.ip()));
             client.awaitCutOffFrom(backends.get(3), Host.SOON);
             assertFalse(answers(open), "an open connection to a backend that is now forbidden");
         }
@@ -176,5 +161,22 @@ class PolicyAfterNatIT {
         } catch (SocketTimeoutException _) {
             return false;
         }
+    }
+
+    /** The client may reach the virtual addresses and one block, and be reached only by itself. */
+    private static String policy(String clientIp, String allowedIp) {
+        return """
+            apiVersion: networking.k8s.io/v1
+            kind: NetworkPolicy
+            metadata: {name: client}
+            spec:
+              podSelector: {subnets: [%1$s/32]}
+              ingress: [{from: [{ipBlock: {cidr: %1$s/32}}]}]
+              egress:
+              - to:
+                - ipBlock: {cidr: 10.96.0.0/16}
+                - ipBlock: {cidr: %1$s/32}
+                - ipBlock: {cidr: %2$s/32}
+            """.formatted(clientIp, allowedIp);
     }
 }

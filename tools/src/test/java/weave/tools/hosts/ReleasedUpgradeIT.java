@@ -43,32 +43,7 @@ class ReleasedUpgradeIT {
     /** In place of the one allowed port: the daemon runs without policy. */
     private static final int NO_POLICY = 0;
 
-    private static final String POLICY =
-            """
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {name: one-port}
-            spec:
-              podSelector: {subnets: [%s/32]}
-              ingress: [{ports: [{port: %2$d}]}]
-              egress: [{ports: [{port: %2$d}]}]
-            """;
 
-    /** The rules of kube-proxy that forwarded packets meet, with a service for each container. */
-    private static final String RULES =
-            """
-            *filter
-            :KUBE-FORWARD - [0:0]
-            -I FORWARD -m comment --comment "kubernetes forwarding rules" -j KUBE-FORWARD
-            -A KUBE-FORWARD -m conntrack --ctstate INVALID -j DROP
-            -A KUBE-FORWARD -m mark --mark 0x4000/0x4000 -j ACCEPT
-            -A KUBE-FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
-            COMMIT
-            *nat
-            :KUBE-SERVICES - [0:0]
-            -A PREROUTING -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
-            %sCOMMIT
-            """;
 
     private record Route(Container from, Container to, boolean isTranslated, int port) {
         String address() {
@@ -189,7 +164,7 @@ class ReleasedUpgradeIT {
                                 .formatted(serviceAddress(backend), port, backend.ip()));
             }
         }
-        Path file = Files.writeString(node.folder().resolve("rules"), RULES.formatted(services));
+        Path file = Files.writeString(node.folder().resolve("rules"), rules(services));
         node.namespace().run("iptables-restore", "--noflush", file.toString()).orFail();
         clients.forEach(one -> one.namespace().ip("route add 10.96.0.0/16 via " + gateway));
     }
@@ -198,7 +173,7 @@ class ReleasedUpgradeIT {
         List<String> flags = new ArrayList<>(List.of("--peers=" + peer.address()));
         if (allowed != NO_POLICY) {
             Path file = host.folder().resolve("policy.yaml");
-            flags.add("--policy=" + Files.writeString(file, POLICY.formatted(SUBJECT, allowed)));
+            flags.add("--policy=" + Files.writeString(file, policy(SUBJECT, allowed)));
         }
         host.by(program).start(flags.toArray(String[]::new));
         host.awaitCarriedBy("fastdp", peer);
@@ -259,5 +234,34 @@ class ReleasedUpgradeIT {
         for (ServerSocket listener : listeners.values()) {
             listener.close();
         }
+    }
+
+    private static String policy(String subject, int allowedPort) {
+        return """
+            apiVersion: networking.k8s.io/v1
+            kind: NetworkPolicy
+            metadata: {name: one-port}
+            spec:
+              podSelector: {subnets: [%s/32]}
+              ingress: [{ports: [{port: %2$d}]}]
+              egress: [{ports: [{port: %2$d}]}]
+            """.formatted(subject, allowedPort);
+    }
+
+    /** The rules of kube-proxy that forwarded packets meet, with a service for each container. */
+    private static String rules(CharSequence services) {
+        return """
+            *filter
+            :KUBE-FORWARD - [0:0]
+            -I FORWARD -m comment --comment "kubernetes forwarding rules" -j KUBE-FORWARD
+            -A KUBE-FORWARD -m conntrack --ctstate INVALID -j DROP
+            -A KUBE-FORWARD -m mark --mark 0x4000/0x4000 -j ACCEPT
+            -A KUBE-FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+            COMMIT
+            *nat
+            :KUBE-SERVICES - [0:0]
+            -A PREROUTING -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
+            %sCOMMIT
+            """.formatted(services);
     }
 }

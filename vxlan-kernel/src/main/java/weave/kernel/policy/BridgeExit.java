@@ -28,8 +28,8 @@ final class BridgeExit {
     /** Tags differ from the values of {@link PortHandover} in this bit. */
     private static final int TAG_BIT = 0x8000;
 
-    /** Fills the hash's upper bits, which choose queues and VXLAN source ports. */
-    private static final int HASH_SPREAD = 0x9E37_79B1 * ConnectionAllocator.SLOTS + 1;
+    /** A factor that keeps the slot's bits and fills the upper ones, which choose queues. */
+    private static final int HASH_SPREAD = 0x1E37 * ConnectionAllocator.SLOTS + 1;
 
     private final Pipeline pipeline;
     private final BpfAssembler asm;

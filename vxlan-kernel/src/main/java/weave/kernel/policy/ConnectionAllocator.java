@@ -15,7 +15,7 @@ import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 
-import weave.kernel.policy.PolicyLayouts.Id;
+import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
@@ -138,7 +138,7 @@ final class ConnectionAllocator {
     private void charge(Location number, int entries) {
         Label done = new Label("charged");
         findAccount(number, done);
-        asm.mov(R1, entries).atomicAdd32(R0, Id.VALUE.offset(), R1).label(done);
+        asm.mov(R1, entries).atomicAdd32(R0, Scalar.VALUE.offset(), R1).label(done);
     }
 
     /** Sets the draft's slot; R7 then points to it. R8 counts the samples. */
@@ -170,7 +170,7 @@ final class ConnectionAllocator {
     private void startSearch(Label noRoom) {
         Label heavy = new Label("own account exceeds the guarantee");
         findAccount(draft.get(Connection.ACCOUNT), noRoom);
-        pipeline.jumpIf(Id.VALUE.at(R0), SIGNED_GREATER, GUARANTEED, heavy);
+        pipeline.jumpIf(Scalar.VALUE.at(R0), SIGNED_GREATER, GUARANTEED, heavy);
         asm.mov(R1, GUARANTEED + 1).label(heavy).store(victimLoad, R1).store(victim, NO_SLOT);
     }
 
@@ -190,7 +190,7 @@ final class ConnectionAllocator {
         Label better = new Label("better victim");
         Connection.jumpIfClosed(asm, closed);
         findAccount(Connection.ACCOUNT.at(R9), next);
-        asm.load(R1, Id.VALUE.at(R0))
+        asm.load(R1, Scalar.VALUE.at(R0))
                 .load(R2, victimLoad)
                 .jumpIf32(R1, SIGNED_LESS, R2, next)
                 .jump(better)

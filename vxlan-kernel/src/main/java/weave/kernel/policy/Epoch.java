@@ -10,7 +10,7 @@ import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.PortSet;
 import weave.core.policy.Protocol;
 import weave.kernel.policy.PolicyLayouts.GroupKey;
-import weave.kernel.policy.PolicyLayouts.Id;
+import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.PolicyLayouts.PortsKey;
 import weave.kernel.policy.PolicyLayouts.RowKey;
 import weave.kernel.policy.PolicyLayouts.Subject;
@@ -63,17 +63,17 @@ final class Epoch {
                 maps.of(Table.GROUPS),
                 tables.groups().entrySet(),
                 this::groupKey,
-                (value, group) -> Id.VALUE.set(value, group.getValue()));
+                (value, group) -> Scalar.VALUE.set(value, group.getValue()));
         MapEntries.put(
                 maps.of(Table.ROWS),
                 tables.rows(),
                 this::rowKey,
-                (value, row) -> Id.VALUE.set(value, row.ports()));
+                (value, row) -> Scalar.VALUE.set(value, row.ports()));
         MapEntries.put(
                 maps.of(Table.PORTS),
                 portPrefixes,
                 this::portsKey,
-                (value, _) -> Id.VALUE.set(value, 1));
+                (value, _) -> Scalar.VALUE.set(value, 1));
         MapEntries.put(
                 maps.of(Table.SUBJECTS),
                 ports,

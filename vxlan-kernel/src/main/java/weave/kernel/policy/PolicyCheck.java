@@ -8,7 +8,7 @@ import static weave.linux.bpf.Register.R2;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.PolicyTables;
 import weave.kernel.policy.PolicyLayouts.GroupKey;
-import weave.kernel.policy.PolicyLayouts.Id;
+import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.PolicyLayouts.PortsKey;
 import weave.kernel.policy.PolicyLayouts.RowKey;
 import weave.kernel.policy.PolicyLayouts.State;
@@ -53,7 +53,7 @@ final class PolicyCheck {
                 .store(pipeline.side, R2);
         findGroup(pipeline, query.peer(), denied);
         findPortSet(pipeline, denied);
-        asm.load(R2, Id.VALUE.at(R0))
+        asm.load(R2, Scalar.VALUE.at(R0))
                 .jumpIf(R2, EQUAL, PolicyTables.NO_PORTS, denied)
                 .jumpIf(R2, EQUAL, PolicyTables.ALL_PORTS, allowed);
         findPort(pipeline, query.serverPort(), denied);
@@ -90,7 +90,7 @@ final class PolicyCheck {
             Label found = new Label("row found");
             pipeline.copy(key.get(RowKey.EPOCH), pipeline.state.get(State.EPOCH));
             pipeline.copy(key.get(RowKey.SIDE), pipeline.side);
-            pipeline.copy(key.get(RowKey.GROUP), Id.VALUE.at(R0));
+            pipeline.copy(key.get(RowKey.GROUP), Scalar.VALUE.at(R0));
             pipeline.lookUp(Table.ROWS, key, usual);
             pipeline.asm
                     .jump(found)

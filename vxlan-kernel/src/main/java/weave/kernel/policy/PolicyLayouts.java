@@ -39,7 +39,7 @@ final class PolicyLayouts {
         private Subject() {}
     }
 
-    /** An address prefix; the value is a group's {@link Id}. */
+    /** An address prefix; the value is a group's {@link Scalar}. */
     static final class GroupKey {
         static final Struct LAYOUT = new Struct();
         static final Field PREFIX_BITS = LAYOUT.u32();
@@ -52,7 +52,7 @@ final class PolicyLayouts {
         private GroupKey() {}
     }
 
-    /** A side and a group; the value is a port set's {@link Id}. */
+    /** A side and a group; the value is a port set's {@link Scalar}. */
     static final class RowKey {
         static final Struct LAYOUT = new Struct();
         static final Field EPOCH = LAYOUT.u32();
@@ -81,10 +81,10 @@ final class PolicyLayouts {
     }
 
     /** A key or value that is one number. */
-    static final class Id {
+    static final class Scalar {
         static final Struct LAYOUT = new Struct();
         static final Field VALUE = LAYOUT.u32();
 
-        private Id() {}
+        private Scalar() {}
     }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Protocol;
-import weave.kernel.policy.PolicyLayouts.Id;
+import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.linux.LinuxException;
 import weave.linux.bpf.Field;
 import weave.linux.bpf.Struct;
@@ -122,7 +122,7 @@ final class ServiceTable {
                 maps.of(Table.MEMBERS),
                 members(changed.values()),
                 ServiceTable::memberKey,
-                (value, position) -> Id.VALUE.set(value, position.index()));
+                (value, position) -> Scalar.VALUE.set(value, position.index()));
         MapEntries.put(
                 maps.of(Table.FRONTENDS),
                 changed.keySet(),

@@ -13,7 +13,7 @@ import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 
 import java.util.List;
-import weave.kernel.policy.PolicyLayouts.Id;
+import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.ServiceTable.BackendKey;
 import weave.kernel.policy.ServiceTable.Choices;
 import weave.kernel.policy.ServiceTable.FrontendKey;
@@ -85,7 +85,7 @@ final class ServiceTranslator {
         findFrontend(pipeline, removed);
         pipeline.asm.load(R3, translation.get(Translation.OTHER_PORT));
         findMember(pipeline, backend, removed);
-        pipeline.asm.load(R0, Id.VALUE.at(R0));
+        pipeline.asm.load(R0, Scalar.VALUE.at(R0));
         findBackend(pipeline, removed);
         // The MAC is 0 while a restarted daemon has not learned it yet.
         Location mac = Translation.MAC.at(R0);

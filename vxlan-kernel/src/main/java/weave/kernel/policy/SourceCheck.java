@@ -9,7 +9,7 @@ import static weave.linux.bpf.Register.R2;
 
 import weave.core.frame.Ethernet;
 import weave.core.policy.AddressPrefix;
-import weave.kernel.policy.PolicyLayouts.Id;
+import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.SourceTable.OwnerKey;
 import weave.kernel.policy.SourceTable.Sender;
 import weave.linux.bpf.BpfAssembler;
@@ -143,13 +143,13 @@ final class SourceCheck {
         asm.store(ownerKey.get(OwnerKey.PREFIX_BITS), AddressPrefix.LENGTH_MAX);
         pipeline.lookUp(Table.SOURCES, ownerKey, unowned);
         pipeline.jumpIfDifferent(
-                Id.VALUE.at(R0), pipeline.wire.get(ConnectionKey.IFINDEX), spoofed);
+                Scalar.VALUE.at(R0), pipeline.wire.get(ConnectionKey.IFINDEX), spoofed);
         asm.jump(own);
     }
 
     private void rejectIfStrict() {
         asm.loadMapValue(R1, pipeline.maps.of(Table.STRICT), 0);
-        pipeline.jumpIf(Id.VALUE.at(R1), NOT_EQUAL, 0, spoofed);
+        pipeline.jumpIf(Scalar.VALUE.at(R1), NOT_EQUAL, 0, spoofed);
     }
 
     /** More extension headers than the parser skips could hide an advertisement. */

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import weave.core.frame.Ethernet;
 import weave.core.policy.AddressPrefix;
-import weave.kernel.policy.PolicyLayouts.Id;
+import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.Field;
 import weave.linux.bpf.Struct;
@@ -55,7 +55,7 @@ final class SourceTable {
         writeOwners(wanted);
         writeSenders(sources);
         MapEntries.setFirst(
-                maps.of(Table.STRICT), value -> Id.VALUE.set(value, sources.isStrict() ? 1 : 0));
+                maps.of(Table.STRICT), value -> Scalar.VALUE.set(value, sources.isStrict() ? 1 : 0));
     }
 
     private static AddressPrefix asAddress(long mac) {
@@ -78,7 +78,7 @@ final class SourceTable {
                 map,
                 changed,
                 SourceTable::ownerKey,
-                (value, address) -> Id.VALUE.set(value, wanted.get(address)));
+                (value, address) -> Scalar.VALUE.set(value, wanted.get(address)));
         changed.forEach(address -> owners.put(address, wanted.get(address)));
     }
 
@@ -113,7 +113,7 @@ final class SourceTable {
     }
 
     private static void portKey(MemorySegment key, Integer port) {
-        Id.VALUE.set(key, port);
+        Scalar.VALUE.set(key, port);
     }
 
     /** Any one address of each local port. */

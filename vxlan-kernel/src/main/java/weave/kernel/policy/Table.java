@@ -9,7 +9,7 @@ import static weave.linux.bpf.BpfConstants.BPF_MAP_TYPE_PERCPU_ARRAY;
 
 import java.util.Locale;
 import weave.kernel.policy.PolicyLayouts.GroupKey;
-import weave.kernel.policy.PolicyLayouts.Id;
+import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.PolicyLayouts.PortsKey;
 import weave.kernel.policy.PolicyLayouts.RowKey;
 import weave.kernel.policy.PolicyLayouts.State;
@@ -21,25 +21,25 @@ import weave.linux.bpf.Struct;
 
 /** The maps of the endpoint programs. */
 enum Table {
-    STATE(BPF_MAP_TYPE_ARRAY, Id.LAYOUT, State.LAYOUT, 1),
+    STATE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, State.LAYOUT, 1),
     CONNECTIONS(BPF_MAP_TYPE_HASH, ConnectionKey.LAYOUT, Connection.LAYOUT, ConnectionAllocator.SLOTS),
-    SLOTS(BPF_MAP_TYPE_ARRAY, Id.LAYOUT, ConnectionKey.LAYOUT, ConnectionAllocator.SLOTS),
-    ACCOUNTS(BPF_MAP_TYPE_ARRAY, Id.LAYOUT, Id.LAYOUT, ConnectionAllocator.ACCOUNTS),
+    SLOTS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, ConnectionKey.LAYOUT, ConnectionAllocator.SLOTS),
+    ACCOUNTS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, ConnectionAllocator.ACCOUNTS),
     FRONTENDS(BPF_MAP_TYPE_HASH, ServiceTable.FrontendKey.LAYOUT, ServiceTable.Choices.LAYOUT, 1 << 18),
     BACKENDS(BPF_MAP_TYPE_HASH, ServiceTable.BackendKey.LAYOUT, Translation.LAYOUT, 1 << 18),
-    MEMBERS(BPF_MAP_TYPE_HASH, ServiceTable.MemberKey.LAYOUT, Id.LAYOUT, 1 << 19),
-    TRAFFIC(BPF_MAP_TYPE_PERCPU_ARRAY, Id.LAYOUT, TrafficCounter.LAYOUT, 1),
+    MEMBERS(BPF_MAP_TYPE_HASH, ServiceTable.MemberKey.LAYOUT, Scalar.LAYOUT, 1 << 19),
+    TRAFFIC(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, TrafficCounter.LAYOUT, 1),
 
     SUBJECTS(BPF_MAP_TYPE_HASH, SubjectKey.LAYOUT, Subject.LAYOUT, 65_536),
-    GROUPS(BPF_MAP_TYPE_LPM_TRIE, GroupKey.LAYOUT, Id.LAYOUT, 1 << 20),
-    ROWS(BPF_MAP_TYPE_HASH, RowKey.LAYOUT, Id.LAYOUT, 1 << 20),
-    PORTS(BPF_MAP_TYPE_LPM_TRIE, PortsKey.LAYOUT, Id.LAYOUT, 1 << 18),
-    SENDERS(BPF_MAP_TYPE_HASH, Id.LAYOUT, SourceTable.Sender.LAYOUT, 65_536),
+    GROUPS(BPF_MAP_TYPE_LPM_TRIE, GroupKey.LAYOUT, Scalar.LAYOUT, 1 << 20),
+    ROWS(BPF_MAP_TYPE_HASH, RowKey.LAYOUT, Scalar.LAYOUT, 1 << 20),
+    PORTS(BPF_MAP_TYPE_LPM_TRIE, PortsKey.LAYOUT, Scalar.LAYOUT, 1 << 18),
+    SENDERS(BPF_MAP_TYPE_HASH, Scalar.LAYOUT, SourceTable.Sender.LAYOUT, 65_536),
 
     /** A trie needs no memory while it is empty, unlike a hash table of this size. */
-    SOURCES(BPF_MAP_TYPE_LPM_TRIE, SourceTable.OwnerKey.LAYOUT, Id.LAYOUT, 1 << 20),
+    SOURCES(BPF_MAP_TYPE_LPM_TRIE, SourceTable.OwnerKey.LAYOUT, Scalar.LAYOUT, 1 << 20),
 
-    STRICT(BPF_MAP_TYPE_ARRAY, Id.LAYOUT, Id.LAYOUT, 1),
+    STRICT(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
     DROPS(BPF_MAP_TYPE_LRU_HASH, DropCounter.Key.LAYOUT, DropCounter.Value.LAYOUT, 8192),
 
     /** Only adopted, never created. */
