@@ -47,6 +47,7 @@ soak_released() {
 soak_kernels() {
     kernel_tests --kernel process --soak --tests
     kernel_tests --kernel backports --tests
+    kernel_tests --kernel stable --programs
     kernel_tests --kernel oldest --programs
     kernel_tests --kernel oldest --tests weave.tools.hosts.BandwidthIT
 }
