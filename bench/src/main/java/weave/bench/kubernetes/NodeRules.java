@@ -31,8 +31,6 @@ final class NodeRules {
     private static final int BASE32_BITS = 5;
     private static final int CHAIN_HASH_LENGTH = 16;
 
-
-
     private NodeRules() {}
 
     /** Whether the kernel can pass bridged frames to iptables. */
@@ -68,8 +66,7 @@ final class NodeRules {
                 String serviceChain = chain("KUBE-SVC-", name + "tcp");
                 String endpointChain = chain("KUBE-SEP-", name + "tcp" + endpoint);
                 chains.append(":%s - [0:0]\n:%s - [0:0]\n".formatted(serviceChain, endpointChain));
-                rules.append(
-                        portRules(name, port, endpoint, serviceChain, endpointChain));
+                rules.append(portRules(name, port, endpoint, serviceChain, endpointChain));
             }
         }
         return tables(chains, rules);
@@ -100,103 +97,118 @@ final class NodeRules {
 
     private static String tables(CharSequence serviceChains, CharSequence serviceRules) {
         return """
-            *mangle
-            :PREROUTING ACCEPT [0:0]
-            :INPUT ACCEPT [0:0]
-            :FORWARD ACCEPT [0:0]
-            :OUTPUT ACCEPT [0:0]
-            :POSTROUTING ACCEPT [0:0]
-            :KUBE-IPTABLES-HINT - [0:0]
-            :KUBE-KUBELET-CANARY - [0:0]
-            :KUBE-PROXY-CANARY - [0:0]
-            COMMIT
-            *filter
-            :INPUT ACCEPT [0:0]
-            :FORWARD ACCEPT [0:0]
-            :OUTPUT ACCEPT [0:0]
-            :KUBE-EXTERNAL-SERVICES - [0:0]
-            :KUBE-FIREWALL - [0:0]
-            :KUBE-FORWARD - [0:0]
-            :KUBE-KUBELET-CANARY - [0:0]
-            :KUBE-NODEPORTS - [0:0]
-            :KUBE-PROXY-CANARY - [0:0]
-            :KUBE-PROXY-FIREWALL - [0:0]
-            :KUBE-SERVICES - [0:0]
-            -A INPUT -m conntrack --ctstate NEW \
-            -m comment --comment "kubernetes load balancer firewall" -j KUBE-PROXY-FIREWALL
-            -A INPUT -m comment --comment "kubernetes health check service ports" -j KUBE-NODEPORTS
-            -A INPUT -m conntrack --ctstate NEW -m comment \
-            --comment "kubernetes externally-visible service portals" -j KUBE-EXTERNAL-SERVICES
-            -A INPUT -j KUBE-FIREWALL
-            -A FORWARD -m conntrack --ctstate NEW \
-            -m comment --comment "kubernetes load balancer firewall" -j KUBE-PROXY-FIREWALL
-            -A FORWARD -m comment --comment "kubernetes forwarding rules" -j KUBE-FORWARD
-            -A FORWARD -m conntrack --ctstate NEW \
-            -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
-            -A FORWARD -m conntrack --ctstate NEW -m comment \
-            --comment "kubernetes externally-visible service portals" -j KUBE-EXTERNAL-SERVICES
-            -A OUTPUT -m conntrack --ctstate NEW \
-            -m comment --comment "kubernetes load balancer firewall" -j KUBE-PROXY-FIREWALL
-            -A OUTPUT -m conntrack --ctstate NEW \
-            -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
-            -A OUTPUT -j KUBE-FIREWALL
-            -A KUBE-FIREWALL ! -s 127.0.0.0/8 -d 127.0.0.0/8 \
-            -m comment --comment "block incoming localnet connections" \
-            -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP
-            -A KUBE-FORWARD -m conntrack --ctstate INVALID -j DROP
-            -A KUBE-FORWARD -m comment --comment "kubernetes forwarding rules" \
-            -m mark --mark 0x4000/0x4000 -j ACCEPT
-            -A KUBE-FORWARD -m comment --comment "kubernetes forwarding conntrack rule" \
-            -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
-            COMMIT
-            *nat
-            :PREROUTING ACCEPT [0:0]
-            :INPUT ACCEPT [0:0]
-            :OUTPUT ACCEPT [0:0]
-            :POSTROUTING ACCEPT [0:0]
-            :CNI-HOSTPORT-DNAT - [0:0]
-            :CNI-HOSTPORT-MASQ - [0:0]
-            :CNI-HOSTPORT-SETMARK - [0:0]
-            :KUBE-KUBELET-CANARY - [0:0]
-            :KUBE-MARK-MASQ - [0:0]
-            :KUBE-NODEPORTS - [0:0]
-            :KUBE-POSTROUTING - [0:0]
-            :KUBE-PROXY-CANARY - [0:0]
-            :KUBE-SERVICES - [0:0]
-            %s\
-            -A PREROUTING -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
-            -A PREROUTING -m addrtype --dst-type LOCAL -j CNI-HOSTPORT-DNAT
-            -A OUTPUT -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
-            -A OUTPUT -m addrtype --dst-type LOCAL -j CNI-HOSTPORT-DNAT
-            -A POSTROUTING -m comment --comment "CNI portfwd requiring masquerade" \
-            -j CNI-HOSTPORT-MASQ
-            -A POSTROUTING -m comment --comment "kubernetes postrouting rules" -j KUBE-POSTROUTING
-            -A CNI-HOSTPORT-MASQ -m mark --mark 0x2000/0x2000 -j MASQUERADE
-            -A CNI-HOSTPORT-SETMARK -m comment --comment "CNI portfwd masquerade mark" \
-            -j MARK --set-xmark 0x2000/0x2000
-            -A KUBE-MARK-MASQ -j MARK --set-xmark 0x4000/0x4000
-            -A KUBE-POSTROUTING -m mark ! --mark 0x4000/0x4000 -j RETURN
-            -A KUBE-POSTROUTING -j MARK --set-xmark 0x4000/0x0
-            -A KUBE-POSTROUTING -m comment --comment "kubernetes service traffic requiring SNAT" \
-            -j MASQUERADE --random-fully
-            %s\
-            -A KUBE-SERVICES -m comment --comment \
-            "kubernetes service nodeports; NOTE: this must be the last rule in this chain" \
-            -m addrtype --dst-type LOCAL -j KUBE-NODEPORTS
-            COMMIT
-            """.formatted(serviceChains, serviceRules);
+        *mangle
+        :PREROUTING ACCEPT [0:0]
+        :INPUT ACCEPT [0:0]
+        :FORWARD ACCEPT [0:0]
+        :OUTPUT ACCEPT [0:0]
+        :POSTROUTING ACCEPT [0:0]
+        :KUBE-IPTABLES-HINT - [0:0]
+        :KUBE-KUBELET-CANARY - [0:0]
+        :KUBE-PROXY-CANARY - [0:0]
+        COMMIT
+        *filter
+        :INPUT ACCEPT [0:0]
+        :FORWARD ACCEPT [0:0]
+        :OUTPUT ACCEPT [0:0]
+        :KUBE-EXTERNAL-SERVICES - [0:0]
+        :KUBE-FIREWALL - [0:0]
+        :KUBE-FORWARD - [0:0]
+        :KUBE-KUBELET-CANARY - [0:0]
+        :KUBE-NODEPORTS - [0:0]
+        :KUBE-PROXY-CANARY - [0:0]
+        :KUBE-PROXY-FIREWALL - [0:0]
+        :KUBE-SERVICES - [0:0]
+        -A INPUT -m conntrack --ctstate NEW \
+        -m comment --comment "kubernetes load balancer firewall" -j KUBE-PROXY-FIREWALL
+        -A INPUT -m comment --comment "kubernetes health check service ports" -j KUBE-NODEPORTS
+        -A INPUT -m conntrack --ctstate NEW -m comment \
+        --comment "kubernetes externally-visible service portals" -j KUBE-EXTERNAL-SERVICES
+        -A INPUT -j KUBE-FIREWALL
+        -A FORWARD -m conntrack --ctstate NEW \
+        -m comment --comment "kubernetes load balancer firewall" -j KUBE-PROXY-FIREWALL
+        -A FORWARD -m comment --comment "kubernetes forwarding rules" -j KUBE-FORWARD
+        -A FORWARD -m conntrack --ctstate NEW \
+        -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
+        -A FORWARD -m conntrack --ctstate NEW -m comment \
+        --comment "kubernetes externally-visible service portals" -j KUBE-EXTERNAL-SERVICES
+        -A OUTPUT -m conntrack --ctstate NEW \
+        -m comment --comment "kubernetes load balancer firewall" -j KUBE-PROXY-FIREWALL
+        -A OUTPUT -m conntrack --ctstate NEW \
+        -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
+        -A OUTPUT -j KUBE-FIREWALL
+        -A KUBE-FIREWALL ! -s 127.0.0.0/8 -d 127.0.0.0/8 \
+        -m comment --comment "block incoming localnet connections" \
+        -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP
+        -A KUBE-FORWARD -m conntrack --ctstate INVALID -j DROP
+        -A KUBE-FORWARD -m comment --comment "kubernetes forwarding rules" \
+        -m mark --mark 0x4000/0x4000 -j ACCEPT
+        -A KUBE-FORWARD -m comment --comment "kubernetes forwarding conntrack rule" \
+        -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+        COMMIT
+        *nat
+        :PREROUTING ACCEPT [0:0]
+        :INPUT ACCEPT [0:0]
+        :OUTPUT ACCEPT [0:0]
+        :POSTROUTING ACCEPT [0:0]
+        :CNI-HOSTPORT-DNAT - [0:0]
+        :CNI-HOSTPORT-MASQ - [0:0]
+        :CNI-HOSTPORT-SETMARK - [0:0]
+        :KUBE-KUBELET-CANARY - [0:0]
+        :KUBE-MARK-MASQ - [0:0]
+        :KUBE-NODEPORTS - [0:0]
+        :KUBE-POSTROUTING - [0:0]
+        :KUBE-PROXY-CANARY - [0:0]
+        :KUBE-SERVICES - [0:0]
+        %s\
+        -A PREROUTING -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
+        -A PREROUTING -m addrtype --dst-type LOCAL -j CNI-HOSTPORT-DNAT
+        -A OUTPUT -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
+        -A OUTPUT -m addrtype --dst-type LOCAL -j CNI-HOSTPORT-DNAT
+        -A POSTROUTING -m comment --comment "CNI portfwd requiring masquerade" \
+        -j CNI-HOSTPORT-MASQ
+        -A POSTROUTING -m comment --comment "kubernetes postrouting rules" -j KUBE-POSTROUTING
+        -A CNI-HOSTPORT-MASQ -m mark --mark 0x2000/0x2000 -j MASQUERADE
+        -A CNI-HOSTPORT-SETMARK -m comment --comment "CNI portfwd masquerade mark" \
+        -j MARK --set-xmark 0x2000/0x2000
+        -A KUBE-MARK-MASQ -j MARK --set-xmark 0x4000/0x4000
+        -A KUBE-POSTROUTING -m mark ! --mark 0x4000/0x4000 -j RETURN
+        -A KUBE-POSTROUTING -j MARK --set-xmark 0x4000/0x0
+        -A KUBE-POSTROUTING -m comment --comment "kubernetes service traffic requiring SNAT" \
+        -j MASQUERADE --random-fully
+        %s\
+        -A KUBE-SERVICES -m comment --comment \
+        "kubernetes service nodeports; NOTE: this must be the last rule in this chain" \
+        -m addrtype --dst-type LOCAL -j KUBE-NODEPORTS
+        COMMIT
+        """
+                .formatted(serviceChains, serviceRules);
     }
 
     /** The rules for one port of a service with one endpoint. */
-    private static String portRules(String name, ServicePort port, String endpoint, String serviceChain, String endpointChain) {
+    private static String portRules(
+            String name,
+            ServicePort port,
+            String endpoint,
+            String serviceChain,
+            String endpointChain) {
         return """
-            -A KUBE-SERVICES -d %2$s/32 -p tcp -m comment --comment "%1$s cluster IP" \
-            -m tcp --dport %3$s -j %6$s
-            -A %6$s ! -s %8$s -d %2$s/32 -p tcp -m comment --comment "%1$s cluster IP" \
-            -m tcp --dport %3$s -j KUBE-MARK-MASQ
-            -A %6$s -m comment --comment "%1$s -> %5$s" -j %7$s
-            -A %7$s -s %4$s/32 -m comment --comment "%1$s" -j KUBE-MARK-MASQ
-            -A %7$s -p tcp -m comment --comment "%1$s" -m tcp -j DNAT --to-destination %5$s
-            """.formatted(name, port.ip(), port.port(), Services.BACKEND_IP, endpoint, serviceChain, endpointChain, POD_RANGE);
+        -A KUBE-SERVICES -d %2$s/32 -p tcp -m comment --comment "%1$s cluster IP" \
+        -m tcp --dport %3$s -j %6$s
+        -A %6$s ! -s %8$s -d %2$s/32 -p tcp -m comment --comment "%1$s cluster IP" \
+        -m tcp --dport %3$s -j KUBE-MARK-MASQ
+        -A %6$s -m comment --comment "%1$s -> %5$s" -j %7$s
+        -A %7$s -s %4$s/32 -m comment --comment "%1$s" -j KUBE-MARK-MASQ
+        -A %7$s -p tcp -m comment --comment "%1$s" -m tcp -j DNAT --to-destination %5$s
+        """
+                .formatted(
+                        name,
+                        port.ip(),
+                        port.port(),
+                        Services.BACKEND_IP,
+                        endpoint,
+                        serviceChain,
+                        endpointChain,
+                        POD_RANGE);
     }
 }

@@ -48,8 +48,10 @@ public record Services(List<Service> all) {
 
     private static ServicePort port(int service, int port, int backendIndex) {
         return new ServicePort(
-                "10.96." + (1 + service / ADDRESSES_PER_SUBNET)
-                        + "." + (1 + service % ADDRESSES_PER_SUBNET),
+                "10.96."
+                        + (1 + service / ADDRESSES_PER_SUBNET)
+                        + "."
+                        + (1 + service % ADDRESSES_PER_SUBNET),
                 port,
                 ServiceProbe.FIRST_BACKEND_PORT + backendIndex % ServiceProbe.BACKEND_PORTS);
     }

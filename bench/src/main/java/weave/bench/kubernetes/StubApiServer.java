@@ -55,8 +55,7 @@ final class StubApiServer {
             lab.onClose(server::stop);
             Thread.ofVirtual().name("bench-api").start(server::accept);
         }
-        return lab.write(
-                Side.LEFT, "kubeconfig", kubeconfig(certificate));
+        return lab.write(Side.LEFT, "kubeconfig", kubeconfig(certificate));
     }
 
     private static ServerSocket listen(ServerCertificate certificate) throws IOException {
@@ -158,12 +157,13 @@ final class StubApiServer {
 
     private static String kubeconfig(ServerCertificate certificate) {
         return """
-            current-context: lab
-            contexts: [{name: lab, context: {cluster: lab, user: weaved}}]
-            users: [{name: weaved, user: {token: unchecked}}]
-            clusters:
-            - name: lab
-              cluster: {server: "https://%s:%s", certificate-authority: "%s"}
-            """.formatted(ADDRESS, PORT, certificate.file());
+        current-context: lab
+        contexts: [{name: lab, context: {cluster: lab, user: weaved}}]
+        users: [{name: weaved, user: {token: unchecked}}]
+        clusters:
+        - name: lab
+          cluster: {server: "https://%s:%s", certificate-authority: "%s"}
+        """
+                .formatted(ADDRESS, PORT, certificate.file());
     }
 }

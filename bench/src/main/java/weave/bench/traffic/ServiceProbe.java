@@ -40,6 +40,7 @@ public final class ServiceProbe implements Probe {
 
     /** The source ports lie below the ephemeral range, which other probes use. */
     private static final int FIRST_SOURCE_PORT = 1024;
+
     private static final int SOURCE_PORTS = 31_743;
     private static final long SEED = 1;
 

@@ -21,7 +21,9 @@ class NetworkCompilerTest {
     private static final Workload WEB = workload("web", ip("10.44.0.2"));
     private static final Workload DB = workload("db", ip("10.44.0.3"));
     private static final List<Node> NODES =
-            List.of(node("here", "192.0.2.11", "10.32.0.1"), node("there", "192.0.2.12", "10.44.0.0"));
+            List.of(
+                    node("here", "192.0.2.11", "10.32.0.1"),
+                    node("there", "192.0.2.12", "10.44.0.0"));
     private static final PolicyRule ANYTHING = new PolicyRule(List.of(), List.of());
 
     private static AddressPrefix ip(String text) {
@@ -191,7 +193,8 @@ class NetworkCompilerTest {
         }
         List<NamespacePolicy> policies = new ArrayList<>();
         for (int i = 0; i < 110; i++) {
-            policies.add(policy("app" + i, i % 2 == 0 ? to("app" + (i + 1)) : block("10.32.0.0/12")));
+            policies.add(
+                    policy("app" + i, i % 2 == 0 ? to("app" + (i + 1)) : block("10.32.0.0/12")));
         }
 
         PolicyTables tables =

@@ -53,7 +53,8 @@ final class ProgramLoader {
                 }
             }
             if (result < 0 && !log.isBlank()) {
-                throw new VerifierException(operation, -withoutLog, log, code.sources().locate(log));
+                throw new VerifierException(
+                        operation, -withoutLog, log, code.sources().locate(log));
             }
             return new FileDescriptor(operation, result);
         }

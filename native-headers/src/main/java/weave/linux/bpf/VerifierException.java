@@ -4,8 +4,8 @@ import java.util.List;
 import weave.linux.LinuxException;
 
 /**
- * The kernel finds fault with a program. The message has the reason and the Java source lines
- * that wrote the instruction; {@link #log} has the instructions that led there.
+ * The kernel finds fault with a program. The message has the reason and the Java source lines that
+ * wrote the instruction; {@link #log} has the instructions that led there.
  */
 public final class VerifierException extends LinuxException {
     private static final long serialVersionUID = 1;

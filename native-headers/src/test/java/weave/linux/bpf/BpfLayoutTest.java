@@ -15,7 +15,9 @@ import java.lang.foreign.MemorySegment;
 import org.junit.jupiter.api.Test;
 import weave.testkit.Privileged;
 
-/** Typed labels, structs, the stack allocator and source lines, with programs that the kernel runs. */
+/**
+ * Typed labels, structs, the stack allocator and source lines, with programs that the kernel runs.
+ */
 @Privileged
 class BpfLayoutTest {
     private static final Struct PAIR = new Struct();
@@ -30,7 +32,8 @@ class BpfLayoutTest {
     @Test
     void shouldShareAStructWithJavaWhenAProgramCopiesItThroughTheStack() {
         try (Arena arena = Arena.ofConfined();
-                BpfMap map = BpfMap.create("weavetest_pair", BPF_MAP_TYPE_ARRAY, 4, PAIR.size(), 1)) {
+                BpfMap map =
+                        BpfMap.create("weavetest_pair", BPF_MAP_TYPE_ARRAY, 4, PAIR.size(), 1)) {
             MemorySegment value = arena.allocate(PAIR.size());
             WIDE.set(value, 70_000);
             NARROW.set(value, 0xFFFF);
@@ -52,7 +55,8 @@ class BpfLayoutTest {
                             .exit()
                             .assembleReachable();
             try (BpfProgram program = load(code)) {
-                assertEquals(135_535, program.testRun(arena.allocate(64), arena.allocate(64)).result());
+                assertEquals(
+                        135_535, program.testRun(arena.allocate(64), arena.allocate(64)).result());
             }
             map.lookup(arena.allocate(4), value);
             assertEquals(9, PADDING.get(value));
@@ -95,6 +99,7 @@ class BpfLayoutTest {
 
         String message = assertThrows(VerifierException.class, () -> load(code)).getMessage();
 
-        assertTrue(message.contains("instruction 1, written at BpfLayoutTest.java:" + line), message);
+        assertTrue(
+                message.contains("instruction 1, written at BpfLayoutTest.java:" + line), message);
     }
 }

@@ -272,7 +272,9 @@ final class AttachmentManager {
                 scanned.stream()
                         .flatMap(one -> one.addresses().stream())
                         .filter(cidr ->
-                                pool.range().filter(Cidr.ofOne(cidr.address())::isWithin).isEmpty());
+                                pool.range()
+                                        .filter(Cidr.ofOne(cidr.address())::isWithin)
+                                        .isEmpty());
         report(
                 attachment,
                 port.alias(),

@@ -37,7 +37,8 @@ final class EndResolver {
                 .forEach((port, one) ->
                         addLocal(port, one.fullName(), one.addresses(), Optional.of(one)));
         state.unknown()
-                .forEach(one -> addLocal(one.port(), one.name(), one.addresses(), Optional.empty()));
+                .forEach(
+                        one -> addLocal(one.port(), one.name(), one.addresses(), Optional.empty()));
     }
 
     private void addLocal(

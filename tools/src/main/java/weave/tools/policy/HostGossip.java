@@ -103,10 +103,12 @@ final class HostGossip {
     HostTable.Peers peers() {
         if (announced == null) {
             Map<PeerName, Node> all = new HashMap<>();
-            directory.byHost().forEach((peer, entries) ->
-                    entries.stream()
-                            .filter(entry -> entry.ident().equals(IDENT))
-                            .forEach(entry -> all.put(peer, node(peer, entry))));
+            directory
+                    .byHost()
+                    .forEach((peer, entries) ->
+                            entries.stream()
+                                    .filter(entry -> entry.ident().equals(IDENT))
+                                    .forEach(entry -> all.put(peer, node(peer, entry))));
             all.remove(mesh.name());
             announced = Map.copyOf(all);
         }
@@ -136,9 +138,10 @@ final class HostGossip {
     private Node node(Peer peer) {
         return new Node(
                 peer.nickName(),
-                parse(mesh.peers().self().connection(peer.name()).stream()
-                        .map(HostGossip::host)
-                        .toList()),
+                parse(
+                        mesh.peers().self().connection(peer.name()).stream()
+                                .map(HostGossip::host)
+                                .toList()),
                 List.of(),
                 OptionalLong.of(peer.name().value()),
                 List.of(),

@@ -37,8 +37,7 @@ public final class PolicyStatus {
                                     names(one.ingress()),
                                     names(one.egress())));
         }
-        state.unknown()
-                .forEach(one -> page.append("  ").append(unknown(one)).append('\n'));
+        state.unknown().forEach(one -> page.append("  ").append(unknown(one)).append('\n'));
         return page.toString();
     }
 

@@ -37,7 +37,10 @@ final class ServiceExplainer {
     }
 
     static String label(Service service, AddressPrefix address) {
-        return "service " + (service.name().isEmpty() ? "" : service.name() + " ") + "(" + address
+        return "service "
+                + (service.name().isEmpty() ? "" : service.name() + " ")
+                + "("
+                + address
                 + ")";
     }
 

@@ -86,8 +86,8 @@ final class SourceOwners {
         registry.local().stream()
                 .filter(one -> one.isPod())
                 .forEach(pod -> localPods.put(pod.displayName(), pod.interfaces().getFirst()));
-        workloads.forEach(
-                one -> claim(one.addresses(), 0, ownerOfListed(one, localPods.get(one.fullName()))));
+        workloads.forEach(one ->
+                claim(one.addresses(), 0, ownerOfListed(one, localPods.get(one.fullName()))));
         registry.gossiped().forEach(one -> one.interfaces().forEach(this::claim));
         for (Node node : nodes) {
             claim(node.addresses(), 0, Sources.ELSEWHERE);

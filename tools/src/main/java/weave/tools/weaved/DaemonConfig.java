@@ -9,9 +9,9 @@ import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.datapath.DatapathConfig;
 import weave.tools.datapath.DatapathOptions;
+import weave.tools.datapath.TuningOptions;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.ipam.IpamSettings;
-import weave.tools.datapath.TuningOptions;
 
 /** The validated command line: the shared settings, and those of every {@link FlagGroup}. */
 public final class DaemonConfig {

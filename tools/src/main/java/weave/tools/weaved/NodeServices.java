@@ -151,7 +151,8 @@ final class NodeServices {
         var translation = services.add(ServiceTranslation.NAME, this::translation);
         services.require("endpoints", () -> host.datapath().map(NodeDatapath::endpoints));
         var hosts = services.require("hosts", () -> hosts(ring));
-        var policy = services.require("policy", () -> hosts.flatMap(all -> policy(all, translation)));
+        var policy =
+                services.require("policy", () -> hosts.flatMap(all -> policy(all, translation)));
         Optional<LocalSwitch> target = localSwitch(policy);
         var attach = services.require("containers", () -> attach(target, pool, names));
         services.add("cni", () -> attach.map(here -> cni(target.orElseThrow(), here, pool, dns)));
@@ -256,8 +257,14 @@ final class NodeServices {
                 .map(NodeDatapath::endpoints)
                 .flatMap(programs ->
                         PolicyService.of(
-                                settings, node, programs, cluster, this::nodePods, nodes,
-                                workloads, loop));
+                                settings,
+                                node,
+                                programs,
+                                cluster,
+                                this::nodePods,
+                                nodes,
+                                workloads,
+                                loop));
     }
 
     private PolicySource clusterPolicies(Optional<ServiceTranslation> translation) {

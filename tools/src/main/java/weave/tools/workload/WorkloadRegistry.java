@@ -202,9 +202,7 @@ public final class WorkloadRegistry {
         List<Interface> interfaces = new ArrayList<>(one.interfaces());
         interfaces.removeIf(own -> own.port() == added.port() && own.source() != added.source());
         interfaces.replaceAll(own ->
-                own.port() == added.port()
-                        ? withMacIfFree(added.addedTo(own), added.mac())
-                        : own);
+                own.port() == added.port() ? withMacIfFree(added.addedTo(own), added.mac()) : own);
         if (interfaces.stream().noneMatch(own -> own.port() == added.port())) {
             interfaces.add(added);
         }

@@ -66,13 +66,16 @@ final class Comparison {
 
     private void count(Probe probe, Prediction prediction) {
         String verdict =
-                prediction.neverPasses() ? "blocked" : prediction.alwaysPasses() ? "allowed" : "mixed";
+                prediction.neverPasses()
+                        ? "blocked"
+                        : prediction.alwaysPasses() ? "allowed" : "mixed";
         counts.merge(probe.kind() + " " + verdict, 1, Integer::sum);
         prediction
                 .servers()
                 .forEach((server, isAllowed) -> {
                     if (server.startsWith(probe.client().address() + ":")) {
-                        counts.merge(HAIRPIN + (isAllowed ? " allowed" : " blocked"), 1, Integer::sum);
+                        counts.merge(
+                                HAIRPIN + (isAllowed ? " allowed" : " blocked"), 1, Integer::sum);
                     }
                 });
     }

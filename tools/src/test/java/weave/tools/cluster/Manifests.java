@@ -99,10 +99,14 @@ final class Manifests {
         Object target =
                 service.routing().targetPort().map(Object.class::cast).orElse(transport.portName());
         return Map.of(
-                "name", transport.portName(),
-                "protocol", transport,
-                "port", service.port(),
-                "targetPort", target);
+                "name",
+                transport.portName(),
+                "protocol",
+                transport,
+                "port",
+                service.port(),
+                "targetPort",
+                target);
     }
 
     private static Object policy(Policy policy) {

@@ -96,7 +96,8 @@ final class PacketCheck {
             return Optional.empty();
         }
         List<Attempt> lost = attempts.stream().filter(one -> !one.hasResponse()).toList();
-        Attempt sample = lost.stream().filter(Attempt::hasFailed).findFirst().orElse(lost.getLast());
+        Attempt sample =
+                lost.stream().filter(Attempt::hasFailed).findFirst().orElse(lost.getLast());
         Arrival arrival = arrivals.get(sample.number());
         return describe(
                 "BLOCKED %d of %d, such as %s, %s"

@@ -61,7 +61,10 @@ class PolicyCasesIT {
         space.kubectl("delete networkpolicies --all");
         daemons.awaitReports(
                 "no pod of this test is isolated",
-                report -> !report.at("/Policy/Containers").toString().contains(space.name() + "/case"));
+                report ->
+                        !report.at("/Policy/Containers")
+                                .toString()
+                                .contains(space.name() + "/case"));
     }
 
     @AfterAll
@@ -83,7 +86,9 @@ class PolicyCasesIT {
         Await.until(
                 () -> "passes is " + passes + ": " + explain(client, node, to, port),
                 Endpoint.SOON,
-                () -> explain(client, node, to, port).hasVerdict(passes ? "passes" : "does not pass"));
+                () ->
+                        explain(client, node, to, port)
+                                .hasVerdict(passes ? "passes" : "does not pass"));
     }
 
     private Explanation explain(Endpoint client, int node, String to, int port) {

@@ -22,7 +22,10 @@ final class RandomProbes {
     }
 
     List<Probe> create(int count) {
-        return Stream.generate(this::probe).filter(RandomProbes::involvesAPod).limit(count).toList();
+        return Stream.generate(this::probe)
+                .filter(RandomProbes::involvesAPod)
+                .limit(count)
+                .toList();
     }
 
     /** Leaves out loopback traffic, and traffic between hosts that have no policies. */

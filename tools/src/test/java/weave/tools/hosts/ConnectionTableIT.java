@@ -32,7 +32,6 @@ class ConnectionTableIT {
     private static final int PORT = 8080;
     private static final int IDLE_CONNECTIONS = 100;
 
-
     @RegisterExtension final Lab lab = Lab.vxlan();
 
     private Host host;
@@ -135,12 +134,13 @@ class ConnectionTableIT {
     /** Both clients accept no connection, so replies reach them only by the table's entries. */
     private static String policy(String quiet, String busy) {
         return """
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {name: clients}
-            spec:
-              podSelector: {subnets: [%s/32, %s/32]}
-              policyTypes: [Ingress]
-            """.formatted(quiet, busy);
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: clients}
+        spec:
+          podSelector: {subnets: [%s/32, %s/32]}
+          policyTypes: [Ingress]
+        """
+                .formatted(quiet, busy);
     }
 }

@@ -21,6 +21,7 @@ final class KubeProxyRules {
             -A KUBE-FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
             COMMIT
             """;
+
     private static final String NAT =
             """
             *nat
@@ -35,7 +36,6 @@ final class KubeProxyRules {
             -A KUBE-POSTROUTING -j MASQUERADE --random-fully
             """;
 
-
     static final int SERVICE_PORT = 80;
 
     private final StringBuilder services = new StringBuilder();
@@ -45,8 +45,7 @@ final class KubeProxyRules {
     KubeProxyRules service(String address, Container backend) {
         for (String protocol : List.of("tcp", "udp")) {
             String chain = String.valueOf(suffix++).repeat(16);
-            services.append(
-                    serviceRules(chain, protocol, address, backend.ip()));
+            services.append(serviceRules(chain, protocol, address, backend.ip()));
         }
         return this;
     }
@@ -75,15 +74,17 @@ final class KubeProxyRules {
                 .orFail();
     }
 
-    private static String serviceRules(String suffix, String protocol, String address, String backend) {
+    private static String serviceRules(
+            String suffix, String protocol, String address, String backend) {
         return """
-            :KUBE-SVC-%1$s - [0:0]
-            :KUBE-SEP-%1$s - [0:0]
-            -A KUBE-SERVICES -d %3$s/32 -p %2$s -m %2$s --dport %5$d \
-            -m comment --comment "default/echo:%2$s cluster IP" -j KUBE-SVC-%1$s
-            -A KUBE-SVC-%1$s -j KUBE-SEP-%1$s
-            -A KUBE-SEP-%1$s -s %4$s/32 -j KUBE-MARK-MASQ
-            -A KUBE-SEP-%1$s -p %2$s -m %2$s -j DNAT --to-destination %4$s:%6$d
-            """.formatted(suffix, protocol, address, backend, SERVICE_PORT, EchoServer.PORT);
+        :KUBE-SVC-%1$s - [0:0]
+        :KUBE-SEP-%1$s - [0:0]
+        -A KUBE-SERVICES -d %3$s/32 -p %2$s -m %2$s --dport %5$d \
+        -m comment --comment "default/echo:%2$s cluster IP" -j KUBE-SVC-%1$s
+        -A KUBE-SVC-%1$s -j KUBE-SEP-%1$s
+        -A KUBE-SEP-%1$s -s %4$s/32 -j KUBE-MARK-MASQ
+        -A KUBE-SEP-%1$s -p %2$s -m %2$s -j DNAT --to-destination %4$s:%6$d
+        """
+                .formatted(suffix, protocol, address, backend, SERVICE_PORT, EchoServer.PORT);
     }
 }

@@ -75,13 +75,14 @@ class NodePolicyIT {
 
     private static String policy(String allowedHost) {
         return """
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {name: hosts}
-            spec:
-              podSelector: {}
-              policyTypes: [Ingress, Egress]
-              ingress: [{from: [{ipBlock: {cidr: %s/32}}]}]
-            """.formatted(allowedHost);
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: hosts}
+        spec:
+          podSelector: {}
+          policyTypes: [Ingress, Egress]
+          ingress: [{from: [{ipBlock: {cidr: %s/32}}]}]
+        """
+                .formatted(allowedHost);
     }
 }

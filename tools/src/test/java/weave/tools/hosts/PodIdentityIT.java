@@ -92,7 +92,9 @@ class PodIdentityIT {
         for (int run = 0; run < 2; run++) {
             one.start(flags);
             if (run == 0) {
-                new CniRuntime(one).addPod(new Box(lab, "new"), "shop/new", Optional.of(NEW)).orFail();
+                new CniRuntime(one)
+                        .addPod(new Box(lab, "new"), "shop/new", Optional.of(NEW))
+                        .orFail();
             }
             awaitListed(one, "shop/web (" + WEB + ")");
             awaitListed(one, "shop/other (" + OTHER + ")");

@@ -28,7 +28,6 @@ class PolicyAfterNatIT {
     private static final int PORT = 80;
     private static final int TIMEOUT_MILLIS = 300;
 
-
     @RegisterExtension final Lab lab = new Lab();
 
     private final List<ServiceBackend> servers = new ArrayList<>();
@@ -61,7 +60,8 @@ class PolicyAfterNatIT {
         client.namespace().ip("route add 10.96.0.0/16 via " + GATEWAY);
         enableHairpin();
         Container allowed = lab.attached(remote);
-        List<Container> backends = List.of(client, allowed, lab.attached(host), lab.attached(remote));
+        List<Container> backends =
+                List.of(client, allowed, lab.attached(host), lab.attached(remote));
         for (int i = 0; i < backends.size(); i++) {
             publish(i, backends.get(i));
         }
@@ -166,17 +166,18 @@ class PolicyAfterNatIT {
     /** The client may reach the virtual addresses and one block, and be reached only by itself. */
     private static String policy(String clientIp, String allowedIp) {
         return """
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {name: client}
-            spec:
-              podSelector: {subnets: [%1$s/32]}
-              ingress: [{from: [{ipBlock: {cidr: %1$s/32}}]}]
-              egress:
-              - to:
-                - ipBlock: {cidr: 10.96.0.0/16}
-                - ipBlock: {cidr: %1$s/32}
-                - ipBlock: {cidr: %2$s/32}
-            """.formatted(clientIp, allowedIp);
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: client}
+        spec:
+          podSelector: {subnets: [%1$s/32]}
+          ingress: [{from: [{ipBlock: {cidr: %1$s/32}}]}]
+          egress:
+          - to:
+            - ipBlock: {cidr: 10.96.0.0/16}
+            - ipBlock: {cidr: %1$s/32}
+            - ipBlock: {cidr: %2$s/32}
+        """
+                .formatted(clientIp, allowedIp);
     }
 }

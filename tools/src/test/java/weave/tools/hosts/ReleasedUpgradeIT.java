@@ -43,8 +43,6 @@ class ReleasedUpgradeIT {
     /** In place of the one allowed port: the daemon runs without policy. */
     private static final int NO_POLICY = 0;
 
-
-
     private record Route(Container from, Container to, boolean isTranslated, int port) {
         String address() {
             return isTranslated ? serviceAddress(to) : to.ip();
@@ -238,30 +236,32 @@ class ReleasedUpgradeIT {
 
     private static String policy(String subject, int allowedPort) {
         return """
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {name: one-port}
-            spec:
-              podSelector: {subnets: [%s/32]}
-              ingress: [{ports: [{port: %2$d}]}]
-              egress: [{ports: [{port: %2$d}]}]
-            """.formatted(subject, allowedPort);
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: one-port}
+        spec:
+          podSelector: {subnets: [%s/32]}
+          ingress: [{ports: [{port: %2$d}]}]
+          egress: [{ports: [{port: %2$d}]}]
+        """
+                .formatted(subject, allowedPort);
     }
 
     /** The rules of kube-proxy that forwarded packets meet, with a service for each container. */
     private static String rules(CharSequence services) {
         return """
-            *filter
-            :KUBE-FORWARD - [0:0]
-            -I FORWARD -m comment --comment "kubernetes forwarding rules" -j KUBE-FORWARD
-            -A KUBE-FORWARD -m conntrack --ctstate INVALID -j DROP
-            -A KUBE-FORWARD -m mark --mark 0x4000/0x4000 -j ACCEPT
-            -A KUBE-FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
-            COMMIT
-            *nat
-            :KUBE-SERVICES - [0:0]
-            -A PREROUTING -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
-            %sCOMMIT
-            """.formatted(services);
+        *filter
+        :KUBE-FORWARD - [0:0]
+        -I FORWARD -m comment --comment "kubernetes forwarding rules" -j KUBE-FORWARD
+        -A KUBE-FORWARD -m conntrack --ctstate INVALID -j DROP
+        -A KUBE-FORWARD -m mark --mark 0x4000/0x4000 -j ACCEPT
+        -A KUBE-FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+        COMMIT
+        *nat
+        :KUBE-SERVICES - [0:0]
+        -A PREROUTING -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
+        %sCOMMIT
+        """
+                .formatted(services);
     }
 }

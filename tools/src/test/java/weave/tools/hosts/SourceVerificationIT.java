@@ -70,7 +70,8 @@ class SourceVerificationIT {
 
     /** Whether a datagram from this source reaches the target, which no policy isolates. */
     private boolean arrives(Box from, String device, String source) throws Exception {
-        from.namespace().ip("neigh replace " + TARGET + " lladdr " + mac(target) + " dev " + device);
+        from.namespace()
+                .ip("neigh replace " + TARGET + " lladdr " + mac(target) + " dev " + device);
         InetSocketAddress to = new InetSocketAddress(TARGET, PORT);
         try (DatagramSocket server = target.namespace().call(() -> new DatagramSocket(to));
                 DatagramSocket client =
@@ -200,7 +201,8 @@ class SourceVerificationIT {
     }
 
     private void awaitDropped(Box from, String source) {
-        Await.until(source + " has an owner", Host.SOON, () -> !passes(() -> forgesIp(from, source)));
+        Await.until(
+                source + " has an owner", Host.SOON, () -> !passes(() -> forgesIp(from, source)));
     }
 
     private void awaitListed(String text) {
@@ -244,7 +246,8 @@ class SourceVerificationIT {
         Box pod = new Box(lab, "pod");
         new CniRuntime(one).addPod(pod, "shop/pod", Optional.of(VICTIM)).orFail();
         pod.namespace().ip("link set eth0 address 02:00:00:00:00:43");
-        Await.until("the new MAC passes", Host.SOON, () -> passes(() -> arrives(pod, "eth0", VICTIM)));
+        Await.until(
+                "the new MAC passes", Host.SOON, () -> passes(() -> arrives(pod, "eth0", VICTIM)));
         one.terminate();
         start("--strict-sources");
         awaitListed("shop/pod (" + VICTIM + ")");

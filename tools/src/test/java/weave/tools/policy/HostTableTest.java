@@ -72,7 +72,8 @@ class HostTableTest {
 
     @Test
     void shouldForgetAnAddressWhenAnotherHostAnnouncesIt() {
-        known.update(new Peers(Map.of(OTHER, node("three", BRIDGE)), Map.of(), RANGES), Map.of(), 1);
+        known.update(
+                new Peers(Map.of(OTHER, node("three", BRIDGE)), Map.of(), RANGES), Map.of(), 1);
 
         assertEquals(List.of(), known.bridgeAddresses(PEER));
         assertEquals(List.of(BRIDGE), known.bridgeAddresses(OTHER));
@@ -109,8 +110,20 @@ class HostTableTest {
         List<AddressPrefix> both = List.of(ip("203.0.113.2"), ip("192.0.2.12"));
         for (Node object :
                 List.of(
-                        new Node("two", both.subList(0, 1), List.of(), OptionalLong.empty(), List.of(), false),
-                        new Node("node2", both, List.of(), OptionalLong.empty(), List.of(), false))) {
+                        new Node(
+                                "two",
+                                both.subList(0, 1),
+                                List.of(),
+                                OptionalLong.empty(),
+                                List.of(),
+                                false),
+                        new Node(
+                                "node2",
+                                both,
+                                List.of(),
+                                OptionalLong.empty(),
+                                List.of(),
+                                false))) {
             OptionalLong mac = OptionalLong.of(PEER.value());
             assertEquals(
                     List.of(new Node(object.name(), both, List.of(BRIDGE), mac, List.of(), false)),

@@ -36,8 +36,16 @@ class PolicyArgumentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--policy=", "--policy= ", "--policy=a\0b", "--expect-npc=perhaps",
- "--strict-sources=perhaps", "--source-exempt=a/b/c", "--source-exempt=app=router"})
+    @ValueSource(
+            strings = {
+                "--policy=",
+                "--policy= ",
+                "--policy=a\0b",
+                "--expect-npc=perhaps",
+                "--strict-sources=perhaps",
+                "--source-exempt=a/b/c",
+                "--source-exempt=app=router"
+            })
     void shouldRejectInvalidFlags(String flag) {
         UsageException refused = assertThrows(UsageException.class, () -> read(flag));
         assertTrue(refused.getMessage().contains(flag.split("=")[0]), refused.getMessage());

@@ -112,7 +112,8 @@ final class PolicyControlTest {
         host.call(() -> {
             try (PolicyEnforcer enforcer = PolicyEnforcer.open("lo");
                     PolicyControl control =
-                            new PolicyControl(enforcer, sources, () -> local, (_, _, _, _) -> Sources.NONE)) {
+                            new PolicyControl(
+                                    enforcer, sources, () -> local, (_, _, _, _) -> Sources.NONE)) {
                 work.run(enforcer, control);
             }
             return null;

@@ -59,8 +59,7 @@ final class PolicyStormTest {
                 PolicyTables tables = PolicyCompiler.compile(policies, all, all);
                 for (int i = 0; i < 10 && left > 0; i++) {
                     Workload subject = all.get(random.nextInt(all.size()));
-                    enforcer.enforce(
-                            tables, Map.of(LOOPBACK, tables.containers().get(subject)));
+                    enforcer.enforce(tables, Map.of(LOOPBACK, tables.containers().get(subject)));
                     for (int j = 0; j < PACKETS_OF_ONE; j++, left--) {
                         Packet one = packet(hat, all, subject);
                         Frames.write(

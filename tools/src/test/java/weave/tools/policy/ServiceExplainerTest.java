@@ -75,7 +75,8 @@ class ServiceExplainerTest {
     }
 
     private static String policy(String app, String rules) {
-        return Texts.file("shop", app, "{podSelector: {matchLabels: {app: " + app + "}}, " + rules + "}");
+        return Texts.file(
+                "shop", app, "{podSelector: {matchLabels: {app: " + app + "}}, " + rules + "}");
     }
 
     private PolicyState state() {
@@ -90,7 +91,9 @@ class ServiceExplainerTest {
                                                 + " [{ipBlock: {cidr: 192.0.2.12/32}}]}]"),
                                 policy("near", FROM_CLIENT),
                                 policy("far", FROM_CLIENT),
-                                policy("hook", "ingress: [{from: [{ipBlock: {cidr: 192.0.2.0/24}}]}]")),
+                                policy(
+                                        "hook",
+                                        "ingress: [{from: [{ipBlock: {cidr: 192.0.2.0/24}}]}]")),
                         List.of(),
                         Map.of());
         List<Service> services = new ArrayList<>();
@@ -216,6 +219,8 @@ class ServiceExplainerTest {
         assertThrows(PolicyException.class, () -> explain("shop/web", "near", ""));
         assertThrows(
                 PolicyException.class,
-                () -> new ConnectionExplainer(PolicyState.NONE).explain("10.0.0.1", "10.0.0.2", ""));
+                () ->
+                        new ConnectionExplainer(PolicyState.NONE)
+                                .explain("10.0.0.1", "10.0.0.2", ""));
     }
 }

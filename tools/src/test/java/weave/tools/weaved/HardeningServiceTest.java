@@ -20,7 +20,9 @@ class HardeningServiceTest {
         Flags parsed = Flags.parse(flags.split(" "));
         DaemonConfig config = parsed.config(new Environment(Map.of(), "host1"));
         return new HardeningService(
-                        config.node(), config.of(PluginOptions.class), config.of(PolicyOptions.class))
+                        config.node(),
+                        config.of(PluginOptions.class),
+                        config.of(PolicyOptions.class))
                 .findings();
     }
 

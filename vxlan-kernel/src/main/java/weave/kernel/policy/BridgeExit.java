@@ -101,7 +101,8 @@ final class BridgeExit {
         Label denied = new Label("real destination denied");
         Label done = new Label("real destination allowed");
         pipeline.jumpIfDifferent(Connection.PEER.at(R9), pipeline.destination(), changed);
-        pipeline.jumpIfDifferent(Connection.SERVER_PORT.at(R9), pipeline.destinationPort(), changed);
+        pipeline.jumpIfDifferent(
+                Connection.SERVER_PORT.at(R9), pipeline.destinationPort(), changed);
         asm.jump(done).label(changed);
         PolicyCheck.evaluate(
                 pipeline,
@@ -128,7 +129,8 @@ final class BridgeExit {
                 origin.get(ConnectionKey.OTHER_ADDRESS), pipeline.destination(), translated);
         pipeline.jumpIfDifferent(
                 origin.get(ConnectionKey.OTHER_PORT), pipeline.destinationPort(), translated);
-        pipeline.jumpIfDifferent(origin.get(ConnectionKey.OWN_PORT), pipeline.sourcePort(), translated);
+        pipeline.jumpIfDifferent(
+                origin.get(ConnectionKey.OWN_PORT), pipeline.sourcePort(), translated);
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.UDP, done);
         pipeline.setBits(Connection.FLAGS.at(R9), Connection.BRIDGED);
         asm.jump(done).label(translated);

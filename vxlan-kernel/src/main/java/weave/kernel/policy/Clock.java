@@ -30,11 +30,7 @@ final class Clock {
     /** The helper that reads it: the cheap one of Linux 5.11 and later, or else the exact one. */
     static int findHelper() {
         BpfCode code =
-                new BpfAssembler()
-                        .call(BPF_FUNC_ktime_get_coarse_ns)
-                        .mov(R0, 0)
-                        .exit()
-                        .assemble();
+                new BpfAssembler().call(BPF_FUNC_ktime_get_coarse_ns).mov(R0, 0).exit().assemble();
         try (BpfProgram _ = BpfProgram.load("weave_clock", BPF_PROG_TYPE_SCHED_CLS, code)) {
             return BPF_FUNC_ktime_get_coarse_ns;
         } catch (VerifierException unknown) {

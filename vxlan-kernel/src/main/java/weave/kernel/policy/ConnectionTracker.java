@@ -58,7 +58,9 @@ final class ConnectionTracker {
         tracker.refresh();
     }
 
-    /** A translated entry has the backend's address in its key, and is reached only by its alias. */
+    /**
+     * A translated entry has the backend's address in its key, and is reached only by its alias.
+     */
     private void findOutbound() {
         Label alias = new Label("try an alias");
         pipeline.findLive(pipeline.key, alias);
@@ -217,7 +219,11 @@ final class ConnectionTracker {
         pipeline.copy(draft.get(Connection.FLAGS), pipeline.flags);
         pipeline.expireIn(draft, timeout);
         for (Field field :
-                List.of(Connection.SLOT, Connection.ACCOUNT, Connection.SENT, Connection.RECEIVED)) {
+                List.of(
+                        Connection.SLOT,
+                        Connection.ACCOUNT,
+                        Connection.SENT,
+                        Connection.RECEIVED)) {
             pipeline.clear(draft.get(field));
         }
         return draft;

@@ -36,7 +36,8 @@ final class EndpointMaps implements AutoCloseable {
             if (!opened.maps.keySet().containsAll(CONNECTION_TABLE)) {
                 CONNECTION_TABLE.forEach(opened::discard);
             }
-            if (opened.has(Table.FLOWS) && (!hasPolicy || !LegacyFlows.hasLive(opened.of(Table.FLOWS)))) {
+            if (opened.has(Table.FLOWS)
+                    && (!hasPolicy || !LegacyFlows.hasLive(opened.of(Table.FLOWS)))) {
                 opened.discard(Table.FLOWS);
             }
             for (Table table : hasPolicy ? WITH_POLICY : WITHOUT_POLICY) {
@@ -50,7 +51,8 @@ final class EndpointMaps implements AutoCloseable {
     }
 
     private void adopt(BpfMap map) {
-        for (Table table : EnumSet.of(Table.CONNECTIONS, Table.SLOTS, Table.ACCOUNTS, Table.FLOWS)) {
+        for (Table table :
+                EnumSet.of(Table.CONNECTIONS, Table.SLOTS, Table.ACCOUNTS, Table.FLOWS)) {
             if (table.matches(map.description()) && maps.putIfAbsent(table, map) == null) {
                 return;
             }

@@ -10,9 +10,9 @@ import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.PortSet;
 import weave.core.policy.Protocol;
 import weave.kernel.policy.PolicyLayouts.GroupKey;
-import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.PolicyLayouts.PortsKey;
 import weave.kernel.policy.PolicyLayouts.RowKey;
+import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.PolicyLayouts.Subject;
 import weave.kernel.policy.PolicyLayouts.SubjectKey;
 

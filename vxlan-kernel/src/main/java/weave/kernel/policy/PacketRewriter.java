@@ -26,8 +26,9 @@ import weave.linux.bpf.Location;
 import weave.linux.bpf.StackAllocator;
 
 /**
- * Rewrites an IPv4 packet from {@link Pipeline#wire} to {@link Pipeline#target}, with its checksums.
- * In an ICMP error it rewrites the quoted packet, and the outer address if it is the same.
+ * Rewrites an IPv4 packet from {@link Pipeline#wire} to {@link Pipeline#target}, with its
+ * checksums. In an ICMP error it rewrites the quoted packet, and the outer address if it is the
+ * same.
  */
 final class PacketRewriter {
     private static final int IP = Ethernet.HEADER_LENGTH;

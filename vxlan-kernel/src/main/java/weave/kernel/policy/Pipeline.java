@@ -145,7 +145,9 @@ final class Pipeline extends ProgramWriter {
 
     /** Tests the entry in R9. */
     void jumpIfExpired(Label expired) {
-        asm.load(R1, Connection.EXPIRES.at(R9)).load(R2, now).jumpIf32(R1, LESS_OR_EQUAL, R2, expired);
+        asm.load(R1, Connection.EXPIRES.at(R9))
+                .load(R2, now)
+                .jumpIf32(R1, LESS_OR_EQUAL, R2, expired);
     }
 
     /** Sets when an entry expires. */

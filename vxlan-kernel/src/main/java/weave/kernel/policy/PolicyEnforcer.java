@@ -60,7 +60,8 @@ public final class PolicyEnforcer implements AutoCloseable {
 
     /**
      * The same without policy: the programs track connections, translate services and count, but
-     * neither verify sources nor block anything. {@link #enforce} and {@link #sources} do not apply.
+     * neither verify sources nor block anything. {@link #enforce} and {@link #sources} do not
+     * apply.
      */
     public static PolicyEnforcer openWithoutPolicy(String bridge) {
         return open(bridge, false, SkBuff.INGRESS_IFINDEX_OFFSET);

@@ -89,9 +89,9 @@ class ProgramWriter {
 
     /**
      * Makes the verifier forget what it knows about a part of the stack, all of which must be
-     * initialised. Linux 5.10 and 6.1 tell a spilled register, a zero and other bytes
-     * apart, and would verify the rest of the program for each combination of them. It assumes
-     * that a helper changes the memory that it is given; this call fails at once on its flags.
+     * initialised. Linux 5.10 and 6.1 tell a spilled register, a zero and other bytes apart, and
+     * would verify the rest of the program for each combination of them. It assumes that a helper
+     * changes the memory that it is given; this call fails at once on its flags.
      */
     final void mergeStates(Location used) {
         asm.mov(R1, R6)

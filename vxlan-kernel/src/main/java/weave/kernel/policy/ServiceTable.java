@@ -17,8 +17,8 @@ import weave.linux.bpf.Struct;
 
 /**
  * Keeps the maps of {@link ServiceTranslator} equal to the latest list of frontends. A frontend
- * refers to its backends by a list id. A change writes a new list and then switches the frontend, so
- * no packet sees half of it.
+ * refers to its backends by a list id. A change writes a new list and then switches the frontend,
+ * so no packet sees half of it.
  */
 final class ServiceTable {
     /** A frontend; the value is its {@link Choices}. */
@@ -84,8 +84,8 @@ final class ServiceTable {
      */
     void write(List<Frontend> frontends) {
         Map<Name, Frontend> wanted = new HashMap<>();
-        frontends.forEach(
-                one -> wanted.putIfAbsent(new Name(one.address(), one.protocol(), one.port()), one));
+        frontends.forEach(one ->
+                wanted.putIfAbsent(new Name(one.address(), one.protocol(), one.port()), one));
         remove(written.keySet().stream().filter(name -> !wanted.containsKey(name)).toList());
         Map<Name, Written> changed = new HashMap<>();
         List<Written> replaced = new ArrayList<>();
@@ -159,7 +159,8 @@ final class ServiceTable {
         for (Written list : lists) {
             List<Frontend.Backend> backends = list.frontend().backends();
             for (int i = 0; i < backends.size(); i++) {
-                positions.add(new Position(list.list(), i, backends.get(i), backends.get(i).port()));
+                positions.add(
+                        new Position(list.list(), i, backends.get(i), backends.get(i).port()));
             }
         }
         return positions;

@@ -26,9 +26,9 @@ import weave.linux.bpf.StackAllocator;
 
 /**
  * The stage that chooses a service's backend for a container's new connection. A translated
- * connection has two entries: the connection itself, keyed by the backend as replies have it, and an
- * alias, keyed by the service as the container's packets have it. Each holds the {@link Translation}
- * into the other.
+ * connection has two entries: the connection itself, keyed by the backend as replies have it, and
+ * an alias, keyed by the service as the container's packets have it. Each holds the {@link
+ * Translation} into the other.
  */
 final class ServiceTranslator {
     /** How many random source ports are tried after a collision. */
@@ -133,7 +133,8 @@ final class ServiceTranslator {
     private static void apply(Pipeline pipeline) {
         Location address = pipeline.target.get(Translation.OTHER_ADDRESS);
         pipeline.copy(pipeline.key.get(ConnectionKey.OTHER_ADDRESS), address);
-        pipeline.copy(pipeline.key.get(ConnectionKey.PORTS), pipeline.target.get(Translation.PORTS));
+        pipeline.copy(
+                pipeline.key.get(ConnectionKey.PORTS), pipeline.target.get(Translation.PORTS));
         pipeline.copy(pipeline.peer, address);
         pipeline.copy(pipeline.serverPort, pipeline.target.get(Translation.OTHER_PORT));
         pipeline.setBits(pipeline.flags, Connection.TRANSLATED);
@@ -169,7 +170,8 @@ final class ServiceTranslator {
     static void jumpUnlessOwnEntry(Pipeline pipeline, Label foreign) {
         Location back = Connection.TRANSLATION.at(R9);
         pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.TRANSLATED, foreign);
-        pipeline.jumpIfDifferent(back.get(Translation.OTHER_ADDRESS), pipeline.destination(), foreign);
+        pipeline.jumpIfDifferent(
+                back.get(Translation.OTHER_ADDRESS), pipeline.destination(), foreign);
         pipeline.jumpIfDifferent(
                 back.get(Translation.PORTS), pipeline.wire.get(ConnectionKey.PORTS), foreign);
     }
@@ -237,7 +239,8 @@ final class ServiceTranslator {
         pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.TRANSLATED, done);
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location key = aliasKey(pipeline);
-            pipeline.copy(key.get(ConnectionKey.OTHER_ADDRESS), back.get(Translation.OTHER_ADDRESS));
+            pipeline.copy(
+                    key.get(ConnectionKey.OTHER_ADDRESS), back.get(Translation.OTHER_ADDRESS));
             pipeline.copy(key.get(ConnectionKey.PORTS), back.get(Translation.PORTS));
             pipeline.lookUp(Table.CONNECTIONS, key, done);
         }

@@ -55,7 +55,8 @@ final class SourceTable {
         writeOwners(wanted);
         writeSenders(sources);
         MapEntries.setFirst(
-                maps.of(Table.STRICT), value -> Scalar.VALUE.set(value, sources.isStrict() ? 1 : 0));
+                maps.of(Table.STRICT),
+                value -> Scalar.VALUE.set(value, sources.isStrict() ? 1 : 0));
     }
 
     private static AddressPrefix asAddress(long mac) {

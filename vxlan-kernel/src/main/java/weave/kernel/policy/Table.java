@@ -9,9 +9,9 @@ import static weave.linux.bpf.BpfConstants.BPF_MAP_TYPE_PERCPU_ARRAY;
 
 import java.util.Locale;
 import weave.kernel.policy.PolicyLayouts.GroupKey;
-import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.PolicyLayouts.PortsKey;
 import weave.kernel.policy.PolicyLayouts.RowKey;
+import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.PolicyLayouts.State;
 import weave.kernel.policy.PolicyLayouts.Subject;
 import weave.kernel.policy.PolicyLayouts.SubjectKey;
@@ -22,10 +22,15 @@ import weave.linux.bpf.Struct;
 /** The maps of the endpoint programs. */
 enum Table {
     STATE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, State.LAYOUT, 1),
-    CONNECTIONS(BPF_MAP_TYPE_HASH, ConnectionKey.LAYOUT, Connection.LAYOUT, ConnectionAllocator.SLOTS),
+    CONNECTIONS(
+            BPF_MAP_TYPE_HASH, ConnectionKey.LAYOUT, Connection.LAYOUT, ConnectionAllocator.SLOTS),
     SLOTS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, ConnectionKey.LAYOUT, ConnectionAllocator.SLOTS),
     ACCOUNTS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, ConnectionAllocator.ACCOUNTS),
-    FRONTENDS(BPF_MAP_TYPE_HASH, ServiceTable.FrontendKey.LAYOUT, ServiceTable.Choices.LAYOUT, 1 << 18),
+    FRONTENDS(
+            BPF_MAP_TYPE_HASH,
+            ServiceTable.FrontendKey.LAYOUT,
+            ServiceTable.Choices.LAYOUT,
+            1 << 18),
     BACKENDS(BPF_MAP_TYPE_HASH, ServiceTable.BackendKey.LAYOUT, Translation.LAYOUT, 1 << 18),
     MEMBERS(BPF_MAP_TYPE_HASH, ServiceTable.MemberKey.LAYOUT, Scalar.LAYOUT, 1 << 19),
     TRAFFIC(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, TrafficCounter.LAYOUT, 1),

@@ -15,7 +15,9 @@ import weave.linux.bpf.SkBuff;
 import weave.linux.bpf.StackAllocator;
 import weave.linux.bpf.Struct;
 
-/** The stage that counts the bytes delivered to containers by path, and the reader of the counts. */
+/**
+ * The stage that counts the bytes delivered to containers by path, and the reader of the counts.
+ */
 final class TrafficCounter {
     /** One for each CPU. */
     static final Struct LAYOUT = new Struct();

@@ -126,7 +126,8 @@ class ConnectionTrackerTest {
     @Test
     void shouldBlockIpv6WhenItsSourceIsAMappedIpv4Address() {
         port.enforce(TestPort.SOME, OPEN);
-        byte[] frame = ip(TestPort.address("fd00::2"), TestPort.address("fd00::1"), TCP, tcp(9, 80, SYN));
+        byte[] frame =
+                ip(TestPort.address("fd00::2"), TestPort.address("fd00::1"), TCP, tcp(9, 80, SYN));
         assertTrue(port.receive(frame).passed());
         ByteBuffer.wrap(frame).putLong(22, OTHER.high()).putLong(30, OTHER.low());
         assertFalse(port.receive(frame).passed());

@@ -87,8 +87,7 @@ class PolicyPlacesTest {
         onHost(() -> {
             try (PolicyEnforcer enforcer = TestRuns.open()) {
                 enforcer.enforce(
-                        TABLES,
-                        Map.of(PORT, new Sides(SOME, SOME), PORT + 1, Sides.BOTH_OPEN));
+                        TABLES, Map.of(PORT, new Sides(SOME, SOME), PORT + 1, Sides.BOTH_OPEN));
                 BpfProgram past = enforcer.pastPort();
                 byte[] good = ip(other, own, TCP, tcp(1000, 80, SYN));
                 byte[] bad = ip(other, own, TCP, tcp(1000, 81, SYN));

@@ -185,7 +185,8 @@ class ServiceTranslatorTest {
         for (AddressPrefix to : List.of(SERVICE, OTHER_SERVICE, FIRST.address())) {
             int used = sourcePort(port.send(request(protocol, 1000, to, targets.get(to), SYN)));
             bySourcePort.put(used, to);
-            assertEquals(used, sourcePort(port.send(request(protocol, 1000, to, targets.get(to), ACK))));
+            assertEquals(
+                    used, sourcePort(port.send(request(protocol, 1000, to, targets.get(to), ACK))));
         }
         assertEquals(3, bySourcePort.size());
         bySourcePort.forEach((used, to) ->
@@ -222,7 +223,10 @@ class ServiceTranslatorTest {
         assertArrayEquals(
                 addressedTo(
                         FIRST,
-                        error(OWN, FIRST.address(), packet(FIRST.address(), OWN, UDP, udp(80, 1000)))),
+                        error(
+                                OWN,
+                                FIRST.address(),
+                                packet(FIRST.address(), OWN, UDP, udp(80, 1000)))),
                 port.send(error(OWN, SERVICE, packet(SERVICE, OWN, UDP, udp(SERVICE_PORT, 1000))))
                         .frame());
     }
@@ -234,7 +238,9 @@ class ServiceTranslatorTest {
     @Test
     void shouldRewriteLaterFragmentsWhenTheFirstWasTranslated() {
         serve(true, FIRST);
-        assertFalse(port.send(fragment(OWN, SERVICE, UDP, 7, 0x2000, udp(1000, SERVICE_PORT))).mayBypass());
+        assertFalse(
+                port.send(fragment(OWN, SERVICE, UDP, 7, 0x2000, udp(1000, SERVICE_PORT)))
+                        .mayBypass());
         assertArrayEquals(
                 addressedTo(FIRST, later(OWN, FIRST.address())),
                 port.send(later(OWN, SERVICE)).frame());

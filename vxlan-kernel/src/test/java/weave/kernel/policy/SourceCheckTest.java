@@ -82,7 +82,8 @@ class SourceCheckTest {
     }
 
     private static byte[] advertisement(AddressPrefix target) {
-        byte[] address = ByteBuffer.allocate(16).putLong(target.high()).putLong(target.low()).array();
+        byte[] address =
+                ByteBuffer.allocate(16).putLong(target.high()).putLong(target.low()).array();
         return icmp(136, 0, address);
     }
 

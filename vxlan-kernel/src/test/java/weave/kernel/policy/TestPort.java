@@ -35,7 +35,8 @@ final class TestPort implements AutoCloseable {
                     List.of(new Row(SOME, 0, 2)),
                     List.of(
                             PortSet.ALL,
-                            PortSet.of(Protocol.TCP, 80, 80).plus(PortSet.of(Protocol.UDP, 53, 53))));
+                            PortSet.of(Protocol.TCP, 80, 80)
+                                    .plus(PortSet.of(Protocol.UDP, 53, 53))));
 
     private static final int FRAME_LENGTH_MAX = 256;
     private static final int CONTEXT_ROOM = 512;

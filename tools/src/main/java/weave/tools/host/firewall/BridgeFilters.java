@@ -119,8 +119,7 @@ public final class BridgeFilters implements WatchedFilters {
         }
     }
 
-    private FilterVerdict ofPackets(BridgeNetfilter calls, HostFacts facts)
-            throws IOException {
+    private FilterVerdict ofPackets(BridgeNetfilter calls, HostFacts facts) throws IOException {
         FilterVerdict ipv4 =
                 calls.iptables()
                         ? ofFamily(false, facts)

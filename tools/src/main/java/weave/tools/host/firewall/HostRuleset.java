@@ -24,8 +24,8 @@ import weave.tools.host.firewall.analysis.TableAnalysis;
 import weave.tools.host.firewall.analysis.Traffic;
 
 /**
- * One reading of the host's IPv4 or IPv6 rules: iptables of both variants through their
- * programs, and other nftables tables through netlink. Each table is read at most once.
+ * One reading of the host's IPv4 or IPv6 rules: iptables of both variants through their programs,
+ * and other nftables tables through netlink. Each table is read at most once.
  */
 final class HostRuleset implements AutoCloseable {
     private static final String NAT = "nat";

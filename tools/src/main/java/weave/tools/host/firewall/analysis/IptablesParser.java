@@ -13,8 +13,21 @@ final class IptablesParser {
     /** Modules that have no side effect, or whose options below account for it. */
     private static final Set<String> MODULES =
             Set.of(
-                    "tcp", "udp", "sctp", "multiport", "comment", "conntrack", "state", "mark",
-                    "addrtype", "physdev", "set", "policy", "statistic", "recent", "nfacct");
+                    "tcp",
+                    "udp",
+                    "sctp",
+                    "multiport",
+                    "comment",
+                    "conntrack",
+                    "state",
+                    "mark",
+                    "addrtype",
+                    "physdev",
+                    "set",
+                    "policy",
+                    "statistic",
+                    "recent",
+                    "nfacct");
 
     /** Options that only narrow a rule, with the number of their arguments. */
     private static final Map<String, Integer> NARROWING =
@@ -35,8 +48,18 @@ final class IptablesParser {
     /** Parameters of the modules statistic and recent, with the number of their arguments. */
     private static final Map<String, Integer> PARAMETERS =
             Map.of(
-                    "--probability", 1, "--seconds", 1, "--name", 1, "--mask", 1, "--reap", 0,
-                    "--rsource", 0);
+                    "--probability",
+                    1,
+                    "--seconds",
+                    1,
+                    "--name",
+                    1,
+                    "--mask",
+                    1,
+                    "--reap",
+                    0,
+                    "--rsource",
+                    0);
 
     private static final Pattern MARK = Pattern.compile("0x\\p{XDigit}+(/0x\\p{XDigit}+)?");
     private static final Pattern ZERO = Pattern.compile("0x0+(/.*)?");

@@ -50,9 +50,7 @@ public final class RuleTable {
         if (target instanceof Target.Jump(String chain, boolean returns) && returns) {
             effective = soleTargets.computeIfAbsent(chain, this::soleTarget);
         }
-        return effective instanceof Target.SetMark mark
-                ? Optional.of(mark)
-                : Optional.empty();
+        return effective instanceof Target.SetMark mark ? Optional.of(mark) : Optional.empty();
     }
 
     /** Daemons that share a chain each have their own copy of its rule. */

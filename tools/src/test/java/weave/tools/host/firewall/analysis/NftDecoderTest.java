@@ -17,8 +17,19 @@ import weave.kernel.netfilter.NftRule;
 class NftDecoderTest {
     private static final List<String> NAMES =
             List.of(
-                    "payload", "payload", "meta", "ct", "fib", "numgen", "bitwise", "immediate",
-                    "cmp", "cmp", "lookup", "nat", "log");
+                    "payload",
+                    "payload",
+                    "meta",
+                    "ct",
+                    "fib",
+                    "numgen",
+                    "bitwise",
+                    "immediate",
+                    "cmp",
+                    "cmp",
+                    "lookup",
+                    "nat",
+                    "log");
     private static final int[] NUMBERS = {0, 1, 1, 1, 1, 1, 2, 3, 4, 6, 8, 12, 16, 24, -3};
     private static final int[] LENGTHS = {0, 1, 2, 4, 4, 8, 12, 16, 32};
 
