@@ -123,6 +123,10 @@ public final class ConnectionExplainer {
         if (!source.isContainer() && source.node().isEmpty()) {
             return withMasqueradingNote(result, destination, port);
         }
+        if (result.outcome() == Explanation.Outcome.BLOCKED && mayHost(source, destination)) {
+            return result.with(
+                    "note: it passes if the container runs on that node; run explain there");
+        }
         return source.node()
                 .filter(node -> node.bridgeAddresses().isEmpty() && destination.isContainer())
                 .filter(_ -> !isFromOwnHost(source, destination))
@@ -243,5 +247,13 @@ public final class ConnectionExplainer {
         }
         int port = Integer.parseInt(number);
         return PortSet.of(protocol.get(), port, port);
+    }
+
+    /** This host does not know on which other node a remote container runs. */
+    private static boolean mayHost(ConnectionEnd node, ConnectionEnd container) {
+        return node.node().isPresent()
+                && !node.isLocalNode()
+                && container.isContainer()
+                && !container.isLocalContainer();
     }
 }

@@ -170,6 +170,7 @@ class ServiceExplainerTest {
                 "node1 | near | 80 | passes | its own containers",
                 "192.0.2.11 | near | '' | passes: every port and protocol | may arrive: every",
                 "node2 | near | 80 | does not pass | arrives: no",
+                "node2 | far | 81 | does not pass | it passes if the container runs on that node",
                 "node1 | hook | 80 | passes | arrives: yes, by shop/hook",
                 "node3 | hook | 80 | passes | no bridge address of node3",
                 "node1 | shop/web | 80 | depends on the backend | its own containers",
