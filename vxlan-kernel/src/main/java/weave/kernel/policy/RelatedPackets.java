@@ -75,8 +75,9 @@ final class RelatedPackets {
     }
 
     /**
-     * Records an allowed packet if it is a first fragment, and accepts it. UDP fragments cross the
-     * bridge in any order of arrival; conntrack accepts a UDP packet at any time.
+     * Records a packet of the connection in R9 if it is a first fragment, and accepts it. UDP
+     * fragments cross the bridge in any order of arrival; conntrack accepts a UDP packet at any
+     * time.
      */
     void acceptTracked() {
         Label tcp = new Label("TCP fragment");
@@ -84,6 +85,9 @@ final class RelatedPackets {
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, tcp);
         pipeline.setBits(pipeline.flags, Connection.BRIDGED);
         asm.label(tcp);
+        // Charge the connection's initiator, which may have asked for large replies.
+        pipeline.copy(pipeline.opener, Connection.OPENER.at(R9));
+        pipeline.copy(pipeline.peer, Connection.PEER.at(R9));
         fragmentKey();
         asm.label(record);
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
