@@ -31,8 +31,9 @@ final class Daemons implements AutoCloseable {
 
     Explanation explain(String node, String from, String to, Transport transport, int port) {
         String protocol = transport.name().toLowerCase(Locale.ROOT);
-        String path = "/policy/explain?from=%s&to=%s&port=%s/%d";
-        return new Explanation(get(node, path.formatted(from, to, protocol, port)));
+        String path =
+                "/policy/explain?from=%s&to=%s&port=%s/%d".formatted(from, to, protocol, port);
+        return new Explanation(get(node, path));
     }
 
     /** The report; an empty one while the daemon does not respond. */

@@ -61,7 +61,7 @@ final class ProbeServers implements AutoCloseable {
     }
 
     void stop(String address) throws IOException {
-        for (SelectionKey key : listeners) {
+        for (SelectionKey key : List.copyOf(listeners)) {
             if (key.attachment().toString().startsWith(address + ":")) {
                 listeners.remove(key);
                 key.channel().close();

@@ -18,29 +18,6 @@ import weave.tools.cluster.Scenario.Transport;
 final class SyncMarker implements AutoCloseable {
     private static final int FIRST_PORT = 1000;
     private static final int CONNECT_TIMEOUT_MILLIS = 200;
-    private static final String OBJECTS =
-            """
-            apiVersion: v1
-            kind: Namespace
-            metadata: {name: %1$s, labels: {mark: "%2$d"}}
-            ---
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {namespace: %1$s, name: marker}
-            spec:
-              podSelector: {}
-              policyTypes: [Egress]
-              egress:
-              - to:
-                - podSelector: {matchLabels: {mark: "%2$d"}}
-                  namespaceSelector: {matchLabels: {mark: "%2$d"}}
-                ports: [{port: %2$d}]
-            ---
-            apiVersion: v1
-            kind: Service
-            metadata: {namespace: %1$s, name: marker}
-            spec: {selector: {app: marker}, ports: [{name: "p%2$d", port: %2$d}]}
-            """;
 
     private final Cluster cluster;
     private final Daemons daemons;
@@ -62,7 +39,7 @@ final class SyncMarker implements AutoCloseable {
         if (pod == null) {
             pod = space.pod("marker");
         }
-        cluster.applyOnServer(OBJECTS.formatted(space.name(), ++port));
+        cluster.applyOnServer(objects(space.name(), ++port));
         space.kubectl("label --overwrite pod marker mark=" + port);
         if (serviceAddress == null) {
             serviceAddress = space.kubectl("get service marker -o jsonpath={.spec.clusterIP}");
@@ -103,5 +80,31 @@ final class SyncMarker implements AutoCloseable {
     @Override
     public void close() throws IOException {
         space.close();
+    }
+
+    private static String objects(String namespace, int mark) {
+        return """
+        apiVersion: v1
+        kind: Namespace
+        metadata: {name: %1$s, labels: {mark: "%2$d"}}
+        ---
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {namespace: %1$s, name: marker}
+        spec:
+          podSelector: {}
+          policyTypes: [Egress]
+          egress:
+          - to:
+            - podSelector: {matchLabels: {mark: "%2$d"}}
+              namespaceSelector: {matchLabels: {mark: "%2$d"}}
+            ports: [{port: %2$d}]
+        ---
+        apiVersion: v1
+        kind: Service
+        metadata: {namespace: %1$s, name: marker}
+        spec: {selector: {app: marker}, ports: [{name: "p%2$d", port: %2$d}]}
+        """
+                .formatted(namespace, mark);
     }
 }
