@@ -2,7 +2,6 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -81,7 +80,10 @@ class PolicyAfterNatIT {
             assertEquals(List.of(), answering(virtual(i, false)), "backend " + i);
             assertEquals(List.of(), answering(virtual(i, true)), "masqueraded, backend " + i);
         }
-        assertTrue(host.get("/policy").contains("blocked by default/client"), host.get("/policy"));
+        Await.until(
+                "the drops are attributed to the policy",
+                Host.SOON,
+                () -> host.get("/policy").contains("blocked by default/client"));
     }
 
     private void enableHairpin() {
