@@ -9,7 +9,6 @@ import static weave.bench.policy.TcpFrames.SYN;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -118,7 +117,7 @@ public final class ProgramTimes implements AutoCloseable {
     }
 
     private void configure(ManyPolicies policies) {
-        AddressPrefix own = prefix(CONTAINER);
+        AddressPrefix own = AddressPrefix.ofIpv4(CONTAINER);
         Workload container =
                 new Workload(ManyPolicies.NAMESPACE, "box", Map.of(), List.of(own), List.of());
         List<Workload> all = List.of(container);
@@ -131,9 +130,15 @@ public final class ProgramTimes implements AutoCloseable {
     }
 
     private Frontend frontend(int index) {
-        var backend = new Frontend.Backend(prefix(remoteHost(index)), serverPort, REMOTE_MAC);
+        var backend =
+                new Frontend.Backend(
+                        AddressPrefix.ofIpv4(remoteHost(index)), serverPort, REMOTE_MAC);
         return new Frontend(
-                prefix(FIRST_SERVICE + index), Protocol.TCP, HTTP_PORT, List.of(backend), true);
+                AddressPrefix.ofIpv4(FIRST_SERVICE + index),
+                Protocol.TCP,
+                HTTP_PORT,
+                List.of(backend),
+                true);
     }
 
     /**
@@ -241,11 +246,6 @@ public final class ProgramTimes implements AutoCloseable {
 
     private static int address(String cidr) {
         return (int) ManyPolicies.prefix(cidr).low();
-    }
-
-    private static AddressPrefix prefix(int address) {
-        return AddressPrefix.of(ByteBuffer.allocate(Integer.BYTES).putInt(address).array())
-                .orElseThrow();
     }
 
     @Override

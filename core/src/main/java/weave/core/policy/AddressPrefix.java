@@ -48,6 +48,11 @@ public record AddressPrefix(long high, long low, int length) {
         return new AddressPrefix(0, IPV4_MARK | Integer.toUnsignedLong(address), LENGTH_MAX);
     }
 
+    /** Parses one host address; empty for a wider prefix or for text that is no address. */
+    public static Optional<AddressPrefix> parseSingle(String text) {
+        return parse(text).filter(AddressPrefix::isSingle);
+    }
+
     /**
      * Reads {@code 10.0.0.0/8}, {@code fd00::/8} or a single address.
      *

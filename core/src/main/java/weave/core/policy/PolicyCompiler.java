@@ -69,21 +69,21 @@ public final class PolicyCompiler {
     /**
      * The same without nodes.
      *
-     * @param everybody all workloads that have addresses, the local ones too; the first one counts
-     *     if several have the same address
+     * @param workloads all that have addresses, the local ones too; the first one counts if several
+     *     have the same address
      */
     public static PolicyTables compile(
             Policies policies,
             Collection<Workload> here,
-            Collection<Workload> everybody,
+            Collection<Workload> workloads,
             Collection<Service> services) {
-        return compile(policies, here, new Network(everybody, List.of(), services, false));
+        return compile(policies, here, new Network(workloads, List.of(), services, false));
     }
 
     /** The same without nodes and services. */
     public static PolicyTables compile(
-            Policies policies, Collection<Workload> here, Collection<Workload> everybody) {
-        return compile(policies, here, everybody, List.of());
+            Policies policies, Collection<Workload> here, Collection<Workload> workloads) {
+        return compile(policies, here, workloads, List.of());
     }
 
     private int number(Side side) {

@@ -29,7 +29,8 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
     static FilterWatches ofVxlan(DatapathConfig config, VxlanDatapath vxlan, BypassState state) {
         FilterWatch bridge = watchBridge(config, vxlan, state);
         FilterWatch output =
-                new FilterWatch(new OutputFilters(), reason -> heedOutput(vxlan, reason));
+                new FilterWatch(
+                        new OutputFilters(), verdict -> heedOutput(vxlan, verdict.reason()));
         if (!output.reason().isEmpty()) {
             LOG.log(Level.INFO, THROUGH_IP + output.reason());
         }
@@ -49,7 +50,7 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
     private static FilterWatch watchBridge(
             DatapathConfig config, BridgeBypass bypass, BypassState state) {
         FilterWatch bridge =
-                FilterWatch.of(
+                new FilterWatch(
                         new BridgeFilters(
                                 config.bridge(), config.node().dockerBridge(), config.range()),
                         verdict -> heedBridge(bypass, state, verdict));

@@ -149,7 +149,7 @@ record ServiceFrontend(
         }
 
         private static void add(String text, Set<AddressPrefix> addresses) {
-            AddressPrefix.parse(text).filter(AddressPrefix::isSingle).ifPresent(addresses::add);
+            AddressPrefix.parseSingle(text).ifPresent(addresses::add);
         }
     }
 }

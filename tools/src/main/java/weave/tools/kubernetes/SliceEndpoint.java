@@ -52,8 +52,7 @@ record SliceEndpoint(
             JsonFields.forEachField(in, this::field);
             return addresses.stream()
                     .findFirst()
-                    .flatMap(AddressPrefix::parse)
-                    .filter(AddressPrefix::isSingle)
+                    .flatMap(AddressPrefix::parseSingle)
                     .map(this::endpoint);
         }
 

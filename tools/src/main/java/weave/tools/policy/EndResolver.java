@@ -75,7 +75,7 @@ final class EndResolver {
      * @throws PolicyException if the text is no address, and names nothing or several
      */
     Argument resolve(String text) {
-        Optional<AddressPrefix> address = AddressPrefix.parse(text).filter(AddressPrefix::isSingle);
+        Optional<AddressPrefix> address = AddressPrefix.parseSingle(text);
         if (address.isPresent()) {
             return new Argument(List.of(at(address.get())), "");
         }

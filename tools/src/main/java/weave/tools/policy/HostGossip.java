@@ -150,8 +150,7 @@ final class HostGossip {
 
     private static List<AddressPrefix> parse(List<String> addresses) {
         return addresses.stream()
-                .flatMap(text -> AddressPrefix.parse(text).stream())
-                .filter(AddressPrefix::isSingle)
+                .flatMap(text -> AddressPrefix.parseSingle(text).stream())
                 .toList();
     }
 

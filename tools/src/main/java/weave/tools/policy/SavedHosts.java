@@ -59,8 +59,7 @@ final class SavedHosts {
 
     private static List<AddressPrefix> addresses(String field) {
         return Arrays.stream(field.split(",", -1))
-                .flatMap(text -> AddressPrefix.parse(text).stream())
-                .filter(AddressPrefix::isSingle)
+                .flatMap(text -> AddressPrefix.parseSingle(text).stream())
                 .toList();
     }
 

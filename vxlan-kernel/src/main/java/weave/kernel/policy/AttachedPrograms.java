@@ -46,7 +46,7 @@ public final class AttachedPrograms implements AutoCloseable {
 
     /** Which programs a port has. The one for frames to the container is attached last. */
     public Guard guard(Link port) {
-        if (!has(port, PortPrograms.FROM_CONTAINER)) {
+        if (!programs.has(port, PortPrograms.FROM_CONTAINER)) {
             return Guard.NONE;
         }
         Optional<BpfProgram> program = programs.find(port, PortPrograms.TO_CONTAINER);
@@ -60,7 +60,7 @@ public final class AttachedPrograms implements AutoCloseable {
 
     /** Whether a port has, or is just being given, the programs of a container's port. */
     public boolean isContainerPort(Link port) {
-        return has(port, PortPrograms.FROM_CONTAINER);
+        return programs.has(port, PortPrograms.FROM_CONTAINER);
     }
 
     /**
@@ -93,12 +93,6 @@ public final class AttachedPrograms implements AutoCloseable {
                 Tcx.detach(found, port.index(), false);
             }
         }
-    }
-
-    private boolean has(Link link, String name) {
-        Optional<BpfProgram> program = programs.find(link, name);
-        program.ifPresent(BpfProgram::close);
-        return program.isPresent();
     }
 
     private boolean followsHandover(BpfProgram program) {

@@ -1,10 +1,8 @@
 package weave.kernel.policy;
 
 import java.util.List;
-import java.util.Optional;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
-import weave.linux.bpf.BpfProgram;
 
 /** Finds container ports at which no policy is enforced, by this process or by a predecessor. */
 public final class PortGuards {
@@ -22,15 +20,9 @@ public final class PortGuards {
             return links.all().stream()
                     .filter(link -> link.masterIndex() == index && link.peerNamespaceId() >= 0)
                     .filter(port ->
-                            !has(programs, port, PortPrograms.FROM_CONTAINER)
-                                    || !has(programs, port, PortPrograms.TO_CONTAINER))
+                            !programs.has(port, PortPrograms.FROM_CONTAINER)
+                                    || !programs.has(port, PortPrograms.TO_CONTAINER))
                     .toList();
         }
-    }
-
-    private static boolean has(PortPrograms programs, Link port, String name) {
-        Optional<BpfProgram> program = programs.find(port, name);
-        program.ifPresent(BpfProgram::close);
-        return program.isPresent();
     }
 }

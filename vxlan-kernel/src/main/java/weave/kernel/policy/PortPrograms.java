@@ -83,6 +83,13 @@ public final class PortPrograms implements AutoCloseable {
         return had;
     }
 
+    /** Whether a program of that name is attached to a link. */
+    boolean has(Link link, String name) {
+        Optional<BpfProgram> program = find(link, name);
+        program.ifPresent(BpfProgram::close);
+        return program.isPresent();
+    }
+
     /**
      * The program of that name at a link, whoever put it there; the caller closes it. Without TCX a
      * link has one place for each direction, so its filter can be no other.

@@ -1,5 +1,6 @@
 package weave.kernel.vxlan;
 
+import static weave.linux.bpf.BpfConstants.BPF_F_INGRESS;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_change_head;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_get_tunnel_key;
@@ -34,7 +35,6 @@ import weave.linux.bpf.SkBuff;
  * are dropped.
  */
 final class InboundProgram {
-    private static final int BPF_F_INGRESS = 1;
     private static final int TUNNEL_ID = Snippets.TUNNEL_KEY + BpfTunnelKey.TUNNEL_ID_OFFSET;
     private static final int REMOTE_IP = Snippets.TUNNEL_KEY + BpfTunnelKey.REMOTE_IPV4_OFFSET;
 

@@ -1,6 +1,7 @@
 package weave.kernel.vxlan;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static weave.linux.bpf.BpfConstants.BPF_F_INGRESS;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_tail_call;
 import static weave.linux.bpf.Register.R0;
@@ -30,8 +31,6 @@ final class LifeSign implements AutoCloseable {
 
     /** What leaves the bridge by the {@link StandIn} has left it by the TAP, too. */
     static final int FROM_STAND_IN = 1;
-
-    private static final int BPF_F_INGRESS = 1;
 
     private final List<BpfProgram> programs;
     private final BpfMap calls;

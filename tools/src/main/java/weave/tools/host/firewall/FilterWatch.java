@@ -31,24 +31,11 @@ public final class FilterWatch {
     private int looks;
 
     /**
-     * Looks for the first time, here.
-     *
-     * @param listener told the new {@link #reason}, on the thread that looks
-     */
-    public FilterWatch(WatchedFilters filters, Consumer<String> listener) {
-        this(verdict -> listener.accept(verdict.reason()), filters);
-    }
-
-    /**
      * Reads the rules for the first time, on the calling thread.
      *
      * @param listener receives each later change of the {@link #verdict}, on the watch's thread
      */
-    public static FilterWatch of(WatchedFilters filters, Consumer<FilterVerdict> listener) {
-        return new FilterWatch(listener, filters);
-    }
-
-    private FilterWatch(Consumer<FilterVerdict> listener, WatchedFilters filters) {
+    public FilterWatch(WatchedFilters filters, Consumer<FilterVerdict> listener) {
         this.filters = filters;
         this.listener = listener;
         mark = filters.mark(RulesMark.now());

@@ -85,7 +85,7 @@ class FilterWatchTest {
     /** One with these answers, the last of them for good; the mark is 0 at its making. */
     private FilterWatch watch(Consumer<String> listener, Answer... answers) {
         reasons.addAll(List.of(answers));
-        return new FilterWatch(new Told(), listener);
+        return new FilterWatch(new Told(), verdict -> listener.accept(verdict.reason()));
     }
 
     private final class Told implements WatchedFilters {
