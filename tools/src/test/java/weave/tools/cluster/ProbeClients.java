@@ -25,10 +25,13 @@ import weave.tools.cluster.Scenario.Transport;
 
 /** Makes many connections to {@link ProbeServers} at once, so that blocked ones share a timeout. */
 final class ProbeClients {
-    /** Source ports lie between the servers' ports and the node ports. */
-    private static final int FIRST_PORT = 10_000;
+    /**
+     * Source ports lie above those of the servers, kubelet and kube-proxy (10248 to 10259), and
+     * below the node ports and the ephemeral range.
+     */
+    private static final int FIRST_PORT = 11_000;
 
-    private static final int PORTS = 20_000;
+    private static final int PORTS = 19_000;
 
     /** How long blocked connections are watched after the last expected response. */
     private static final Duration GRACE = Duration.ofMillis(200);
