@@ -130,7 +130,7 @@ final class EspTunnel {
             stopped = true;
             Arrays.fill(sessionKey, (byte) 0);
         });
-        tunnels.afterGrace(() -> kernel.close(path));
+        tunnels.afterGrace(() -> kernel.close(path), path.remoteIp());
     }
 
     /** Chooses the first key, and tries again if it is refused, as nothing leaves before. */

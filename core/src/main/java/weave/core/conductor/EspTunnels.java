@@ -7,7 +7,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import weave.core.fastdp.EspKernel;
 import weave.core.overlay.EspKeys;
 import weave.core.overlay.OverlayException;
@@ -35,7 +35,7 @@ public final class EspTunnels implements AutoCloseable {
     private final EspKeys keys;
     private final PeerName self;
     private final long renewalSeconds;
-    private final Consumer<Runnable> afterGrace;
+    private final ObjIntConsumer<Runnable> afterGrace;
     private final ScheduledExecutorService thread;
 
     /**
@@ -69,7 +69,7 @@ public final class EspTunnels implements AutoCloseable {
             EspKeys keys,
             PeerName self,
             Duration renewal,
-            Consumer<Runnable> afterGrace,
+            ObjIntConsumer<Runnable> afterGrace,
             ScheduledExecutorService thread) {
         this.kernel = kernel;
         this.keys = keys;
@@ -78,7 +78,7 @@ public final class EspTunnels implements AutoCloseable {
         this.afterGrace = afterGrace;
         this.thread = thread;
         if (kernel.trouble().isEmpty()) {
-            afterGrace(kernel::dropPredecessors);
+            afterGrace(kernel::dropPredecessors, FastDatapath.OF_PREDECESSOR);
             thread.scheduleWithFixedDelay(
                     guarded(kernel::look), LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
         }
@@ -131,10 +131,10 @@ public final class EspTunnels implements AutoCloseable {
 
     /**
      * Runs a task on the thread of the tunnels when the kernel has stopped carrying what it was
-     * told to forget before this call.
+     * told to forget before this call; see {@link FastDatapath#afterGrace}.
      */
-    void afterGrace(Runnable what) {
-        afterGrace.accept(() -> tell(what));
+    void afterGrace(Runnable what, int ip) {
+        afterGrace.accept(() -> tell(what), ip);
     }
 
     void later(Runnable what, long seconds) {

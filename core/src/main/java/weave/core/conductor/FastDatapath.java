@@ -2,16 +2,21 @@ package weave.core.conductor;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import weave.core.control.ForwardingTable;
 import weave.core.fastdp.KernelDatapath;
+import weave.core.fastdp.UnattendedPeer;
 import weave.core.overlay.OverlayTraffic;
+import weave.core.peer.PeerName;
 import weave.core.udp.UdpAddress;
 
 /**
@@ -25,10 +30,20 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     /** Longer than the kernel goes on with what it has been told to forget. */
     static final long GRACE_SECONDS = KernelDatapath.GRACE_SECONDS + 15;
 
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(GRACE_SECONDS);
+
+    /** Stands for the addresses of all neighbours that a predecessor of this process had. */
+    static final int OF_PREDECESSOR = -1;
+
     private final KernelDatapath kernel;
 
     /** Neighbours that an operator has told us to forget. Used on the thread below only. */
     private final Set<Long> unexpected = new HashSet<>();
+
+    /** When each neighbour's address was last that of an unattended peer. On the same thread. */
+    private final Map<Integer, Long> unattendedNanos = new HashMap<>();
+
+    private volatile Consumer<Set<PeerName>> unattendedListener = _ -> {};
 
     private final Map<Long, NeighbourUse> uses = new ConcurrentHashMap<>();
 
@@ -41,6 +56,7 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
         this.kernel = kernel;
         // A task that is due in half a minute must not delay the end.
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        tell(() -> kernel.onUnattended(this::unattended));
         tell(() -> kernel.start(thread));
         routes.onPublish(snapshot -> tell(() -> kernel.routes(snapshot)));
     }
@@ -110,6 +126,26 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
         });
     }
 
+    /** Sets the listener for {@link KernelDatapath#onUnattended}, which must not block. */
+    public void onUnattended(Consumer<Set<PeerName>> listener) {
+        unattendedListener = listener;
+    }
+
+    private void unattended(List<UnattendedPeer> peers) {
+        long now = System.nanoTime();
+        unattendedNanos.values().removeIf(nanos -> now - nanos > GRACE_NANOS);
+        Set<PeerName> names = new HashSet<>();
+        for (UnattendedPeer peer : peers) {
+            if (unexpected.contains(peer.name())) {
+                kernel.drop(peer.name());
+            } else {
+                names.add(new PeerName(peer.name()));
+                unattendedNanos.put(peer.isAdopted() ? OF_PREDECESSOR : peer.ip(), now);
+            }
+        }
+        unattendedListener.accept(names);
+    }
+
     void learned(long mac, long peer) {
         tell(() -> kernel.learned(mac, peer));
     }
@@ -118,9 +154,26 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
      * Runs a task when the kernel has stopped carrying what it was told to forget before this call,
      * or what a predecessor had told it. That stops on the same thread, so the order is right
      * however late the thread is.
+     *
+     * @param ip the neighbour's address, or {@link #OF_PREDECESSOR}; the task waits while the peer
+     *     there is unattended
      */
-    void afterGrace(Runnable what) {
-        tell(() -> thread.schedule(guarded(what), GRACE_SECONDS, TimeUnit.SECONDS));
+    void afterGrace(Runnable what, int ip) {
+        tell(() -> runUnlessUnattended(what, ip, GRACE_NANOS));
+    }
+
+    private void runUnlessUnattended(Runnable what, int ip, long delayNanos) {
+        Runnable check =
+                () -> {
+                    Long last = unattendedNanos.get(ip);
+                    long left = last == null ? 0 : last + GRACE_NANOS - System.nanoTime();
+                    if (left > 0) {
+                        runUnlessUnattended(what, ip, left);
+                    } else {
+                        what.run();
+                    }
+                };
+        thread.schedule(guarded(check), delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private static Runnable guarded(Runnable what) {

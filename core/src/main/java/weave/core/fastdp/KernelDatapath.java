@@ -1,6 +1,8 @@
 package weave.core.fastdp;
 
+import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.overlay.OverlayTraffic;
 
@@ -13,10 +15,10 @@ import weave.core.overlay.OverlayTraffic;
  * <p>Frames that user space sends in VXLAN, heartbeats among them, leave through sockets of its
  * own.
  *
- * <p>All methods but {@link #name}, {@link #upcalls}, {@link #traffic} and {@link #status} are
- * called on one thread, the fast datapath's own; they may wait for the kernel, and throw nothing:
- * what the kernel refuses is logged, and told by {@link #status}. {@link #close} comes last, when
- * that thread has ended.
+ * <p>All methods but {@link #name}, {@link #upcalls}, {@link #traffic}, {@link #status} and {@link
+ * #retire} are called on one thread, the fast datapath's own; they may wait for the kernel, and
+ * throw nothing: what the kernel refuses is logged, and told by {@link #status}. {@link #close}
+ * comes last, when that thread has ended.
  */
 public interface KernelDatapath extends AutoCloseable {
     /**
@@ -62,15 +64,24 @@ public interface KernelDatapath extends AutoCloseable {
     /**
      * Forgets a neighbour whose connection is gone. Until another route turns up, or {@link
      * #GRACE_SECONDS} have passed, what it carried goes on: the neighbour may only be starting
-     * anew.
+     * anew. That time counts from the last sign that the neighbour is an {@link UnattendedPeer}.
      */
     void forget(long peer);
 
     /**
-     * Stops at once carrying to a neighbour that {@link #forget} was called for. One that is
-     * connected goes on.
+     * Stops at once carrying to a neighbour that {@link #forget} was called for, or to an
+     * unattended peer. One that is connected goes on.
      */
     void drop(long peer);
+
+    /**
+     * Sets the listener that receives all unattended peers, at least once a second while there are
+     * any, and once when the last one is gone. A datapath that cannot probe reports none.
+     */
+    default void onUnattended(Consumer<List<UnattendedPeer>> listener) {}
+
+    /** Tells neighbours, once this process has ended, that no successor is expected. */
+    default void retire() {}
 
     /** Takes new routes and short ids. Only what depends on changes is programmed again. */
     void routes(ForwardingSnapshot snapshot);

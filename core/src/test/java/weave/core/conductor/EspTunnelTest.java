@@ -295,7 +295,7 @@ class EspTunnelTest {
                 new Keys(),
                 SELF,
                 renewal,
-                what -> schedule.schedule(what, FastDatapath.GRACE_SECONDS, TimeUnit.SECONDS),
+                (what, _) -> schedule.schedule(what, FastDatapath.GRACE_SECONDS, TimeUnit.SECONDS),
                 schedule);
     }
 

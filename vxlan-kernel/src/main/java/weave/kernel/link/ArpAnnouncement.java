@@ -3,20 +3,10 @@ package weave.kernel.link;
 import static weave.linux.socket.EthernetConstants.ARPHRD_ETHER;
 import static weave.linux.socket.EthernetConstants.ARPOP_REQUEST;
 import static weave.linux.socket.EthernetConstants.ETH_P_ARP;
-import static weave.linux.socket.SocketConstants.AF_PACKET;
-import static weave.linux.socket.SocketConstants.SOCK_CLOEXEC;
-import static weave.linux.socket.SocketConstants.SOCK_RAW;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.net.Inet4Address;
 import java.nio.ByteBuffer;
 import weave.linux.LinuxException;
-import weave.linux.call.CallState;
-import weave.linux.call.Datagrams;
-import weave.linux.call.FileDescriptor;
-import weave.linux.call.Sockets;
-import weave.linux.socket.SockaddrLl;
 
 /**
  * Tells everyone on a link whose an address is now, so that those who knew it elsewhere need not
@@ -41,27 +31,8 @@ public final class ArpAnnouncement {
      * @throws LinuxException if the kernel refuses
      */
     public static void send(Link link, Inet4Address address) {
-        CallState state = new CallState();
         String operation = "announce " + address.getHostAddress() + " on " + link.name();
-        // Protocol 0, because this socket only sends.
-        int socket = Sockets.socket(state, AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
-        try (FileDescriptor file = new FileDescriptor(operation, socket);
-                Arena arena = Arena.ofConfined()) {
-            MemorySegment to = arena.allocate(SockaddrLl.LAYOUT);
-            SockaddrLl.set(to, 0, ETH_P_ARP, link.index());
-            MemorySegment frame = arena.allocate(LENGTH);
-            frame.copyFrom(MemorySegment.ofArray(frame(link.mac(), address)));
-            LinuxException.check(
-                    operation,
-                    Datagrams.sendto(
-                            state,
-                            file.number(),
-                            frame.address(),
-                            LENGTH,
-                            0,
-                            to.address(),
-                            (int) SockaddrLl.SIZE));
-        }
+        RawFrames.send(operation, link.index(), ETH_P_ARP, frame(link.mac(), address));
     }
 
     static byte[] frame(long mac, Inet4Address address) {

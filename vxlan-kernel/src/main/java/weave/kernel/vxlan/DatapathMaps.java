@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfMapDescription;
 
@@ -19,16 +20,19 @@ import weave.linux.bpf.BpfMapDescription;
  * <pre>
  *   settings    [0]           | short id (4) | upcall TAP (4) | bridge's TAP (4) | plain port (4) |
  *   macs        {MAC}         | kind (4) | interface or short id (4) | order (4) | seconds (4) |
- *   peers       [short id]    | known (4) | index of the next hop, or 0 (4) |
+ *   peers       [short id]    | flags, 0 if unknown (4) | index of the next hop, or 0 (4) |
  *   neighbours  [0]           | 0 (8) | port of the stand-in (4) | 0 (28) |
  *               [index]       | IPv4 (4) | mark (4) | vxlan device (4) | carries (4) |
  *                             | link or 0 (4) | own IPv4 (4) | next hop's (4) | UDP port (4) |
  *                             | frame length max (4) | sum of the constant IPv4 header (4) |
  *   traffic     [short id]    | sent: frames (8) | bytes (8) | received: frames (8) | bytes (8) |
+ *   flood       [0]           see {@link FloodList}
+ *   host        [0]           | peer name (8) | state in probe responses (4) | 0 (4) |
+ *   probes      [short id]    | token (4) | state (4) | peer name (8) | of the last response
  * </pre>
  *
  * A MAC address as a key is its six bytes, followed by two zero bytes. Each processor counts
- * traffic for itself.
+ * traffic for itself. The last three maps are not adopted: each process creates its own.
  */
 final class DatapathMaps implements AutoCloseable {
     static final int SELF = 0;
@@ -46,6 +50,9 @@ final class DatapathMaps implements AutoCloseable {
 
     /** In the place of the seconds, which only remote entries have; see {@link #LOCAL_TRACKED}. */
     static final int MAC_IS_TRACKED = 12;
+
+    /** When a remote entry was written, in seconds of the monotonic clock. */
+    static final int MAC_SECONDS = 12;
 
     static final int MAC_ENTRY_LENGTH = 16;
 
@@ -83,6 +90,21 @@ final class DatapathMaps implements AutoCloseable {
     static final int PEER_KNOWN = 0;
     static final int PEER_NEXT_HOP = 4;
     static final int PEER_LENGTH = 8;
+
+    /** Flag at {@link #PEER_KNOWN}: frames of this peer are accepted. */
+    static final int KNOWN = 1;
+
+    /** Flag at {@link #PEER_KNOWN}: user space has no route, so the kernel floods and learns. */
+    static final int KERNEL_ONLY = 2;
+
+    static final int HOST_NAME = 0;
+    static final int HOST_STATE = 8;
+    static final int HOST_LENGTH = 16;
+
+    static final int PROBE_TOKEN = 0;
+    static final int PROBE_STATE = 4;
+    static final int PROBE_NAME = 8;
+    static final int PROBE_LENGTH = 16;
 
     static final int NEIGHBOUR_IP = 0;
     static final int NEIGHBOUR_MARK = 4;
@@ -134,11 +156,14 @@ final class DatapathMaps implements AutoCloseable {
      * @throws weave.linux.LinuxException if the kernel refuses
      */
     static DatapathMaps create() {
-        Map<String, BpfMap> made = new HashMap<>();
+        return complete(new HashMap<>());
+    }
+
+    /** Creates the maps that are missing; closes all of them if that fails. */
+    private static DatapathMaps complete(Map<String, BpfMap> made) {
         try {
-            for (Spec spec : Spec.ALL) {
-                made.put(spec.name(), spec.make());
-            }
+            Stream.concat(Spec.ALL.stream(), Spec.OF_PROCESS.stream())
+                    .forEach(spec -> made.computeIfAbsent(spec.name(), _ -> spec.make()));
             return new DatapathMaps(made);
         } catch (RuntimeException e) {
             made.values().forEach(BpfMap::close);
@@ -162,7 +187,7 @@ final class DatapathMaps implements AutoCloseable {
             }
         }
         if (found.size() == Spec.ALL.size()) {
-            return Optional.of(new DatapathMaps(found));
+            return Optional.of(complete(found));
         }
         found.values().forEach(BpfMap::close);
         return Optional.empty();
@@ -193,6 +218,18 @@ final class DatapathMaps implements AutoCloseable {
         return byName.get("traffic");
     }
 
+    BpfMap flood() {
+        return byName.get("flood");
+    }
+
+    BpfMap host() {
+        return byName.get("host");
+    }
+
+    BpfMap probes() {
+        return byName.get("probes");
+    }
+
     @Override
     public void close() {
         byName.values().forEach(BpfMap::close);
@@ -217,6 +254,12 @@ final class DatapathMaps implements AutoCloseable {
                                 Integer.BYTES,
                                 TRAFFIC_LENGTH,
                                 PEERS));
+
+        static final List<Spec> OF_PROCESS =
+                List.of(
+                        new Spec("flood", BPF_MAP_TYPE_ARRAY, Integer.BYTES, FloodList.LENGTH, 1),
+                        new Spec("host", BPF_MAP_TYPE_ARRAY, Integer.BYTES, HOST_LENGTH, 1),
+                        new Spec("probes", BPF_MAP_TYPE_ARRAY, Integer.BYTES, PROBE_LENGTH, PEERS));
 
         static Optional<Spec> of(BpfMapDescription map) {
             return ALL.stream().filter(spec -> spec.fits(map)).findFirst();

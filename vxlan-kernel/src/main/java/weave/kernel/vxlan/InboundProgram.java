@@ -1,12 +1,12 @@
 package weave.kernel.vxlan;
 
 import static weave.linux.bpf.BpfConstants.BPF_F_INGRESS;
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_ktime_get_ns;
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_update_elem;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_change_head;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_get_tunnel_key;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
-import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
@@ -20,19 +20,21 @@ import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 import static weave.linux.netlink.TcConstants.TC_ACT_SHOT;
 
-import weave.core.fastdp.Upcall;
 import weave.core.fastdp.VxlanLayout;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
+import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.BpfTunnelKey;
-import weave.linux.bpf.SkBuff;
 
 /**
  * The BPF program for frames from a neighbour, which go to a container or on to another neighbour.
  * It decides as {@link weave.core.forward.Forwarder#decideReceived} does, for frames of which
- * everything is known. All others go to user space by the upcall TAP, with an {@link Upcall}
- * header. Frames from peers that are not in the topology, and our own frames that come back to us,
- * are dropped.
+ * everything is known. All others go to user space by the upcall TAP, with an {@link
+ * weave.core.fastdp.Upcall} header. Frames from peers that are not in the topology, and our own
+ * frames that come back to us, are dropped.
+ *
+ * <p>If no daemon runs, or it has no route to the sender, the program learns the source address
+ * itself and passes the frame to the bridge. It also responds to probes.
  */
 final class InboundProgram {
     private static final int TUNNEL_ID = Snippets.TUNNEL_KEY + BpfTunnelKey.TUNNEL_ID_OFFSET;
@@ -46,6 +48,11 @@ final class InboundProgram {
 
     private static final int SAVED_REMOTE_IP = -72;
     private static final int SAVED_SOURCE = -80;
+
+    /** The place on the stack of a new entry for {@link DatapathMaps#macs}. */
+    private static final int NEW_ENTRY = -144;
+
+    private static final int NANOS_PER_SECOND = 1_000_000_000;
 
     private final BpfAssembler asm = new BpfAssembler();
     private final DatapathMaps maps;
@@ -72,6 +79,8 @@ final class InboundProgram {
         InboundProgram program = new InboundProgram(maps, daemon, guard, udpPort, keyLength);
         program.identify();
         program.deliver();
+        program.handleMiss();
+        program.learn();
         program.relay();
         program.upcall();
         return program.asm.label("drop").mov(R0, TC_ACT_SHOT).exit().assemble();
@@ -108,7 +117,9 @@ final class InboundProgram {
                 .or(R1, R2)
                 .load16(R2, R9, Long.BYTES + Integer.BYTES)
                 .or(R1, R2)
-                .jumpIf(R1, EQUAL, 0, "upcall")
+                .jumpIf(R1, NOT_EQUAL, 0, "no heartbeat");
+        ProbeCode.recognise(asm, 0, "upcall");
+        asm.label("no heartbeat")
                 .mov(R8, R7)
                 .and(R8, VxlanLayout.SHORT_ID_MASK)
                 .store64(R10, SAVED_SOURCE, R8)
@@ -125,20 +136,61 @@ final class InboundProgram {
     /** Delivers a frame that is for us. R8 is the short id of its source. */
     private void deliver() {
         Snippets.destinationMac(asm, R7, R9);
-        asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "upcall");
+        asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "miss");
         Snippets.sourceMac(asm, R9, R9);
-        Snippets.findMac(asm, maps, R9, "upcall");
+        Snippets.findMac(asm, maps, R9, "miss");
         asm.load32(R1, R0, DatapathMaps.MAC_KIND)
-                .jumpIf(R1, NOT_EQUAL, DatapathMaps.REMOTE, "upcall")
+                .jumpIf(R1, NOT_EQUAL, DatapathMaps.REMOTE, "miss")
                 .load32(R1, R0, DatapathMaps.MAC_TARGET)
-                .jumpIf(R1, NOT_EQUAL, R8, "upcall");
-        Snippets.findMac(asm, maps, R7, "upcall");
+                .jumpIf(R1, NOT_EQUAL, R8, "miss");
+        Snippets.findMac(asm, maps, R7, "miss");
         Snippets.macKind(asm, R7, "kind");
-        asm.load32(R9, R0, DatapathMaps.MAC_TARGET)
-                .jumpIf(R7, EQUAL, DatapathMaps.REMOTE, "upcall");
+        asm.load32(R9, R0, DatapathMaps.MAC_TARGET).jumpIf(R7, EQUAL, DatapathMaps.REMOTE, "miss");
         Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
         PortDelivery.fromVxlan(asm, maps, guard, "bridge");
         asm.label("bridge");
+        intoBridge();
+    }
+
+    /** Handles a frame for us that the entries do not cover. R8 is the short id of its source. */
+    private void handleMiss() {
+        ProbeCode.receive(asm.label("miss"), maps, daemon, keyLength, "no probe");
+        Snippets.element(asm.label("no probe"), maps.peers(), R8, "drop");
+        asm.load32(R1, R0, DatapathMaps.PEER_KNOWN)
+                .jumpIf(R1, ANY_BIT_OF, DatapathMaps.KERNEL_ONLY, "learn");
+        callUserSpace();
+    }
+
+    /** Does the work of user space. An address of this host stays local. */
+    private void learn() {
+        Snippets.ethernet(asm.label("learn"), R6, R9, "drop");
+        Snippets.sourceMac(asm, R9, R9);
+        asm.jumpIf(R9, EQUAL, 0, "drop").jumpIf(R9, ANY_BIT_OF, Snippets.MULTICAST, "drop");
+        Snippets.findMac(asm, maps, R9, "new entry");
+        asm.load32(R1, R0, DatapathMaps.MAC_KIND)
+                .jumpIf(R1, NOT_EQUAL, DatapathMaps.REMOTE, "learned")
+                .load32(R1, R0, DatapathMaps.MAC_TARGET)
+                .jumpIf(R1, EQUAL, R8, "learned")
+                .label("new entry")
+                .call(BPF_FUNC_ktime_get_ns)
+                .div(R0, NANOS_PER_SECOND)
+                .store64(R10, NEW_ENTRY + Long.BYTES, 0)
+                .store32(R10, NEW_ENTRY + DatapathMaps.MAC_SECONDS, R0)
+                .store32(R10, NEW_ENTRY + DatapathMaps.MAC_KIND, DatapathMaps.REMOTE)
+                .store32(R10, NEW_ENTRY + DatapathMaps.MAC_TARGET, R8)
+                .loadMap(R1, maps.macs())
+                .mov(R2, R10)
+                .add(R2, Snippets.MAC_KEY)
+                .mov(R3, R10)
+                .add(R3, NEW_ENTRY)
+                .mov(R4, BpfConstants.BPF_ANY)
+                .call(BPF_FUNC_map_update_elem)
+                .label("learned");
+        Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "learned and counted");
+        intoBridge();
+    }
+
+    private void intoBridge() {
         daemon.whileAlive(asm, R6, LifeSign.INTO_BRIDGE);
         asm.mov(R1, DatapathMaps.STAND_IN);
         Snippets.element(asm, maps.neighbours(), R1, "drop");
@@ -169,33 +221,18 @@ final class InboundProgram {
     }
 
     private void upcall() {
-        asm.label("upcall")
-                .mov(R1, R6)
-                .mov(R2, Upcall.HEADER_LENGTH)
-                .mov(R3, 0)
-                .call(BPF_FUNC_skb_change_head)
-                .jumpIf(R0, NOT_EQUAL, 0, "drop")
-                .load32(R9, R6, SkBuff.DATA_OFFSET)
-                .load32(R3, R6, SkBuff.DATA_END_OFFSET)
-                .mov(R2, R9)
-                .add(R2, Upcall.HEADER_LENGTH)
-                .jumpIf(R2, GREATER, R3, "drop")
-                .mov32(R1, Upcall.MAGIC)
-                .bigEndian32(R1)
-                .store32(R9, 0, R1)
-                .load32(R1, R10, SAVED_TUNNEL_ID)
-                .bigEndian32(R1)
-                .store32(R9, Upcall.TUNNEL_ID_OFFSET, R1)
+        asm.label("upcall");
+        callUserSpace();
+    }
+
+    /** Ends the program with an upcall; continues if no daemon runs. */
+    private void callUserSpace() {
+        asm.load32(R1, R10, SAVED_TUNNEL_ID)
+                .store32(R6, UpcallProgram.TUNNEL_ID, R1)
                 .load32(R1, R10, SAVED_REMOTE_IP)
-                .bigEndian32(R1)
-                .store32(R9, Upcall.ADDRESS_OFFSET, R1)
-                .mov32(R1, udpPort)
-                .bigEndian32(R1)
-                .store32(R9, Upcall.PORT_OFFSET, R1)
-                .loadMapValue(R1, maps.settings(), 0)
-                .load32(R1, R1, DatapathMaps.UPCALL_DEVICE)
-                .mov(R2, 0)
-                .call(BPF_FUNC_redirect)
-                .exit();
+                .store32(R6, UpcallProgram.REMOTE_IP, R1)
+                .mov(R1, udpPort)
+                .store32(R6, UpcallProgram.UDP_PORT, R1);
+        daemon.whileAlive(asm, R6, LifeSign.UPCALL);
     }
 }

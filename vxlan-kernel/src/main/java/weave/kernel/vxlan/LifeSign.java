@@ -32,18 +32,35 @@ final class LifeSign implements AutoCloseable {
     /** What leaves the bridge by the {@link StandIn} has left it by the TAP, too. */
     static final int FROM_STAND_IN = 1;
 
-    private final List<BpfProgram> programs;
-    private final BpfMap calls;
+    /** A received frame goes to user space, by the {@link UpcallProgram}. */
+    static final int UPCALL = 2;
 
-    LifeSign(DatapathMaps maps) {
-        programs = List.of(load("weave_to_tap", toTap(maps)), load("weave_drop", drop()));
-        calls =
-                BpfMap.create(
-                        "wv_alive",
-                        BpfConstants.BPF_MAP_TYPE_PROG_ARRAY,
-                        Integer.BYTES,
-                        Integer.BYTES,
-                        programs.size());
+    /** The response to a probe says that a daemon runs. */
+    static final int PROBE_RESPONSE = 3;
+
+    /** The layout of the first array is released, so further programs are in a second one. */
+    private static final int PER_ARRAY = 2;
+
+    private final List<BpfProgram> programs;
+    private final List<BpfMap> calls;
+
+    LifeSign(DatapathMaps maps, int keyLength) {
+        programs =
+                List.of(
+                        load("weave_to_tap", toTap(maps)),
+                        load("weave_drop", drop()),
+                        load("weave_upcall", UpcallProgram.assemble(maps)),
+                        load("weave_respond", ProbeCode.whileRunning(maps, keyLength)));
+        calls = List.of(array("wv_alive"), array("wv_alive_in"));
+    }
+
+    private static BpfMap array(String name) {
+        return BpfMap.create(
+                name,
+                BpfConstants.BPF_MAP_TYPE_PROG_ARRAY,
+                Integer.BYTES,
+                Integer.BYTES,
+                PER_ARRAY);
     }
 
     private static BpfProgram load(String name, BpfCode code) {
@@ -70,9 +87,9 @@ final class LifeSign implements AutoCloseable {
             MemorySegment key = arena.allocate(JAVA_INT);
             MemorySegment program = arena.allocate(JAVA_INT);
             for (int i = 0; i < programs.size(); i++) {
-                key.set(JAVA_INT, 0, i);
+                key.set(JAVA_INT, 0, i % PER_ARRAY);
                 program.set(JAVA_INT, 0, programs.get(i).fd());
-                calls.update(key, program);
+                calls.get(i / PER_ARRAY).update(key, program);
             }
         }
     }
@@ -82,12 +99,15 @@ final class LifeSign implements AutoCloseable {
      * Changes R0 to R5.
      */
     void whileAlive(BpfAssembler asm, Register context, int what) {
-        asm.mov(R1, context).loadMap(R2, calls).mov(R3, what).call(BPF_FUNC_tail_call);
+        asm.mov(R1, context)
+                .loadMap(R2, calls.get(what / PER_ARRAY))
+                .mov(R3, what % PER_ARRAY)
+                .call(BPF_FUNC_tail_call);
     }
 
     @Override
     public void close() {
-        calls.close();
+        calls.forEach(BpfMap::close);
         programs.forEach(BpfProgram::close);
     }
 }

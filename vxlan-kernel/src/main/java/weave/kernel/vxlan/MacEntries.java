@@ -21,7 +21,6 @@ final class MacEntries implements AutoCloseable {
     /** Offset of a number that is greater for entries that were written later. */
     private static final int ORDER = 8;
 
-    private static final int PROGRAMMED_SECONDS = 12;
     private static final long KEYS_LENGTH = (long) DatapathMaps.MACS_MAX * DatapathMaps.MAC_LENGTH;
     private static final long VALUES_LENGTH =
             (long) DatapathMaps.MACS_MAX * DatapathMaps.MAC_ENTRY_LENGTH;
@@ -35,8 +34,8 @@ final class MacEntries implements AutoCloseable {
     private final BpfMap map;
 
     /**
-     * The number of entries in the map. It is exact as long as nobody else changes the map: the
-     * programs neither add nor remove entries. Each pass over all entries makes it exact again.
+     * The number of entries in the map, without those that {@link InboundProgram} has learned since
+     * the last pass over all entries.
      */
     private final AtomicInteger count = new AtomicInteger();
 
@@ -181,7 +180,7 @@ final class MacEntries implements AutoCloseable {
                 if (choice.of(
                         all.value(i, DatapathMaps.MAC_KIND),
                         all.value(i, DatapathMaps.MAC_TARGET),
-                        all.value(i, PROGRAMMED_SECONDS))) {
+                        all.value(i, DatapathMaps.MAC_SECONDS))) {
                     all.choose(i);
                 }
             }
@@ -229,7 +228,7 @@ final class MacEntries implements AutoCloseable {
         value.set(JAVA_INT, DatapathMaps.MAC_KIND, kind);
         value.set(JAVA_INT, DatapathMaps.MAC_TARGET, target);
         value.set(JAVA_INT, ORDER, order + 1);
-        value.set(JAVA_INT, PROGRAMMED_SECONDS, seconds);
+        value.set(JAVA_INT, DatapathMaps.MAC_SECONDS, seconds);
         map.update(key, value);
         order++;
         if (before == NOWHERE) {

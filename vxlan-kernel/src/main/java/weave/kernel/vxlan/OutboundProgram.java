@@ -13,6 +13,7 @@ import static weave.linux.bpf.Register.R9;
 import static weave.linux.netlink.TcConstants.TC_ACT_SHOT;
 import static weave.linux.netlink.TcConstants.TC_ACT_UNSPEC;
 
+import weave.core.frame.Ethernet;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.SkBuff;
@@ -30,11 +31,10 @@ import weave.linux.bpf.SkBuff;
  * </pre>
  *
  * <p>At a container's port the source's entry carries the {@link BypassMode}, so one write changes
- * it for both directions. There the program also delivers to other containers of this host.
+ * it for both directions. There the program also delivers to other containers of this host. Where
+ * frames leave the bridge, it copies those without a known destination to the {@link FloodList}.
  */
 final class OutboundProgram {
-    private static final int SHORT_ID_BITS = 12;
-
     private OutboundProgram() {}
 
     /**
@@ -44,7 +44,19 @@ final class OutboundProgram {
      */
     static BpfCode assembleForTap(DatapathMaps maps, int keyLength) {
         BpfAssembler asm = new BpfAssembler().mov(R6, R1);
-        return end(fromBridge(asm, maps, keyLength), TC_ACT_UNSPEC);
+        requireRemoteDestination(asm, maps, "unknown source");
+        loadNextHop(asm, maps);
+        asm.jump("addressed").label("unknown source");
+        // The bridge forwards no frame without a source address, so containers cannot send probes.
+        ProbeCode.recognise(asm, 0, "flood");
+        ProbeCode.loadTarget(asm, R8);
+        Snippets.findNextHop(asm, maps, R8, "drop");
+        send(asm.label("addressed"), maps, keyLength);
+        // A probe that could not be sent is not for user space.
+        ProbeCode.recognise(asm, 0, "done");
+        asm.jump("drop");
+        flood(asm, maps, FloodList.KERNEL_ONLY, keyLength);
+        return end(asm.label("done"), TC_ACT_UNSPEC);
     }
 
     /** The program for a container's port; frames left to user space go to {@code tap} first. */
@@ -66,25 +78,48 @@ final class OutboundProgram {
                 .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_GUARDED, "bridge")
                 .load32(R9, R0, DatapathMaps.MAC_TARGET);
         PortDelivery.fromContainer(asm, guard, "bridge");
-        send(asm.label("remote"), maps, keyLength);
+        loadNextHop(asm.label("remote"), maps);
+        send(asm, maps, keyLength);
         tap.assembleCall(asm, R6);
         return end(asm.label("bridge"), TC_ACT_UNSPEC);
     }
 
-    /** The same for the bridge's {@link StandIn}, behind which nobody takes what is not known. */
+    /** The program for the bridge's {@link StandIn}, which floods in place of user space. */
     static BpfCode assembleForStandIn(DatapathMaps maps, LifeSign daemon, int keyLength) {
         BpfAssembler asm = new BpfAssembler().mov(R6, R1);
         daemon.whileAlive(asm, R6, LifeSign.FROM_STAND_IN);
-        return end(fromBridge(asm, maps, keyLength), TC_ACT_SHOT);
+        // No daemon mirrors the bridge's entries, so a source may stay unknown.
+        requireRemoteDestination(asm, maps, "source checked");
+        loadNextHop(asm, maps);
+        send(asm, maps, keyLength).jump("done");
+        flood(asm, maps, FloodList.ALL, keyLength);
+        return end(asm.label("done"), TC_ACT_SHOT);
     }
 
-    /** Sends a known frame that has crossed the bridge; what follows is run for all others. */
-    private static BpfAssembler fromBridge(BpfAssembler asm, DatapathMaps maps, int keyLength) {
-        findSource(asm, maps);
-        Snippets.findMac(asm, maps, R7, "pass");
+    /**
+     * Leaves the entry of a remote destination in R0. Jumps to "flood" if the destination is a
+     * group or unknown, and to "pass" if the frame is not for other hosts. R7 is the destination.
+     */
+    private static void requireRemoteDestination(
+            BpfAssembler asm, DatapathMaps maps, String unknownSource) {
+        Snippets.ethernet(asm, R6, R9, "pass");
+        Snippets.destinationMac(asm, R7, R9);
+        Snippets.sourceMac(asm, R8, R9);
+        Snippets.findMac(asm, maps, R8, unknownSource);
+        asm.load32(R1, R0, DatapathMaps.MAC_KIND)
+                .jumpIf(R1, EQUAL, DatapathMaps.REMOTE, "pass")
+                .label("source checked")
+                .jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "flood");
+        Snippets.findMac(asm, maps, R7, "flood");
         asm.load32(R1, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.REMOTE, "pass");
-        return send(asm, maps, keyLength);
+    }
+
+    private static void flood(BpfAssembler asm, DatapathMaps maps, int count, int keyLength) {
+        asm.label("flood")
+                .loadImmediate64(R1, DatapathMaps.macKey(Ethernet.BRIDGE_GROUP))
+                .jumpIf(R7, EQUAL, R1, "done");
+        FloodList.assemble(asm, maps, count, keyLength);
     }
 
     /** Leaves the entry of a unicast frame's local source in R0, and its destination in R7. */
@@ -97,18 +132,16 @@ final class OutboundProgram {
         asm.load32(R1, R0, DatapathMaps.MAC_KIND).jumpIf(R1, EQUAL, DatapathMaps.REMOTE, "pass");
     }
 
-    /** Sends the frame to the remote address whose entry is in R0, or continues after this code. */
-    private static BpfAssembler send(BpfAssembler asm, DatapathMaps maps, int keyLength) {
+    /** For the remote address whose entry is in R0: its peer in R8, and the next hop in R9. */
+    private static void loadNextHop(BpfAssembler asm, DatapathMaps maps) {
         asm.load32(R8, R0, DatapathMaps.MAC_TARGET);
-        Snippets.element(asm, maps.peers(), R8, "pass");
-        asm.load32(R9, R0, DatapathMaps.PEER_NEXT_HOP).jumpIf(R9, EQUAL, 0, "pass");
-        Snippets.element(asm, maps.neighbours(), R9, "pass");
-        asm.mov(R9, R0).load32(R1, R9, DatapathMaps.NEIGHBOUR_CARRIES).jumpIf(R1, EQUAL, 0, "pass");
+        Snippets.findNextHop(asm, maps, R8, "pass");
         Snippets.count(asm, maps, R6, R8, DatapathMaps.SENT_FRAMES, "counted");
-        asm.loadMapValue(R1, maps.settings(), 0)
-                .load32(R1, R1, DatapathMaps.SELF)
-                .shiftLeft(R8, SHORT_ID_BITS)
-                .or(R8, R1);
+    }
+
+    /** Sends the frame to the peer in R8 by the neighbour in R9, or continues after this code. */
+    private static BpfAssembler send(BpfAssembler asm, DatapathMaps maps, int keyLength) {
+        Snippets.tunnelIdTo(asm, maps, R8, R8);
         DirectSending.assemble(asm, R6, R9, R8, R7);
         Snippets.send(asm, R6, R9, R8, keyLength, "pass");
         return asm.label("pass");

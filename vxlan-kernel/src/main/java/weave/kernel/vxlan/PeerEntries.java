@@ -8,7 +8,10 @@ import java.lang.foreign.MemorySegment;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import weave.core.control.ForwardingSnapshot;
+import weave.core.fastdp.UnattendedPeer;
 import weave.core.overlay.OverlayTraffic;
 import weave.linux.bpf.BpfMap;
 
@@ -54,11 +57,7 @@ final class PeerEntries implements AutoCloseable {
      */
     private int lastIndex = NOBODY;
 
-    /**
-     * What is in the map of peers: the index of the next hop for each short id, -1 where the peer
-     * is not known.
-     */
-    private final int[] nextHops = new int[DatapathMaps.PEERS];
+    private final PeerMap programmed;
 
     /**
      * The peer that each short id belongs to; {@link ForwardingSnapshot#NONE} if it belongs to
@@ -74,27 +73,24 @@ final class PeerEntries implements AutoCloseable {
 
     private BitSet faded = new BitSet();
 
+    /** The short ids of unattended peers, whose entries do not expire. */
+    private final BitSet held = new BitSet();
+
     private volatile ForwardingSnapshot snapshot;
 
     PeerEntries(DatapathMaps maps, ForwardingSnapshot first) {
         this.maps = maps;
         snapshot = first;
         freeIndexes.set(1, DatapathMaps.NEIGHBOURS);
-        readProgrammed();
+        programmed = new PeerMap(maps, arena);
+        adoptNeighbours();
     }
 
-    /** Reads what a predecessor has written. It stays in force until we know better. */
-    private void readProgrammed() {
-        for (int shortId = 0; shortId < DatapathMaps.PEERS; shortId++) {
-            key.set(JAVA_INT, 0, shortId);
-            maps.peers().lookup(key, value);
-            boolean known = value.get(JAVA_INT, DatapathMaps.PEER_KNOWN) != 0;
-            int hop = value.get(JAVA_INT, DatapathMaps.PEER_NEXT_HOP);
-            nextHops[shortId] = known ? hop : -1;
-            freeIndexes.clear(hop);
-            if (hop > NOBODY) {
-                sendByDevice(hop);
-            }
+    /** A predecessor's neighbours stay in force until we know better. */
+    private void adoptNeighbours() {
+        for (int shortId : programmed.kernelOnly().stream().toArray()) {
+            freeIndexes.clear(programmed.nextHop(shortId));
+            sendByDevice(programmed.nextHop(shortId));
         }
     }
 
@@ -194,6 +190,7 @@ final class PeerEntries implements AutoCloseable {
         }
         neighbour.forgotten = true;
         neighbour.awaited = true;
+        program();
         return ++neighbour.timesForgotten;
     }
 
@@ -216,10 +213,24 @@ final class PeerEntries implements AutoCloseable {
      * Stops sending to a forgotten neighbour, unless it has come back in the meantime.
      *
      * @param times the result of {@link #forget}
+     * @return false if the neighbour is unattended, so that this is to be tried again later
      */
-    void drop(long peer, int times) {
+    boolean drop(long peer, int times) {
         Neighbour neighbour = neighbours.get(peer);
-        if (neighbour != null && neighbour.forgotten && neighbour.timesForgotten == times) {
+        if (neighbour == null || neighbour.timesForgotten != times) {
+            return true;
+        }
+        if (neighbour.forgotten && held.stream().anyMatch(id -> principals[id] == peer)) {
+            return false;
+        }
+        drop(peer);
+        return true;
+    }
+
+    /** Stops sending to a forgotten neighbour before its time; not to one that is back. */
+    void drop(long peer) {
+        Neighbour neighbour = neighbours.get(peer);
+        if (neighbour != null && neighbour.forgotten) {
             neighbours.remove(peer);
             neighbour.carries = false;
             write(neighbour);
@@ -228,23 +239,51 @@ final class PeerEntries implements AutoCloseable {
         }
     }
 
-    /** Stops sending to a forgotten neighbour before its time; not to one that is back. */
-    void drop(long peer) {
-        Neighbour neighbour = neighbours.get(peer);
-        if (neighbour != null) {
-            drop(peer, neighbour.timesForgotten);
+    /** The short ids of the peers that the kernel forwards to and user space has no route to. */
+    BitSet kernelOnly() {
+        return programmed.kernelOnly();
+    }
+
+    /** Keeps the entries of these kernel-only peers from expiring, and no others. */
+    void hold(Set<Integer> shortIds) {
+        held.clear();
+        shortIds.forEach(held::set);
+    }
+
+    /** Removes the entry of a kernel-only peer at once. */
+    void cutOff(int shortId) {
+        if (programmed.isKernelOnly(shortId)) {
+            writePeer(shortId, snapshot.principal(shortId) != ForwardingSnapshot.NONE, NOBODY);
+            programmed.flush();
         }
     }
 
-    /** Removes the routes that a predecessor has written and that we have not renewed. */
+    /** Describes the kernel-only peer with this short id. */
+    UnattendedPeer describe(int shortId, long name) {
+        int index = programmed.nextHop(shortId);
+        Optional<Neighbour> hop =
+                neighbours.values().stream().filter(one -> one.index == index).findAny();
+        if (hop.isPresent()) {
+            return new UnattendedPeer(name, hop.get().forgotten ? hop.get().ip : 0, false);
+        }
+        key.set(JAVA_INT, 0, index);
+        maps.neighbours().lookup(key, value);
+        return new UnattendedPeer(name, value.get(JAVA_INT, DatapathMaps.NEIGHBOUR_IP), true);
+    }
+
+    /** Removes the routes that a predecessor has written and that we have not renewed or held. */
     void dropAdopted() {
         boolean[] ours = new boolean[DatapathMaps.NEIGHBOURS];
         neighbours.values().forEach(neighbour -> ours[neighbour.index] = true);
         for (int shortId = 0; shortId < DatapathMaps.PEERS; shortId++) {
-            if (nextHops[shortId] > NOBODY && !ours[nextHops[shortId]]) {
+            if (programmed.nextHop(shortId) > NOBODY
+                    && !ours[programmed.nextHop(shortId)]
+                    && !held.get(shortId)) {
                 writePeer(shortId, snapshot.principal(shortId) != ForwardingSnapshot.NONE, NOBODY);
             }
         }
+        programmed.flush();
+        held.stream().forEach(shortId -> ours[programmed.nextHop(shortId)] = true);
         for (int index = 1; index < DatapathMaps.NEIGHBOURS; index++) {
             if (!ours[index]) {
                 freeIndexes.set(index);
@@ -289,18 +328,22 @@ final class PeerEntries implements AutoCloseable {
     void age() {
         BitSet over = faded;
         faded = fading;
-        fading = new BitSet();
+        fading = (BitSet) over.clone();
+        fading.and(held);
+        over.andNot(held);
         over.stream()
                 .forEach(shortId -> {
                     boolean known = snapshot.principal(shortId) != ForwardingSnapshot.NONE;
                     writePeer(shortId, known, NOBODY);
                 });
+        programmed.flush();
     }
 
     private void program() {
         for (int shortId = 0; shortId < DatapathMaps.PEERS; shortId++) {
             program(shortId);
         }
+        programmed.flush();
     }
 
     private void program(int shortId) {
@@ -310,18 +353,20 @@ final class PeerEntries implements AutoCloseable {
         Neighbour hop = neighbours.get(next);
         boolean isLost = hop == null && next == NO_ROUTE && peer != snapshot.self();
         Neighbour itself = neighbours.get(principals[shortId]);
-        if (itself != null && itself.forgotten && (isLost || itself.awaited)) {
+        boolean isAwaited = itself != null && itself.forgotten && (isLost || itself.awaited);
+        if (isAwaited) {
             hop = itself;
         }
-        if (hop == null && peer != snapshot.self() && goesOn(nextHops[shortId], isLost)) {
+        if (hop == null && peer != snapshot.self() && goesOn(programmed.nextHop(shortId), isLost)) {
             if (isLost && !faded.get(shortId)) {
                 fading.set(shortId);
             }
+            writePeer(shortId, true, programmed.nextHop(shortId), isLost);
             return;
         }
         fading.clear(shortId);
         faded.clear(shortId);
-        writePeer(shortId, known || hop != null, hop == null ? NOBODY : hop.index);
+        writePeer(shortId, known || hop != null, hop == null ? NOBODY : hop.index, isAwaited);
     }
 
     /**
@@ -343,15 +388,12 @@ final class PeerEntries implements AutoCloseable {
     }
 
     private void writePeer(int shortId, boolean known, int hop) {
-        int programmed = known ? hop : -1;
-        if (nextHops[shortId] == programmed) {
-            return;
-        }
-        nextHops[shortId] = programmed;
-        key.set(JAVA_INT, 0, shortId);
-        value.set(JAVA_INT, DatapathMaps.PEER_KNOWN, known ? 1 : 0);
-        value.set(JAVA_INT, DatapathMaps.PEER_NEXT_HOP, known ? hop : NOBODY);
-        maps.peers().update(key, value);
+        writePeer(shortId, known, hop, false);
+    }
+
+    private void writePeer(int shortId, boolean known, int hop, boolean isKernelOnly) {
+        programmed.write(shortId, known, hop, isKernelOnly);
+        held.set(shortId, isKernelOnly && held.get(shortId));
     }
 
     private void write(Neighbour neighbour) {

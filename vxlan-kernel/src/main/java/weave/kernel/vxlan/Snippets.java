@@ -12,6 +12,7 @@ import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R4;
+import static weave.linux.bpf.Register.R9;
 
 import weave.core.fastdp.VxlanLayout;
 import weave.linux.bpf.BpfAssembler;
@@ -142,6 +143,21 @@ final class Snippets {
             Register tunnelId,
             int keyLength,
             String refused) {
+        setTunnel(asm, context, neighbour, tunnelId, keyLength, refused);
+        asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_DEVICE)
+                .mov(R2, 0)
+                .call(BPF_FUNC_redirect)
+                .exit();
+    }
+
+    /** Prepares the packet for the neighbour's VXLAN device, as {@link #send} does. */
+    static void setTunnel(
+            BpfAssembler asm,
+            Register context,
+            Register neighbour,
+            Register tunnelId,
+            int keyLength,
+            String refused) {
         for (int offset = 0; offset < keyLength; offset += Integer.BYTES) {
             asm.store32(R10, TUNNEL_KEY + offset, 0);
         }
@@ -164,11 +180,30 @@ final class Snippets {
         clearTag(asm, context);
         // The mark that the packet came in with is not for the way out.
         asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_MARK)
-                .store32(context, SkBuff.MARK_OFFSET, R1)
-                .load32(R1, neighbour, DatapathMaps.NEIGHBOUR_DEVICE)
-                .mov(R2, 0)
-                .call(BPF_FUNC_redirect)
-                .exit();
+                .store32(context, SkBuff.MARK_OFFSET, R1);
+    }
+
+    /**
+     * Puts the entry of the neighbour that carries frames for a peer into R9. Jumps to {@code none}
+     * if there is none. Changes R0 to R5.
+     */
+    static void findNextHop(BpfAssembler asm, DatapathMaps maps, Register shortId, String none) {
+        element(asm, maps.peers(), shortId, none);
+        asm.load32(R9, R0, DatapathMaps.PEER_NEXT_HOP).jumpIf(R9, EQUAL, 0, none);
+        element(asm, maps.neighbours(), R9, none);
+        asm.mov(R9, R0).load32(R1, R9, DatapathMaps.NEIGHBOUR_CARRIES).jumpIf(R1, EQUAL, 0, none);
+    }
+
+    /** Computes the tunnel id of a frame from this host to a peer. Changes R1. */
+    static void tunnelIdTo(
+            BpfAssembler asm, DatapathMaps maps, Register shortId, Register tunnelId) {
+        if (shortId != tunnelId) {
+            asm.mov(tunnelId, shortId);
+        }
+        asm.loadMapValue(R1, maps.settings(), 0)
+                .load32(R1, R1, DatapathMaps.SELF)
+                .shiftLeft(tunnelId, VxlanLayout.SHORT_ID_BITS)
+                .or(tunnelId, R1);
     }
 
     /** Counts the packet for the peer whose short id is in {@code peer}. Changes R0 to R5. */

@@ -19,7 +19,8 @@ import weave.linux.bpf.BpfMap;
  *
  * <pre>
  *   bridge ─▶ port ─▶ OutboundProgram ─▶ link or vxlan device        known to it
- *                          └──────────▶ dropped                       not known, or a daemon runs
+ *                          ├──────────▶ a copy to every peer          not known
+ *                          └──────────▶ dropped                       a daemon runs
  *   bridge ◀─ port ◀─ InboundProgram ◀─ vxlan device
  * </pre>
  *

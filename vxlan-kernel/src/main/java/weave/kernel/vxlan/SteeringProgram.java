@@ -175,7 +175,7 @@ final class SteeringProgram {
         asm.load32(R1, R0, DatapathMaps.PEER_KNOWN).jumpIf(R1, EQUAL, 0, "next");
         asm.mov(R7, R9).add(R7, FRAME);
         Snippets.sourceMac(asm, R7, R7);
-        Snippets.findMac(asm, maps, R7, "next");
+        Snippets.findMac(asm, maps, R7, "unknown source");
         asm.load32(R1, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.REMOTE, "next")
                 .load32(R1, R0, DatapathMaps.MAC_TARGET)
@@ -187,8 +187,12 @@ final class SteeringProgram {
         asm.load32(R1, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R1, EQUAL, DatapathMaps.LOCAL_PEER, "here")
                 .jumpIf(R1, EQUAL, DatapathMaps.LOCAL_GUARDED, "here")
-                .jumpIf(R1, NOT_EQUAL, DatapathMaps.LOCAL_PORT, "next")
-                .label("here");
+                .jumpIf(R1, EQUAL, DatapathMaps.LOCAL_PORT, "here")
+                .jump("next")
+                .label("unknown source");
+        // A probe tests the path of container frames.
+        ProbeCode.recognise(asm, FRAME, "next");
+        asm.label("here");
     }
 
     /**

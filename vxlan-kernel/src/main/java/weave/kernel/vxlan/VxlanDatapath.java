@@ -9,13 +9,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.EspKernel;
 import weave.core.fastdp.KernelDatapath;
 import weave.core.fastdp.KernelDatapathStatus;
+import weave.core.fastdp.UnattendedPeer;
 import weave.core.fastdp.UpcallPort;
+import weave.core.frame.Ethernet;
 import weave.core.overlay.OverlayTraffic;
 import weave.kernel.link.Link;
+import weave.kernel.link.RawFrames;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfProgram;
@@ -65,6 +69,8 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private final Uplinks uplinks;
 
     private final KernelTasks tasks = new KernelTasks();
+    private final PeerProber prober;
+    private final UnattendedWatch unattended;
 
     private BridgeFollower follower;
 
@@ -90,6 +96,8 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
                         refusals,
                         controls);
         uplinks = new Uplinks(config, devices, settings, peers, refusals);
+        prober = new PeerProber(maps, config.self(), this::sendProbe);
+        unattended = new UnattendedWatch(peers, prober, tasks, refusals);
     }
 
     /** The names of the devices for a UDP port, first of the one that has the port. */
@@ -195,8 +203,24 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         follower.start();
         bridgePorts.look();
         tasks.repeat(this::sweep, SWEEP_SECONDS);
-        tasks.runAfter(peers::dropAdopted, GRACE_SECONDS, TimeUnit.SECONDS);
+        tasks.repeat(peers::dropAdopted, GRACE_SECONDS);
         tasks.repeat(peers::age, GRACE_SECONDS);
+        unattended.update();
+    }
+
+    /** As IPv4, so that the program sends it as it does the containers' packets. */
+    private void sendProbe(byte[] frame) {
+        RawFrames.send("send a probe", link(config.bridgeTap()).index(), Ethernet.TYPE_IPV4, frame);
+    }
+
+    @Override
+    public void onUnattended(Consumer<List<UnattendedPeer>> listener) {
+        unattended.onReport(listener);
+    }
+
+    @Override
+    public void retire() {
+        prober.markStopped();
     }
 
     @Override
@@ -251,12 +275,20 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         int times = peers.forget(peer);
         uplinks.forget(peer);
         tasks.runAfter(() -> peers.detour(peer, times), RUMOUR_SECONDS, TimeUnit.SECONDS);
-        tasks.runAfter(() -> peers.drop(peer, times), GRACE_SECONDS, TimeUnit.SECONDS);
+        tasks.runAfter(() -> expire(peer, times), GRACE_SECONDS, TimeUnit.SECONDS);
+        unattended.update();
+    }
+
+    private void expire(long peer, int times) {
+        if (!peers.drop(peer, times)) {
+            tasks.runAfter(() -> expire(peer, times), 1, TimeUnit.SECONDS);
+        }
     }
 
     @Override
     public void drop(long peer) {
         peers.drop(peer);
+        unattended.cutOff(peer);
     }
 
     @Override
@@ -269,6 +301,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         if (reassigned != null) {
             macs.removeRemote(shortId -> reassigned[shortId]);
         }
+        unattended.update();
     }
 
     @Override

@@ -15,32 +15,32 @@ import weave.testkit.Privileged;
 @Privileged
 class ProgramsTest {
     private static final int UDP_PORT = 6784;
+    private static final int KEY_LENGTH = 28;
 
     @ParameterizedTest
     @ValueSource(ints = {28, 44})
     void shouldBeAcceptedByTheVerifier(int keyLength) {
         try (DatapathMaps maps = DatapathMaps.create();
-                LifeSign daemon = new LifeSign(maps);
+                LifeSign daemon = new LifeSign(maps, keyLength);
                 TapBypass tap = new TapBypass();
                 GuardCall guard = new GuardCall()) {
             assertEquals(7, mapsOf(OutboundProgram.assembleForPort(maps, tap, guard, keyLength)));
-            assertEquals(5, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
-            assertEquals(6, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
+            assertEquals(6, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
+            assertEquals(7, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
             assertEquals(
-                    7, mapsOf(InboundProgram.assemble(maps, daemon, guard, UDP_PORT, keyLength)));
+                    10, mapsOf(InboundProgram.assemble(maps, daemon, guard, UDP_PORT, keyLength)));
         }
     }
 
     @Test
     void shouldBeAcceptedWhenTheySteer() {
         try (DatapathMaps maps = DatapathMaps.create();
+                LifeSign daemon = new LifeSign(maps, KEY_LENGTH);
                 GuardCall guard = new GuardCall()) {
             try (BpfProgram program = load(SteeringProgram.assemble(maps, UDP_PORT))) {
                 assertEquals(3, program.description().mapIds().size());
             }
-            try (BpfProgram program = load(DeliveryProgram.assemble(maps, guard))) {
-                assertEquals(5, program.description().mapIds().size());
-            }
+            assertEquals(9, mapsOf(DeliveryProgram.assemble(maps, daemon, guard, KEY_LENGTH)));
         }
     }
 

@@ -7,6 +7,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -230,7 +232,7 @@ final class VxlanHost implements AutoCloseable {
         left.send(new DatagramPacket(vxlan, vxlan.length, host, PORT));
     }
 
-    private static byte[] vxlan(int source, int destination, byte[] frame) {
+    static byte[] vxlan(int source, int destination, byte[] frame) {
         byte[] vxlan = new byte[VxlanLayout.HEADER_LENGTH + frame.length];
         VxlanLayout.write(new UnsafeBuffer(vxlan), 0, VxlanLayout.tunnelId(source, destination));
         System.arraycopy(frame, 0, vxlan, VxlanLayout.HEADER_LENGTH, frame.length);
@@ -281,8 +283,24 @@ final class VxlanHost implements AutoCloseable {
         return Long.parseLong(namespace.run("cat", path).orFail().strip());
     }
 
-    /** The next datagram at a neighbour; empty if none comes within so long. */
+    /** The next datagram at a neighbour, other than a probe; empty if none comes within so long. */
     static byte[] receive(DatagramSocket neighbour, int patienceMillis) throws Exception {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+        byte[] datagram = receiveAny(neighbour, patienceMillis);
+        while (isProbe(datagram)) {
+            long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+            datagram = receiveAny(neighbour, (int) Math.max(1, left));
+        }
+        return datagram;
+    }
+
+    static boolean isProbe(byte[] datagram) {
+        int magic = VxlanLayout.HEADER_LENGTH + ProbeFrame.MAGIC;
+        return datagram.length >= magic + Integer.BYTES
+                && ByteBuffer.wrap(datagram).getInt(magic) == ProbeFrame.MAGIC_VALUE;
+    }
+
+    static byte[] receiveAny(DatagramSocket neighbour, int patienceMillis) throws Exception {
         DatagramPacket packet = new DatagramPacket(new byte[SLOT_LENGTH], SLOT_LENGTH);
         neighbour.setSoTimeout(patienceMillis);
         try {

@@ -1,0 +1,49 @@
+package weave.kernel.link;
+
+import static weave.linux.socket.SocketConstants.AF_PACKET;
+import static weave.linux.socket.SocketConstants.SOCK_CLOEXEC;
+import static weave.linux.socket.SocketConstants.SOCK_RAW;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import weave.linux.LinuxException;
+import weave.linux.call.CallState;
+import weave.linux.call.Datagrams;
+import weave.linux.call.FileDescriptor;
+import weave.linux.call.Sockets;
+import weave.linux.socket.SockaddrLl;
+
+/** Sends single Ethernet frames through a packet socket. */
+public final class RawFrames {
+    private RawFrames() {}
+
+    /**
+     * Sends a frame on a link of the calling thread's network namespace.
+     *
+     * @param operation names the purpose in an error message
+     * @param protocol the EtherType under which the kernel handles the frame
+     * @throws LinuxException if the kernel refuses
+     */
+    public static void send(String operation, int linkIndex, int protocol, byte[] bytes) {
+        CallState state = new CallState();
+        // Protocol 0, because this socket only sends.
+        int socket = Sockets.socket(state, AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
+        try (FileDescriptor file = new FileDescriptor(operation, socket);
+                Arena arena = Arena.ofConfined()) {
+            MemorySegment to = arena.allocate(SockaddrLl.LAYOUT);
+            SockaddrLl.set(to, 0, protocol, linkIndex);
+            MemorySegment frame = arena.allocate(bytes.length);
+            frame.copyFrom(MemorySegment.ofArray(bytes));
+            LinuxException.check(
+                    operation,
+                    Datagrams.sendto(
+                            state,
+                            file.number(),
+                            frame.address(),
+                            bytes.length,
+                            0,
+                            to.address(),
+                            (int) SockaddrLl.SIZE));
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package weave.kernel.vxlan;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.security.SecureRandom;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import weave.core.control.ForwardingSnapshot;
+import weave.core.fastdp.KernelDatapath;
+
+/**
+ * Probes the peers that the daemon has no route to, and finds those whose kernel forwards without a
+ * daemon. Used by one thread, except {@link #markStopped}.
+ */
+final class PeerProber {
+    /** A peer stays unattended for this long after its last response that said so. */
+    private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(KernelDatapath.GRACE_SECONDS);
+
+    /** A response counts until this many further requests have been sent. */
+    private static final int ROUNDS_LATE_MAX = 8;
+
+    private record Sighting(long name, long atNanos) {}
+
+    private final DatapathMaps maps;
+    private final long self;
+    private final Consumer<byte[]> sender;
+    private final Map<Integer, Sighting> unattended = new HashMap<>();
+    private final Map<Integer, Integer> lastTokens = new HashMap<>();
+
+    /** Starts at random, so that a host off the path cannot forge a response. */
+    private int token = new SecureRandom().nextInt();
+
+    /**
+     * @param sender sends a frame into the {@link OutboundProgram}
+     */
+    PeerProber(DatapathMaps maps, long self, Consumer<byte[]> sender) {
+        this.maps = maps;
+        this.self = self;
+        this.sender = sender;
+        respondWith(ProbeFrame.UNATTENDED);
+    }
+
+    /** Has the peers stop forwarding to this host once its daemon has ended. */
+    void markStopped() {
+        respondWith(ProbeFrame.STOPPED);
+    }
+
+    private void respondWith(int state) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment host = arena.allocate(DatapathMaps.HOST_LENGTH, Long.BYTES);
+            host.set(JAVA_LONG, DatapathMaps.HOST_NAME, self);
+            host.set(JAVA_INT, DatapathMaps.HOST_STATE, state);
+            maps.host().update(arena.allocate(JAVA_INT), host);
+        }
+    }
+
+    /**
+     * Reads the responses so far.
+     *
+     * @param targets the short ids of the peers that are probed
+     * @return the names of the unattended ones, by short id
+     */
+    Map<Integer, Long> collect(BitSet targets, long nowNanos) {
+        unattended.keySet().removeIf(shortId -> !targets.get(shortId));
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment key = arena.allocate(JAVA_INT);
+            MemorySegment response = arena.allocate(DatapathMaps.PROBE_LENGTH, Long.BYTES);
+            for (int shortId : targets.stream().toArray()) {
+                key.set(JAVA_INT, 0, shortId);
+                if (maps.probes().lookup(key, response) && isNew(shortId, response)) {
+                    accept(shortId, response, nowNanos);
+                }
+            }
+        }
+        unattended.values().removeIf(sighting -> nowNanos - sighting.atNanos() > HOLD_NANOS);
+        Map<Integer, Long> names = new HashMap<>();
+        unattended.forEach((shortId, sighting) -> names.put(shortId, sighting.name()));
+        return names;
+    }
+
+    private boolean isNew(int shortId, MemorySegment response) {
+        int echoed = response.get(JAVA_INT, DatapathMaps.PROBE_TOKEN);
+        Integer before = lastTokens.put(shortId, echoed);
+        return Integer.compareUnsigned(token - echoed, ROUNDS_LATE_MAX) <= 0
+                && (before == null || before != echoed);
+    }
+
+    private void accept(int shortId, MemorySegment response, long nowNanos) {
+        long name = response.get(JAVA_LONG, DatapathMaps.PROBE_NAME);
+        int state = response.get(JAVA_INT, DatapathMaps.PROBE_STATE);
+        boolean isName = name != ForwardingSnapshot.NONE && name >>> 48 == 0 && name != self;
+        if (state == ProbeFrame.UNATTENDED && isName) {
+            unattended.put(shortId, new Sighting(name, nowNanos));
+        }
+    }
+
+    /** Sends a request to each of the peers with these short ids. */
+    void probe(BitSet targets) {
+        token++;
+        targets.stream().forEach(shortId -> sender.accept(ProbeFrame.request(shortId, token)));
+    }
+}

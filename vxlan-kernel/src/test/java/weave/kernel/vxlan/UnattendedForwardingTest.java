@@ -1,0 +1,256 @@
+package weave.kernel.vxlan;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.kernel.vxlan.VxlanHost.AT_LEFT;
+import static weave.kernel.vxlan.VxlanHost.BOX;
+import static weave.kernel.vxlan.VxlanHost.ID_LEFT;
+import static weave.kernel.vxlan.VxlanHost.ID_RIGHT;
+import static weave.kernel.vxlan.VxlanHost.ID_SELF;
+import static weave.kernel.vxlan.VxlanHost.LEFT;
+import static weave.kernel.vxlan.VxlanHost.LEFT_IP;
+import static weave.kernel.vxlan.VxlanHost.RIGHT;
+import static weave.kernel.vxlan.VxlanHost.SELF;
+import static weave.kernel.vxlan.VxlanHost.frame;
+import static weave.kernel.vxlan.VxlanHost.vxlan;
+
+import java.net.DatagramSocket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import weave.core.control.ForwardingSnapshot;
+import weave.core.fastdp.UnattendedPeer;
+import weave.core.fastdp.VxlanLayout;
+import weave.testkit.Await;
+import weave.testkit.Privileged;
+
+/** Flooding, learning and probes, on a host without a daemon and on its neighbour. */
+@Privileged
+class UnattendedForwardingTest extends OnVxlanHost {
+    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final long BROADCAST = 0xFFFF_FFFF_FFFFL;
+    private static final long STRANGER = 0x02_0000_0000_77L;
+
+    private volatile List<UnattendedPeer> reported = List.of();
+
+    @Test
+    void shouldFloodToEveryPeerWhenNoDaemonRuns() throws Exception {
+        stopDaemon();
+        for (long destination : new long[] {BROADCAST, STRANGER}) {
+            byte[] frame = frame(destination, BOX);
+            host.sendFromBox(frame);
+            assertArrayEquals(vxlan(ID_SELF, ID_LEFT, frame), next(host.left));
+            assertArrayEquals(vxlan(ID_SELF, ID_RIGHT, frame), next(host.right));
+        }
+        host.start();
+    }
+
+    @Test
+    void shouldLearnARemoteAddressWhenNoDaemonRuns() throws Exception {
+        stopDaemon();
+        byte[] request = frame(BROADCAST, STRANGER);
+        host.sendFromLeft(ID_LEFT, ID_SELF, request);
+        assertArrayEquals(request, host.await(host.box).getLast());
+
+        byte[] reply = frame(STRANGER, BOX);
+        host.sendFromBox(reply);
+        assertArrayEquals(vxlan(ID_SELF, ID_LEFT, reply), next(host.left));
+        assertNothingSentTo(host.right, ID_RIGHT);
+        host.start();
+    }
+
+    @Test
+    void shouldFloodOnlyToTheLostNeighbourWhenTheDaemonRuns() throws Exception {
+        loseLeft();
+        byte[] frame = frame(BROADCAST, BOX);
+        host.sendFromBox(frame);
+        assertArrayEquals(vxlan(ID_SELF, ID_LEFT, frame), next(host.left));
+        assertArrayEquals(frame, host.await(host.tap).getLast());
+        assertNothingSentTo(host.right, ID_RIGHT);
+    }
+
+    @Test
+    void shouldDeliverWithoutAnUpcallWhenTheSenderIsLost() throws Exception {
+        loseLeft();
+        byte[] frame = frame(BROADCAST, STRANGER);
+        host.sendFromLeft(ID_LEFT, ID_SELF, frame);
+        assertArrayEquals(frame, host.await(host.box).getLast());
+        assertEquals(List.of(), host.takeUpcalls());
+    }
+
+    /** A packet with a UDP checksum is not steered, and reaches the other VXLAN device. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRespondWithTheDaemonsStateWhenProbed(boolean isSteered) throws Exception {
+        long steered = host.received(VxlanHost.PLAIN_DEVICE);
+        assertEquals(ProbeFrame.RUNNING, probe(isSteered));
+        assertEquals(steered + (isSteered ? 1 : 0), host.received(VxlanHost.PLAIN_DEVICE));
+
+        host.stop();
+        awaitState(ProbeFrame.UNATTENDED, isSteered);
+
+        host.start();
+        assertEquals(ProbeFrame.RUNNING, probe(isSteered));
+        host.datapath.retire();
+        host.stop();
+        awaitState(ProbeFrame.STOPPED, isSteered);
+        host.start();
+    }
+
+    @Test
+    void shouldReportANeighbourOnlyWhenItRespondsWithoutADaemon() throws Exception {
+        listen();
+        loseLeft();
+        respond(ProbeFrame.RUNNING, 0);
+        respond(ProbeFrame.STOPPED, 0);
+        respond(ProbeFrame.UNATTENDED, 1 << 20);
+        respond(ProbeFrame.RUNNING, 0);
+        respond(ProbeFrame.RUNNING, 0);
+        assertEquals(List.of(), reported);
+
+        respondUntilReported();
+        assertEquals(List.of(new UnattendedPeer(LEFT, LEFT_IP, false)), reported);
+    }
+
+    @Test
+    void shouldKeepAndThenCutOffAnUnattendedNeighbourWhenThisDaemonRestarts() throws Exception {
+        host.stop();
+        host.start();
+        listen();
+        respondUntilReported();
+        assertEquals(List.of(new UnattendedPeer(LEFT, LEFT_IP, true)), reported);
+
+        host.call(() -> {
+            host.datapath.drop(LEFT);
+            return null;
+        });
+        Await.until("no peer is unattended", SOON, () -> reported.isEmpty());
+        host.sendFromBox(frame(AT_LEFT, BOX));
+        assertArrayEquals(frame(AT_LEFT, BOX), host.await(host.tap).getLast());
+    }
+
+    @Test
+    void shouldNotSendAProbeWhenAContainerWritesOne() throws Exception {
+        host.sendFromBox(ProbeFrame.request(ID_LEFT, 1));
+        byte[] marker = frame(AT_LEFT, BOX);
+        host.sendFromBox(marker);
+        assertArrayEquals(
+                vxlan(ID_SELF, ID_LEFT, marker),
+                VxlanHost.receiveAny(host.left, (int) SOON.toMillis()));
+    }
+
+    /** The kernel empties the program arrays a moment after they are closed. */
+    private void stopDaemon() throws Exception {
+        host.stop();
+        host.namespace.ip("link set weave-tap down");
+        awaitState(ProbeFrame.UNATTENDED, true);
+        awaitStandIn();
+    }
+
+    private void awaitStandIn() throws Exception {
+        long deadline = System.nanoTime() + SOON.toNanos();
+        do {
+            assertTrue(System.nanoTime() < deadline, "the stand-in does not forward");
+            host.sendFromBox(frame(BROADCAST, BOX));
+        } while (VxlanHost.receive(host.left, 100).length == 0);
+        drain(host.left, ID_LEFT);
+        drain(host.right, ID_RIGHT);
+    }
+
+    private void listen() throws Exception {
+        host.call(() -> {
+            host.datapath.onUnattended(peers -> reported = peers);
+            return null;
+        });
+    }
+
+    private void loseLeft() throws Exception {
+        host.call(() -> {
+            host.datapath.forget(LEFT);
+            host.datapath.routes(
+                    new ForwardingSnapshot.Builder(2, SELF)
+                            .route(RIGHT, RIGHT)
+                            .shortId(SELF, ID_SELF, true)
+                            .shortId(RIGHT, ID_RIGHT, true)
+                            .build());
+            return null;
+        });
+    }
+
+    private void respondUntilReported() throws Exception {
+        for (int round = 0; reported.isEmpty(); round++) {
+            assertTrue(round < 30, "the neighbour is not reported");
+            respond(ProbeFrame.UNATTENDED, 0);
+        }
+    }
+
+    /** Responds to the host's next probe as the left neighbour. */
+    private void respond(int state, int tokenError) throws Exception {
+        ByteBuffer probe = nextProbe();
+        assertEquals(ProbeFrame.REQUEST, probe.get(ProbeFrame.KIND));
+        probe.put(ProbeFrame.KIND, (byte) ProbeFrame.RESPONSE)
+                .put(ProbeFrame.STATE, (byte) state)
+                .putInt(ProbeFrame.TOKEN, probe.getInt(ProbeFrame.TOKEN) + tokenError)
+                .putLong(ProbeFrame.NAME, LEFT);
+        host.sendFromLeft(ID_LEFT, ID_SELF, probe.array());
+    }
+
+    private void awaitState(int state, boolean isSteered) throws Exception {
+        long deadline = System.nanoTime() + SOON.toNanos();
+        while (probe(isSteered) != state) {
+            assertTrue(System.nanoTime() < deadline, "no response with state " + state);
+        }
+    }
+
+    /** Probes the host from the left neighbour, and returns the state in its response. */
+    private int probe(boolean isSteered) throws Exception {
+        byte[] request = ProbeFrame.request(ID_SELF, 42);
+        if (isSteered) {
+            host.sendFromLeft(ID_LEFT, ID_SELF, request);
+        } else {
+            host.sendCheckedFromLeft(ID_LEFT, ID_SELF, request);
+        }
+        ByteBuffer response = nextProbe();
+        while (response.get(ProbeFrame.KIND) != ProbeFrame.RESPONSE) {
+            response = nextProbe();
+        }
+        assertEquals(42, response.getInt(ProbeFrame.TOKEN));
+        assertEquals(SELF, response.getLong(ProbeFrame.NAME));
+        return response.get(ProbeFrame.STATE);
+    }
+
+    private ByteBuffer nextProbe() throws Exception {
+        byte[] datagram = VxlanHost.receiveAny(host.left, (int) SOON.toMillis());
+        assertTrue(VxlanHost.isProbe(datagram), HexFormat.of().formatHex(datagram));
+        return ByteBuffer.wrap(
+                Arrays.copyOfRange(datagram, VxlanLayout.HEADER_LENGTH, datagram.length));
+    }
+
+    private static byte[] next(DatagramSocket neighbour) throws Exception {
+        return VxlanHost.receive(neighbour, (int) SOON.toMillis());
+    }
+
+    private void assertNothingSentTo(DatagramSocket neighbour, int shortId) throws Exception {
+        assertEquals(0, drain(neighbour, shortId));
+    }
+
+    /** Sends a known frame to the neighbour, and returns how many datagrams arrive before it. */
+    private int drain(DatagramSocket neighbour, int shortId) throws Exception {
+        byte[] marker = frame(shortId == ID_LEFT ? AT_LEFT : VxlanHost.AT_RIGHT, BOX);
+        host.sendFromBox(marker);
+        int count = 0;
+        for (byte[] datagram = next(neighbour);
+                !Arrays.equals(vxlan(ID_SELF, shortId, marker), datagram);
+                datagram = next(neighbour)) {
+            assertTrue(datagram.length > 0, "the marker is lost");
+            count++;
+        }
+        return count;
+    }
+}
