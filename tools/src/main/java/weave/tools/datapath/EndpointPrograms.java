@@ -24,6 +24,9 @@ import weave.linux.LinuxException;
  * refuses.
  */
 final class EndpointPrograms implements AutoCloseable {
+    /** After this time without a renewal, new connections are left to kube-proxy. */
+    private static final int LEASE_SECONDS = 4;
+
     private static final Logger LOG = System.getLogger("weaved");
 
     /** The interval of the check whether policy has taken over from a predecessor. */
@@ -86,9 +89,17 @@ final class EndpointPrograms implements AutoCloseable {
         writeFrontends();
     }
 
+    /** Lets the programs use the services for a further {@link #LEASE_SECONDS}. */
+    synchronized void renewLease() {
+        if (enforcer != null && !frontends.isEmpty()) {
+            enforcer.leaseServices(LEASE_SECONDS);
+        }
+    }
+
     private void writeFrontends() {
         boolean mayTranslate = bypass.state().translationObstacle().isEmpty();
         if (enforcer != null && !writtenAsTranslated.equals(Optional.of(mayTranslate))) {
+            renewLease();
             enforcer.services(
                     mayTranslate
                             ? frontends

@@ -44,6 +44,7 @@ public final class EndpointService implements Service {
     private final EndpointPrograms programs;
     private final List<Runnable> translationListeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final AtomicBoolean isLeasing = new AtomicBoolean();
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(
                     1,
@@ -89,12 +90,24 @@ public final class EndpointService implements Service {
      * @throws LinuxException if the kernel refuses
      */
     public void services(List<Frontend> frontends) {
+        if (isLeasing.compareAndSet(false, true)) {
+            var _ = thread.scheduleWithFixedDelay(this::renewLease, 1, 1, TimeUnit.SECONDS);
+        }
         try {
             programs.services(frontends);
         } finally {
             if (!programs.hasPolicy()) {
                 schedule();
             }
+        }
+    }
+
+    private void renewLease() {
+        try {
+            programs.renewLease();
+        } catch (LinuxException refused) {
+            // kube-proxy serves until a renewal succeeds.
+            LOG.log(Level.DEBUG, "cannot renew the service table: {0}", refused.getMessage());
         }
     }
 

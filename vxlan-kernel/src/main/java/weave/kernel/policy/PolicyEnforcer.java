@@ -162,6 +162,14 @@ public final class PolicyEnforcer implements AutoCloseable {
         services.write(frontends);
     }
 
+    /**
+     * Limits how long the services are used, so that they do not outlive a process that is killed
+     * or hangs. Before the first call there is no limit.
+     */
+    public synchronized void leaseServices(int seconds) {
+        services.renewLease(seconds);
+    }
+
     /** The most recent kinds of blocked packets; empty without policy. */
     public synchronized List<Drop> drops() {
         return maps.has(Table.DROPS) ? DropCounter.read(maps.of(Table.DROPS)) : List.of();

@@ -107,6 +107,12 @@ final class ServiceTable {
         }
     }
 
+    /** Has the programs stop choosing backends after this time, unless it is called again. */
+    void renewLease(int seconds) {
+        int expires = Clock.now() + Clock.ticks(seconds);
+        MapEntries.setFirst(maps.of(Table.LEASE), value -> Scalar.VALUE.set(value, expires));
+    }
+
     private void put(Map<Name, Written> changed) {
         MapEntries.put(
                 maps.of(Table.BACKENDS),

@@ -3,6 +3,7 @@ package weave.kernel.policy;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_prandom_u32;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.LESS;
+import static weave.linux.bpf.Condition.LESS_OR_EQUAL;
 import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
@@ -36,6 +37,11 @@ final class ServiceTranslator {
 
     /** Replacement source ports are in the upper half of the range. */
     private static final int HIGH_PORTS = network16(0x8000);
+
+    /**
+     * UDP flows keep their backends for this long after the lease: a restart must not move them.
+     */
+    static final int FLOW_GRACE_SECONDS = 60;
 
     private ServiceTranslator() {}
 
@@ -82,6 +88,7 @@ final class ServiceTranslator {
         Label listed = new Label("backend listed");
         pipeline.jumpIfDifferent(backend, pipeline.destination(), ofService);
         pipeline.asm.jump(listed).label(ofService);
+        requireLease(pipeline, Clock.ticks(FLOW_GRACE_SECONDS), removed);
         findFrontend(pipeline, removed);
         pipeline.asm.load(R3, translation.get(Translation.OTHER_PORT));
         findMember(pipeline, backend, removed);
@@ -96,6 +103,19 @@ final class ServiceTranslator {
                 .jumpIf(R1, EQUAL, 0, listed);
         pipeline.copy(translation.get(Translation.MAC), mac);
         pipeline.asm.label(listed);
+    }
+
+    /** Jumps if the table's lease has been over for {@code graceTicks}. */
+    private static void requireLease(Pipeline pipeline, int graceTicks, Label stale) {
+        Label valid = new Label("lease valid");
+        pipeline.asm
+                .loadMapValue(R1, pipeline.maps.of(Table.LEASE), 0)
+                .load(R1, Scalar.VALUE.at(R1))
+                .jumpIf(R1, EQUAL, 0, valid)
+                .add32(R1, graceTicks)
+                .load(R2, pipeline.now)
+                .jumpIf32(R1, LESS_OR_EQUAL, R2, stale)
+                .label(valid);
     }
 
     /** R7 is then the id of the destination's backend list, and R8 the number of choices. */
@@ -152,6 +172,7 @@ final class ServiceTranslator {
         Label done = new Label("backend decided");
         findFrontend(pipeline, done);
         asm.jumpIf(R8, EQUAL, 0, toKubeProxy);
+        requireLease(pipeline, 0, toKubeProxy);
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.UDP, starts);
         pipeline.jumpIf(pipeline.opens, EQUAL, 0, toKubeProxy);
         asm.label(starts).mov(R3, 0);

@@ -247,4 +247,27 @@ class ServiceTranslatorTest {
         port.receive(fragment(FIRST.address(), OWN, UDP, 7, 0x2000, udp(80, 1000)));
         assertArrayEquals(later(SERVICE, OWN), port.receive(later(FIRST.address(), OWN)).frame());
     }
+
+    @Test
+    void shouldLeaveNewConnectionsToKubeProxyWhenTheLeaseHasExpired() {
+        serve(true, FIRST);
+        port.enforcer.leaseServices(60);
+        assertEquals(FIRST.address(), destination(call(TCP, 1000, SYN)));
+        assertEquals(FIRST.address(), destination(call(UDP, 1000, 0)));
+
+        port.enforcer.leaseServices(-3);
+        for (int protocol : new int[] {TCP, UDP}) {
+            assertEquals(FIRST.address(), destination(call(protocol, 1000, ACK)));
+            TestPort.Result opened = call(protocol, 1001, SYN);
+            assertEquals(SERVICE, destination(opened));
+            assertFalse(opened.mayBypass());
+        }
+
+        port.enforcer.leaseServices(-3 - ServiceTranslator.FLOW_GRACE_SECONDS);
+        assertEquals(FIRST.address(), destination(call(TCP, 1000, ACK)));
+        assertEquals(SERVICE, destination(call(UDP, 1000, 0)));
+
+        port.enforcer.leaseServices(60);
+        assertEquals(FIRST.address(), destination(call(TCP, 1002, SYN)));
+    }
 }
