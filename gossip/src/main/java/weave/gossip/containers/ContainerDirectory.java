@@ -61,7 +61,7 @@ public final class ContainerDirectory {
     /** The same on the given channel. */
     public void join(MeshRouter mesh, String channelName) {
         join((_, served) -> mesh.registerChannel(channelName, served));
-        mesh.onPeersRemoved(table::forgetPeers);
+        mesh.unattended().onReleased(table::forgetPeers);
     }
 
     /** The same where something else than a mesh carries the channel. */

@@ -259,9 +259,9 @@ final class Estate {
                         || !uses.active().subMap(range.start(), range.end()).isEmpty());
     }
 
-    /** Gives the lowest free address to an ident; empty if there is none. */
+    /** Gives the lowest free address to an ident, quarantined ones last; empty if there is none. */
     OptionalLong allocate(String ident, Cidr subnet, boolean isContainer) {
-        space.withhold(restrictions().withheldFrom(self()));
+        space.withhold(restrictions().withheldFrom(self()), mesh.quarantine().addresses());
         OptionalLong address =
                 gate.isClosed() ? OptionalLong.empty() : space.allocate(subnet.hosts());
         if (address.isPresent()) {
@@ -343,7 +343,7 @@ final class Estate {
 
     /** Gives a block from a range to another peer; empty if there is none to give. */
     AddressRange donate(AddressRange from, PeerName to) {
-        space.withhold(restrictions().withheldFrom(to));
+        space.withhold(restrictions().withheldFrom(to), mesh.quarantine().addresses());
         if (gate.isClosed() || journal.trouble().isPresent()) {
             return new AddressRange(0, 0);
         }
@@ -398,9 +398,14 @@ final class Estate {
 
     /** Takes for free what belongs to us in the ring and nobody here has. */
     private void spaceFollowsRing() {
+        AddressSet freed = AddressSet.of(space.used());
         space.clear();
         space.add(gate.hasLeft() ? List.of() : ring.ownedBy(self()));
         taken().forEach(space::claim);
+        space.used().forEach(freed::remove);
+        if (freed.size() > 0) {
+            mesh.quarantine().freed(freed.ranges());
+        }
     }
 
     /** The addresses that are claimed or in use here. */

@@ -42,6 +42,11 @@ public interface IpamMesh {
         return List.of();
     }
 
+    /** Delays the reuse of freed addresses; always the same instance. */
+    default Quarantine quarantine() {
+        return Quarantine.NONE;
+    }
+
     /** What this peer waits for before it may use the ranges of its name; empty if it may. */
     default Optional<String> hold() {
         return Optional.empty();

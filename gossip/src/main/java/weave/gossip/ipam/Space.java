@@ -11,6 +11,7 @@ final class Space {
     private final AddressSet used = new AddressSet();
     private final AddressSet free = new AddressSet();
     private final AddressSet withheld = new AddressSet();
+    private List<AddressRange> quarantined = List.of();
 
     /** Adds ranges to our addresses. What is new is free. */
     void add(List<AddressRange> owned) {
@@ -20,10 +21,15 @@ final class Space {
         added.ranges().forEach(free::add);
     }
 
-    /** Withholds these ranges from now on, and no others. */
-    void withhold(List<AddressRange> disputed) {
+    /**
+     * Withholds these ranges from now on, and no others.
+     *
+     * @param lastResort withheld only while there are other addresses
+     */
+    void withhold(List<AddressRange> disputed, List<AddressRange> lastResort) {
         withheld.clear();
         disputed.forEach(withheld::add);
+        quarantined = lastResort;
     }
 
     void clear() {
@@ -98,6 +104,8 @@ final class Space {
         AddressSet available = new AddressSet();
         free.ranges(within).forEach(available::add);
         available.removeAll(withheld);
-        return available.ranges();
+        List<AddressRange> all = available.ranges();
+        quarantined.forEach(available::remove);
+        return available.size() > 0 ? available.ranges() : all;
     }
 }

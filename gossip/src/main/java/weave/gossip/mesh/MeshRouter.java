@@ -48,6 +48,7 @@ public final class MeshRouter implements Mesh {
     private final ConnectionMaker connectionMaker;
     private final Gossiper gossiper;
     private final Topology topology;
+    private final UnattendedPeers unattended;
     private final NameClaim claim;
     private final Acceptor acceptor;
     private final MeshParts parts;
@@ -105,6 +106,13 @@ public final class MeshRouter implements Mesh {
                         times.gossipInterval(),
                         loop::nanoTime);
         this.topology = new Topology(times, loop, peers, routes, connectionMaker, gossiper);
+        this.unattended =
+                new UnattendedPeers(
+                        loop,
+                        name -> peers.find(name).isPresent(),
+                        connectionMaker::expel,
+                        gossiper::register);
+        topology.onPeersRemoved(unattended::removed);
         LocalPeer localPeer =
                 new LocalPeer(peers, neighbours, routes, topology, gossiper, connectionMaker);
         this.claim = new NameClaim(times, loop, peers.self(), neighbours);
@@ -159,6 +167,7 @@ public final class MeshRouter implements Mesh {
         List.copyOf(live).forEach(connection -> connection.close("router stopped"));
         connectionMaker.stop();
         topology.stop();
+        unattended.stop();
         routes.stop();
     }
 
@@ -330,6 +339,21 @@ public final class MeshRouter implements Mesh {
     /** Whether a peer is connected to us. */
     public boolean isNeighbour(PeerName peer) {
         return neighbours.find(peer).isPresent();
+    }
+
+    /** Whether a peer is connected, or has been since this router was created. */
+    public boolean wasNeighbour(PeerName peer) {
+        return neighbours.authentication(peer).isPresent();
+    }
+
+    /** Whether the keyring would still admit the current or the last connection to a peer. */
+    public boolean sharesPassword(PeerName peer) {
+        return neighbours.authentication(peer).filter(Authentication::isValid).isPresent();
+    }
+
+    /** The peers that forward without their daemon. */
+    public UnattendedPeers unattended() {
+        return unattended;
     }
 
     /** The routes at this moment. */

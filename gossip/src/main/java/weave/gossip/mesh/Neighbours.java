@@ -5,10 +5,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import weave.core.peer.PeerName;
+import weave.gossip.topology.Peers;
 
 /** The connections that have been introduced and added, at most one to each peer. */
 final class Neighbours {
     private final Map<PeerName, MeshConnection> connections = new LinkedHashMap<>();
+
+    /** The last connection's authentication for each former neighbour, the oldest first. */
+    private final LinkedHashMap<PeerName, Authentication> former = new LinkedHashMap<>();
+
     private final int limit;
 
     /**
@@ -36,10 +41,25 @@ final class Neighbours {
 
     void put(MeshConnection connection) {
         connections.put(connection.remoteName(), connection);
+        former.remove(connection.remoteName());
     }
 
     /** Removes a connection; returns whether it was there. */
     boolean remove(MeshConnection connection) {
-        return connections.remove(connection.remoteName(), connection);
+        if (!connections.remove(connection.remoteName(), connection)) {
+            return false;
+        }
+        former.put(connection.remoteName(), connection.authentication());
+        if (former.size() > Peers.COUNT_MAX) {
+            former.pollFirstEntry();
+        }
+        return true;
+    }
+
+    /** The authentication of the current or the last connection to a peer. */
+    Optional<Authentication> authentication(PeerName name) {
+        return find(name)
+                .map(MeshConnection::authentication)
+                .or(() -> Optional.ofNullable(former.get(name)));
     }
 }

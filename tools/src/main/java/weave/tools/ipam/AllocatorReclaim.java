@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import weave.gossip.ipam.Allocator;
 import weave.gossip.ipam.PeerStanding;
@@ -26,6 +27,7 @@ public final class AllocatorReclaim implements AddressReclaim {
     private final LongSupplier clockNanos;
     private final Allocator allocator;
     private final BooleanSupplier isAlone;
+    private final Predicate<String> isUnattended;
 
     /** When each peer was first seen absent. Used on the control loop only. */
     private final Map<String, Long> absentSinceNanos = new HashMap<>();
@@ -33,13 +35,19 @@ public final class AllocatorReclaim implements AddressReclaim {
     /**
      * @param loop the thread on which the other arguments are used
      * @param isAlone whether the local peer has no connections although other peers should exist
+     * @param isUnattended whether a peer's workloads still run, although its daemon does not
      */
     public AllocatorReclaim(
-            Executor loop, LongSupplier clockNanos, Allocator allocator, BooleanSupplier isAlone) {
+            Executor loop,
+            LongSupplier clockNanos,
+            Allocator allocator,
+            BooleanSupplier isAlone,
+            Predicate<String> isUnattended) {
         this.loop = loop;
         this.clockNanos = clockNanos;
         this.allocator = allocator;
         this.isAlone = isAlone;
+        this.isUnattended = isUnattended;
     }
 
     /** A host without connections may itself be the partitioned one, so it never returns true. */
@@ -51,7 +59,7 @@ public final class AllocatorReclaim implements AddressReclaim {
     private boolean isLongAbsent(String peer) {
         PeerStanding standing = allocator.standing(peer);
         boolean isAbsent = standing == PeerStanding.ABSENT || standing == PeerStanding.UNKNOWN;
-        if (!isAbsent || isAlone.getAsBoolean()) {
+        if (!isAbsent || isAlone.getAsBoolean() || isUnattended.test(peer)) {
             absentSinceNanos.remove(peer);
             return false;
         }

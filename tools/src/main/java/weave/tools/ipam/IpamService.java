@@ -15,10 +15,13 @@ import weave.gossip.ipam.Ipam;
 import weave.gossip.ipam.IpamConfig;
 import weave.gossip.ipam.IpamMesh;
 import weave.gossip.ipam.IpamStatus;
+import weave.gossip.ipam.Quarantine;
+import weave.gossip.ipam.UnattendedQuarantine;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
 import weave.gossip.topology.Peer;
+import weave.tools.daemon.BackgroundValue;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
@@ -35,6 +38,8 @@ import weave.tools.workload.Liveness;
 
 /** The addresses of a node. */
 public final class IpamService implements Service {
+    private static final String QUARANTINE_KEY = "quarantined-addresses";
+
     private final MeshRouter mesh;
     private final NettyControlLoop loop;
     private final StateStore store;
@@ -84,13 +89,28 @@ public final class IpamService implements Service {
                         inventory,
                         loop,
                         new Reach(
-                                mesh, this::isClusterKnown, ClusterPeers.areThere(store), identity),
+                                mesh,
+                                this::isClusterKnown,
+                                ClusterPeers.areThere(store),
+                                identity,
+                                quarantine()),
                         new FileIpamStore(store, loop),
                         mesh::registerChannel,
                         new SecureRandom(),
                         Clock.systemUTC());
         started.allocator().nameHolders(ident -> names.apply(Identity.shown(ident)));
         return started;
+    }
+
+    private Quarantine quarantine() {
+        UnattendedQuarantine quarantine =
+                new UnattendedQuarantine(
+                        () -> !mesh.unattended().all().isEmpty(),
+                        loop::nanoTime,
+                        store.get(QUARANTINE_KEY).orElse(new byte[0]),
+                        new BackgroundValue(store, QUARANTINE_KEY)::set);
+        mesh.unattended().onChange(quarantine::update);
+        return quarantine;
     }
 
     /**
@@ -122,7 +142,11 @@ public final class IpamService implements Service {
                 loop,
                 loop::nanoTime,
                 ipam.allocator(),
-                () -> mesh.peers().all().size() <= 1 && mesh.expectedPeerCount() > 0);
+                () -> mesh.peers().all().size() <= 1 && mesh.expectedPeerCount() > 0,
+                peer ->
+                        mesh.unattended().all().stream()
+                                .map(PeerName::toString)
+                                .anyMatch(peer::equals));
     }
 
     /** How they are shared. On the control loop. */
@@ -174,7 +198,11 @@ public final class IpamService implements Service {
 
     /** The mesh as those who agree on addresses see it. */
     private record Reach(
-            MeshRouter mesh, BooleanSupplier isComplete, boolean inherits, IdentityService identity)
+            MeshRouter mesh,
+            BooleanSupplier isComplete,
+            boolean inherits,
+            IdentityService identity,
+            Quarantine quarantine)
             implements IpamMesh {
         @Override
         public boolean isReachable(PeerName peer) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import weave.gossip.crypto.Keyring;
 import weave.gossip.crypto.Password;
 import weave.gossip.mesh.MeshRouter;
@@ -24,6 +25,8 @@ public final class PasswordService implements Service {
     private final List<Password> initial;
     private final Optional<PasswordWatch> watch;
     private MeshRouter mesh;
+    private List<Password> current;
+    private Consumer<List<Password>> listener = _ -> {};
 
     /**
      * Reads the passwords. Call it before the daemon changes anything on the host.
@@ -60,6 +63,14 @@ public final class PasswordService implements Service {
 
     private void use(List<Password> passwords) {
         mesh.useKeyring(new Keyring(passwords, isTransition));
+        current = passwords;
+        listener.accept(passwords);
+    }
+
+    /** Passes the passwords to a listener, now and after each change. On the control loop. */
+    void follow(Consumer<List<Password>> follower) {
+        listener = follower;
+        follower.accept(current);
     }
 
     @Override

@@ -70,6 +70,7 @@ import weave.tools.mesh.MeshMetrics;
 import weave.tools.mesh.NodeShortId;
 import weave.tools.mesh.PasswordService;
 import weave.tools.mesh.StartPeers;
+import weave.tools.mesh.UnattendedAdmission;
 import weave.tools.mesh.diagnosis.NeighbourAddresses;
 import weave.tools.mesh.diagnosis.NodeFindings;
 import weave.tools.policy.PolicyOptions;
@@ -259,8 +260,14 @@ public final class Node implements AutoCloseable {
         passwords.protect(mesh, loop);
         mesh.onShortIdsInvalidated(() -> shortId.change(mesh.shortId()));
         closer.add(this::stopMesh);
+        host.kernel().ifPresent(_ -> keepUnattendedPeers());
         host.datapath()
                 .ifPresent(datapath -> closer.add(datapath.bypass().follow(this::framesCarried)));
+    }
+
+    private void keepUnattendedPeers() {
+        UnattendedAdmission admission = new UnattendedAdmission(mesh, loop, store, passwords);
+        dataplane.onUnattended(peers -> loop.execute(() -> admission.probed(peers)));
     }
 
     private long framesCarried() {
@@ -338,6 +345,7 @@ public final class Node implements AutoCloseable {
 
     private Ending stopped(boolean reset) {
         services.retire();
+        host.kernel().ifPresent(KernelDatapath::retire);
         try {
             new StartPeers(store).forgetStart();
         } catch (IOException e) {

@@ -96,7 +96,8 @@ final class SimulatedNode {
                 },
                 mesh.loop()::nanoTime,
                 ipam.allocator(),
-                () -> mesh.size() <= 1);
+                () -> mesh.size() <= 1,
+                _ -> false);
     }
 
     /** Whether it is still running the given boot. */

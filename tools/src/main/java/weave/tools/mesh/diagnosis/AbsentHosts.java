@@ -88,13 +88,13 @@ public final class AbsentHosts {
         }
     }
 
-    /** The lost host with this nickname or name. */
+    /** The absent host with this nickname or name. */
     public Optional<PeerName> find(String text) {
-        return losses.entrySet().stream()
-                .filter(loss ->
-                        loss.getValue().nickName().equals(text)
-                                || loss.getKey().toString().equalsIgnoreCase(text))
-                .map(Map.Entry::getKey)
+        return list().stream()
+                .filter(host ->
+                        text.equals(host.nickName())
+                                || host.name().toString().equalsIgnoreCase(text))
+                .map(Host::name)
                 .findFirst();
     }
 

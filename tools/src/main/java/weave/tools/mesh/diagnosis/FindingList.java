@@ -29,6 +29,7 @@ public final class FindingList {
      *
      * @param ofServices what the daemon's services report
      * @param mesh needs no peers and routes
+     * @param unattended the hosts that forward without their daemon
      * @param peerAt the peer that was last connected at an address
      */
     public static List<FindingReport> of(
@@ -36,6 +37,7 @@ public final class FindingList {
             List<FindingReport> ofServices,
             MeshStatus mesh,
             List<AbsentHosts.Host> absent,
+            Set<PeerName> unattended,
             Function<String, Optional<PeerName>> peerAt) {
         List<FindingReport> all = new ArrayList<>();
         if (!isReady && ofServices.stream().noneMatch(FindingReport::fails)) {
@@ -66,7 +68,8 @@ public final class FindingList {
         }
         Set<PeerName> refused = refusedByPassword(mesh, peerAt);
         for (AbsentHosts.Host host : absent) {
-            all.add(unreachable(host, targets.get(host.name()), refused.contains(host.name())));
+            String remedy = remedy(refused.contains(host.name()), unattended.contains(host.name()));
+            all.add(unreachable(host, targets.get(host.name()), remedy));
         }
         for (FindingReport finding : connections.list()) {
             boolean isExplained =
@@ -89,11 +92,19 @@ public final class FindingList {
                 .collect(Collectors.toSet());
     }
 
+    private static String remedy(boolean isRefused, boolean isUnattended) {
+        if (isRefused) {
+            return "give both hosts the same password";
+        }
+        return isUnattended
+                ? "start weaved there (its kernel still forwards, with frozen policies)"
+                : "start weaved there";
+    }
+
     /** A warning: this host works, and {@code weave check} is to succeed on it. */
     private static FindingReport unreachable(
-            AbsentHosts.Host host, List<String> targets, boolean isRefused) {
+            AbsentHosts.Host host, List<String> targets, String remedy) {
         String name = host.name().toString();
-        String remedy = isRefused ? "give both hosts the same password" : "start weaved there";
         Finding finding =
                 Finding.warn(
                         Reasons.HOST_UNREACHABLE,

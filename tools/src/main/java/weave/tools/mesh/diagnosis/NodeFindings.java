@@ -54,7 +54,7 @@ public final class NodeFindings {
                         peer -> mesh.peers().find(peer).isPresent(),
                         () -> addresses.map(ipam -> ipam.get().entries()).orElse(List.of()),
                         loop::nanoTime);
-        this.departures = new DepartureChannel(absent::left);
+        this.departures = new DepartureChannel(this::left);
         departures.join(mesh::registerChannel);
         mesh.onPeersRemoved(absent::lost);
     }
@@ -65,6 +65,7 @@ public final class NodeFindings {
                 services.findings(),
                 mesh.ownStatus(),
                 absent.list(),
+                mesh.unattended().all(),
                 neighbours::peerAt);
     }
 
@@ -79,19 +80,28 @@ public final class NodeFindings {
     }
 
     private CompletionStage<Response> remove(Routes routes, Request request) {
+        // Looked up first: afterwards the ring no longer names the host.
+        Optional<PeerName> host = absent.find(request.part("id"));
         return routes.answer(request)
                 .thenApply(response -> {
                     if (response.status() == Response.OK) {
-                        loop.execute(
-                                () -> absent.find(request.part("id")).ifPresent(this::removed));
+                        loop.execute(() -> host.ifPresent(this::removed));
                     }
                     return response;
                 });
     }
 
     private void removed(PeerName host) {
-        absent.left(host, self);
+        left(host, self);
         announce(host);
+    }
+
+    /** The host's addresses will be allocated again, so its kernel must not stay in the network. */
+    private void left(PeerName host, PeerName source) {
+        absent.left(host, source);
+        if (mesh.peers().find(host).isEmpty()) {
+            mesh.unattended().cutOff(host);
+        }
     }
 
     private void announce(PeerName host) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +59,7 @@ class FindingListTest {
                 services,
                 mesh,
                 absent,
+                Set.of(),
                 at -> Optional.of(TWO).filter(_ -> at.equals(AT_TWO)));
     }
 

@@ -149,7 +149,7 @@ final class FakeMesh {
                 hosts,
                 own,
                 links,
-                FindingList.of(true, services, own, absent.list(), FakeMesh::peerAt),
+                FindingList.of(true, services, own, absent.list(), Set.of(), FakeMesh::peerAt),
                 Optional.of(addresses()),
                 Optional.of(new DaemonSnapshot.Inventory(() -> workloads, exposed, names)));
     }

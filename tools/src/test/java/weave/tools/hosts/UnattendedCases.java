@@ -1,0 +1,127 @@
+package weave.tools.hosts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import weave.testkit.Await;
+
+/** Hosts whose kernels forward while their daemons are away. */
+abstract class UnattendedCases {
+    /** Longer than the kernel's entries and the ESP keys of a dead host are kept. */
+    private static final Duration BEYOND_EXPIRY = Duration.ofSeconds(50);
+
+    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final String UNATTENDED = "forwards without its daemon";
+
+    @RegisterExtension final Lab lab = new Lab();
+
+    /** The flags that select the datapath and the encryption of a host. */
+    abstract List<String> flags(Host host);
+
+    final void start(Host host, Host... peers) {
+        List<String> flags = new ArrayList<>(flags(host));
+        Stream.of(peers).forEach(peer -> flags.add(peer.address()));
+        host.start(flags.toArray(String[]::new));
+    }
+
+    /** Starts fully connected hosts; the first one is the others' peer. */
+    final List<Host> mesh(String... nicknames) {
+        List<Host> hosts = Stream.of(nicknames).map(lab::host).toList();
+        lab.network(1500, hosts.toArray(Host[]::new));
+        start(hosts.getFirst());
+        hosts.stream().skip(1).forEach(host -> start(host, hosts.getFirst()));
+        for (Host host : hosts) {
+            host.awaitCarriedBy(
+                    "fastdp", hosts.stream().filter(one -> one != host).toArray(Host[]::new));
+        }
+        return hosts;
+    }
+
+    /**
+     * Kills a daemon at a moment when both directions use the fast datapath. On a busy machine a
+     * late heartbeat may have moved a connection to sleeve, which ends with the daemon.
+     *
+     * @param boxes a container of the victim, then one of each neighbour
+     */
+    final void killWhileFast(Host victim, List<Container> boxes, Host... neighbours) {
+        Await.until(
+                "the daemon ends while the kernel forwards",
+                LONG,
+                () -> {
+                    if (!victim.isRunning()) {
+                        start(victim, neighbours[0]);
+                    }
+                    victim.awaitCarriedBy("fastdp", neighbours);
+                    Stream.of(neighbours).forEach(one -> one.awaitCarriedBy("fastdp", victim));
+                    victim.kill();
+                    return boxes.stream().skip(1).allMatch(boxes.getFirst()::reachesInTwoTries);
+                });
+        Stream.of(neighbours)
+                .forEach(one -> one.awaitLog(victim.peerName() + " " + UNATTENDED, Host.SOON));
+    }
+
+    @Test
+    void shouldKeepWorkloadsConnectedWhenADaemonStaysAway() throws Exception {
+        List<Host> hosts = mesh("steady", "restarted", "away", "stopped");
+        Host steady = hosts.get(0);
+        Host restarted = hosts.get(1);
+        Host away = hosts.get(2);
+        Container near = lab.attached(steady);
+        Container far = lab.attached(restarted);
+        Container busy = lab.attached(away);
+        Container idle = lab.attached(away);
+        Container ofStopped = lab.attached(hosts.get(3));
+        near.awaitReaches(ofStopped, Host.SOON);
+        String freed = allocate(steady, "before");
+
+        hosts.get(3).weave("stop").orFail();
+        killWhileFast(away, List.of(busy, near, far), steady, restarted);
+        try (SteadyStream stream = SteadyStream.between(far, busy)) {
+            assertEquals(204, steady.http("DELETE", "/ip/before", "").code());
+            assertNotEquals(freed, allocate(steady, "during"));
+            restarted.terminate();
+            start(restarted, steady);
+            long end = System.nanoTime() + BEYOND_EXPIRY.toNanos();
+            Await.until(
+                    "the entries of a dead host would have expired",
+                    LONG,
+                    () -> {
+                        stream.awaitMore(1, Host.SOON);
+                        return System.nanoTime() > end;
+                    });
+        }
+
+        for (Container other : List.of(near, far)) {
+            assertResolves(other, idle);
+            assertResolves(idle, other);
+        }
+        near.awaitCutOffFrom(ofStopped, Host.SOON);
+        assertTrue(steady.get("/status").contains("its kernel still forwards"));
+        String trace = steady.weave("trace", "steady", idle.ip()).toString();
+        assertTrue(trace.contains(away.peerName()), trace);
+
+        assertEquals(200, steady.http("DELETE", "/peer/away", "").code());
+        near.awaitCutOffFrom(idle, Host.SOON);
+        far.awaitCutOffFrom(idle, Host.SOON);
+        assertEquals(freed, allocate(steady, "after"));
+    }
+
+    private static String allocate(Host host, String id) {
+        HttpAnswer answer = host.http("POST", "/ip/" + id, "");
+        assertEquals(200, answer.code(), answer::toString);
+        return answer.body();
+    }
+
+    private static void assertResolves(Container from, Container to) {
+        from.namespace().ip("neighbour flush all");
+        to.namespace().ip("neighbour flush all");
+        from.awaitReaches(to, Host.SOON);
+    }
+}
