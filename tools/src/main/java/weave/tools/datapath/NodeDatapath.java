@@ -194,6 +194,9 @@ public record NodeDatapath(
                                     tap,
                                     WeaveBridge.upcallTapName(config.bridge()),
                                     config.node().port() + VxlanLayout.PORT_OFFSET));
+            if (config.node().isEncrypted()) {
+                vxlan.markPassword();
+            }
             return Optional.of(
                     bridged(
                             config,

@@ -10,6 +10,7 @@ import weave.gossip.crypto.AegisFrameCiphers;
 import weave.gossip.crypto.AesGcmFrameCiphers;
 import weave.gossip.crypto.NegotiatedFrameCiphers;
 import weave.gossip.crypto.SecretBoxes;
+import weave.kernel.vxlan.VxlanDatapath;
 import weave.kernel.xfrm.XfrmTunnels;
 import weave.linux.LinuxException;
 import weave.tools.daemon.config.CipherChoice;
@@ -53,8 +54,18 @@ public final class NodeEncryption {
      */
     static void keepOrRemoveDatapath(DatapathConfig config) {
         boolean wasEncrypted = XfrmTunnels.isLeft(XfrmTunnels.requestId(config.bridge()));
-        if (wasEncrypted != config.node().isEncrypted()) {
+        boolean isEncrypted = config.node().isEncrypted();
+        if (wasEncrypted != isEncrypted && !(isEncrypted && hadOnlyTrustedPeers(config))) {
             NodeDatapath.silence(config);
+        }
+    }
+
+    /** A daemon with a password leaves no ESP state if all its peers were in trusted subnets. */
+    private static boolean hadOnlyTrustedPeers(DatapathConfig config) {
+        try {
+            return VxlanDatapath.hadPassword(config.bridge());
+        } catch (LinuxException _) {
+            return false;
         }
     }
 

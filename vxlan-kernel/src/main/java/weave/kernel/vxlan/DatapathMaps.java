@@ -27,7 +27,7 @@ import weave.linux.bpf.BpfMapDescription;
  *                             | frame length max (4) | sum of the constant IPv4 header (4) |
  *   traffic     [short id]    | sent: frames (8) | bytes (8) | received: frames (8) | bytes (8) |
  *   flood       [0]           see {@link FloodList}
- *   host        [0]           | peer name (8) | state in probe responses (4) | 0 (4) |
+ *   host        [0]           | peer name (8) | state in probe responses (4) | password (4) |
  *   probes      [short id]    | token (4) | state (4) | peer name (8) | of the last response
  * </pre>
  *
@@ -99,6 +99,7 @@ final class DatapathMaps implements AutoCloseable {
 
     static final int HOST_NAME = 0;
     static final int HOST_STATE = 8;
+    static final int HOST_HAS_PASSWORD = 12;
     static final int HOST_LENGTH = 16;
 
     static final int PROBE_TOKEN = 0;
@@ -191,6 +192,11 @@ final class DatapathMaps implements AutoCloseable {
         }
         found.values().forEach(BpfMap::close);
         return Optional.empty();
+    }
+
+    static boolean isHost(BpfMapDescription map) {
+        return Spec.OF_PROCESS.stream()
+                .anyMatch(spec -> spec.name().equals("host") && spec.fits(map));
     }
 
     /** The key of a MAC address. The programs load the first of its six bytes as the lowest. */

@@ -16,7 +16,7 @@ import weave.core.fastdp.KernelDatapath;
 
 /**
  * Probes the peers that the daemon has no route to, and finds those whose kernel forwards without a
- * daemon. Used by one thread, except {@link #markStopped}.
+ * daemon. Used by one thread.
  */
 final class PeerProber {
     /** A peer stays unattended for this long after its last response that said so. */
@@ -43,21 +43,6 @@ final class PeerProber {
         this.maps = maps;
         this.self = self;
         this.sender = sender;
-        respondWith(ProbeFrame.UNATTENDED);
-    }
-
-    /** Has the peers stop forwarding to this host once its daemon has ended. */
-    void markStopped() {
-        respondWith(ProbeFrame.STOPPED);
-    }
-
-    private void respondWith(int state) {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment host = arena.allocate(DatapathMaps.HOST_LENGTH, Long.BYTES);
-            host.set(JAVA_LONG, DatapathMaps.HOST_NAME, self);
-            host.set(JAVA_INT, DatapathMaps.HOST_STATE, state);
-            maps.host().update(arena.allocate(JAVA_INT), host);
-        }
     }
 
     /**

@@ -69,7 +69,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private final Uplinks uplinks;
 
     private final KernelTasks tasks = new KernelTasks();
-    private final PeerProber prober;
+    private final HostEntry host;
     private final UnattendedWatch unattended;
 
     private BridgeFollower follower;
@@ -96,7 +96,8 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
                         refusals,
                         controls);
         uplinks = new Uplinks(config, devices, settings, peers, refusals);
-        prober = new PeerProber(maps, config.self(), this::sendProbe);
+        host = new HostEntry(maps.host(), config.self());
+        PeerProber prober = new PeerProber(maps, config.self(), this::sendProbe);
         unattended = new UnattendedWatch(peers, prober, tasks, refusals);
     }
 
@@ -139,6 +140,16 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
             maps.close();
             throw e;
         }
+    }
+
+    /** Records that this daemon has a password, so that only trusted peers are unencrypted. */
+    public void markPassword() {
+        host.markPassword();
+    }
+
+    /** Whether the daemon that left a datapath on this bridge had called {@link #markPassword}. */
+    public static boolean hadPassword(String bridge) {
+        return Devices.mapsLeft(bridge).filter(HostEntry::hasPassword).isPresent();
     }
 
     @Override
@@ -220,7 +231,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
 
     @Override
     public void retire() {
-        prober.markStopped();
+        host.markStopped();
     }
 
     @Override
