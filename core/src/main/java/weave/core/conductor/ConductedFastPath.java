@@ -147,7 +147,11 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
 
     void carry(boolean carries) {
         path.publishCarries(carries);
-        carrier.carry(path.remotePeer(), carries);
+        if (carries || !established) {
+            carrier.carry(path.remotePeer(), carries);
+        } else {
+            carrier.standBy(path.remotePeer());
+        }
     }
 
     @Override
@@ -158,7 +162,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     @Override
     public void onTimer(long nowNanos) {
         if (inherited.fires(nowNanos) && !path.carries()) {
-            carrier.carry(path.remotePeer(), false);
+            carry(false);
         }
         link.onTimer(nowNanos);
     }

@@ -30,6 +30,14 @@ public interface FastCarrier {
     /** Tells whether frames whose next hop is this neighbour are to go by VXLAN. */
     void carry(long peer, boolean carries);
 
+    /**
+     * Moves frames off a path that has worked; see {@link
+     * weave.core.fastdp.KernelDatapath#standBy}.
+     */
+    default void standBy(long peer) {
+        carry(peer, false);
+    }
+
     /** Tells that the connection to a neighbour is gone. */
     void forget(long peer);
 

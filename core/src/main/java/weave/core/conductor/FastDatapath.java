@@ -105,6 +105,11 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     }
 
     @Override
+    public void standBy(long peer) {
+        tell(() -> kernel.standBy(peer));
+    }
+
+    @Override
     public void forget(long peer) {
         uses.remove(peer);
         tell(() -> {

@@ -62,6 +62,14 @@ public interface KernelDatapath extends AutoCloseable {
     void carry(long peer, boolean carries);
 
     /**
+     * Like {@code carry(peer, false)}, for a path that has worked. The kernel may still use it once
+     * either daemon has ended, and sleeve with it.
+     */
+    default void standBy(long peer) {
+        carry(peer, false);
+    }
+
+    /**
      * Forgets a neighbour whose connection is gone. Until another route turns up, or {@link
      * #GRACE_SECONDS} have passed, what it carried goes on: the neighbour may only be starting
      * anew. That time counts from the last sign that the neighbour is an {@link UnattendedPeer}.

@@ -112,6 +112,12 @@ final class DatapathMaps implements AutoCloseable {
     static final int NEIGHBOUR_DEVICE = 8;
     static final int NEIGHBOUR_CARRIES = 12;
 
+    /** At {@link #NEIGHBOUR_CARRIES}, where 0 means never: frames go to this neighbour. */
+    static final int CARRYING = 1;
+
+    /** At {@link #NEIGHBOUR_CARRIES}: frames go to it only if user space cannot send them. */
+    static final int STANDING_BY = 2;
+
     /**
      * Offset of the first field of a {@link DirectWay}: its link, which is 0 if frames go by the
      * VXLAN device.

@@ -69,7 +69,10 @@ final class Devices implements AutoCloseable {
         this.maps = maps;
         this.keyLength = keyLength;
         daemon = new LifeSign(maps, keyLength);
-        fromPort = load(guestName, OutboundProgram.assembleForPort(maps, tap, guard, keyLength));
+        fromPort =
+                load(
+                        guestName,
+                        OutboundProgram.assembleForPort(maps, daemon, tap, guard, keyLength));
         fromBridge = load("weave_bridge", OutboundProgram.assembleForTap(maps, keyLength));
         delivery = load("weave_deliver", DeliveryProgram.assemble(maps, daemon, guard, keyLength));
     }

@@ -210,7 +210,7 @@ final class InboundProgram {
         Snippets.element(asm, maps.neighbours(), R9, "upcall");
         asm.mov(R9, R0)
                 .load32(R1, R9, DatapathMaps.NEIGHBOUR_CARRIES)
-                .jumpIf(R1, EQUAL, 0, "upcall")
+                .jumpIf(R1, NOT_EQUAL, DatapathMaps.CARRYING, "upcall")
                 .load32(R1, R9, DatapathMaps.NEIGHBOUR_IP)
                 .load32(R2, R10, SAVED_REMOTE_IP)
                 .jumpIf(R1, EQUAL, R2, "upcall");

@@ -9,6 +9,7 @@ import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.netlink.TcConstants.TC_ACT_SHOT;
+import static weave.linux.netlink.TcConstants.TC_ACT_UNSPEC;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -38,8 +39,11 @@ final class LifeSign implements AutoCloseable {
     /** The response to a probe says that a daemon runs. */
     static final int PROBE_RESPONSE = 3;
 
+    /** A container's frame for a neighbour that stands by goes on to the bridge. */
+    static final int TO_SLEEVE = 4;
+
     /** The layout of the first array is released, so further programs are in a second one. */
-    private static final int PER_ARRAY = 2;
+    private static final int FIRST_LENGTH = 2;
 
     private final List<BpfProgram> programs;
     private final List<BpfMap> calls;
@@ -48,19 +52,19 @@ final class LifeSign implements AutoCloseable {
         programs =
                 List.of(
                         load("weave_to_tap", toTap(maps)),
-                        load("weave_drop", drop()),
+                        load("weave_drop", returning(TC_ACT_SHOT)),
                         load("weave_upcall", UpcallProgram.assemble(maps)),
-                        load("weave_respond", ProbeCode.whileRunning(maps, keyLength)));
-        calls = List.of(array("wv_alive"), array("wv_alive_in"));
+                        load("weave_respond", ProbeCode.whileRunning(maps, keyLength)),
+                        load("weave_pass", returning(TC_ACT_UNSPEC)));
+        calls =
+                List.of(
+                        array("wv_alive", FIRST_LENGTH),
+                        array("wv_alive_more", programs.size() - FIRST_LENGTH));
     }
 
-    private static BpfMap array(String name) {
+    private static BpfMap array(String name, int length) {
         return BpfMap.create(
-                name,
-                BpfConstants.BPF_MAP_TYPE_PROG_ARRAY,
-                Integer.BYTES,
-                Integer.BYTES,
-                PER_ARRAY);
+                name, BpfConstants.BPF_MAP_TYPE_PROG_ARRAY, Integer.BYTES, Integer.BYTES, length);
     }
 
     private static BpfProgram load(String name, BpfCode code) {
@@ -77,8 +81,8 @@ final class LifeSign implements AutoCloseable {
                 .assemble();
     }
 
-    private static BpfCode drop() {
-        return new BpfAssembler().mov(R0, TC_ACT_SHOT).exit().assemble();
+    private static BpfCode returning(int verdict) {
+        return new BpfAssembler().mov(R0, verdict).exit().assemble();
     }
 
     /** Says from now on that a daemon runs. */
@@ -87,9 +91,9 @@ final class LifeSign implements AutoCloseable {
             MemorySegment key = arena.allocate(JAVA_INT);
             MemorySegment program = arena.allocate(JAVA_INT);
             for (int i = 0; i < programs.size(); i++) {
-                key.set(JAVA_INT, 0, i % PER_ARRAY);
+                key.set(JAVA_INT, 0, slotOf(i));
                 program.set(JAVA_INT, 0, programs.get(i).fd());
-                calls.get(i / PER_ARRAY).update(key, program);
+                arrayOf(i).update(key, program);
             }
         }
     }
@@ -100,9 +104,17 @@ final class LifeSign implements AutoCloseable {
      */
     void whileAlive(BpfAssembler asm, Register context, int what) {
         asm.mov(R1, context)
-                .loadMap(R2, calls.get(what / PER_ARRAY))
-                .mov(R3, what % PER_ARRAY)
+                .loadMap(R2, arrayOf(what))
+                .mov(R3, slotOf(what))
                 .call(BPF_FUNC_tail_call);
+    }
+
+    private BpfMap arrayOf(int what) {
+        return what < FIRST_LENGTH ? calls.getFirst() : calls.getLast();
+    }
+
+    private static int slotOf(int what) {
+        return what < FIRST_LENGTH ? what : what - FIRST_LENGTH;
     }
 
     @Override

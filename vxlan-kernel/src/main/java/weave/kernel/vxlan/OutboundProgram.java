@@ -45,8 +45,8 @@ final class OutboundProgram {
     static BpfCode assembleForTap(DatapathMaps maps, int keyLength) {
         BpfAssembler asm = new BpfAssembler().mov(R6, R1);
         requireRemoteDestination(asm, maps, "unknown source");
-        loadNextHop(asm, maps);
-        asm.jump("addressed").label("unknown source");
+        loadNextHop(asm, maps).jumpIf(R1, NOT_EQUAL, DatapathMaps.CARRYING, "pass");
+        count(asm, maps).jump("addressed").label("unknown source");
         // The bridge forwards no frame without a source address, so containers cannot send probes.
         ProbeCode.recognise(asm, 0, "flood");
         ProbeCode.loadTarget(asm, R8);
@@ -61,7 +61,7 @@ final class OutboundProgram {
 
     /** The program for a container's port; frames left to user space go to {@code tap} first. */
     static BpfCode assembleForPort(
-            DatapathMaps maps, TapBypass tap, GuardCall guard, int keyLength) {
+            DatapathMaps maps, LifeSign daemon, TapBypass tap, GuardCall guard, int keyLength) {
         BpfAssembler asm = new BpfAssembler().mov(R6, R1);
         findSource(asm, maps);
         Snippets.macKind(asm, R8, "source kind");
@@ -78,8 +78,10 @@ final class OutboundProgram {
                 .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_GUARDED, "bridge")
                 .load32(R9, R0, DatapathMaps.MAC_TARGET);
         PortDelivery.fromContainer(asm, guard, "bridge");
-        loadNextHop(asm.label("remote"), maps);
-        send(asm, maps, keyLength);
+        loadNextHop(asm.label("remote"), maps).jumpIf(R1, EQUAL, DatapathMaps.CARRYING, "carried");
+        tap.assembleCall(asm, R6);
+        daemon.whileAlive(asm, R6, LifeSign.TO_SLEEVE);
+        send(count(asm.label("carried"), maps), maps, keyLength);
         tap.assembleCall(asm, R6);
         return end(asm.label("bridge"), TC_ACT_UNSPEC);
     }
@@ -90,8 +92,7 @@ final class OutboundProgram {
         daemon.whileAlive(asm, R6, LifeSign.FROM_STAND_IN);
         // No daemon mirrors the bridge's entries, so a source may stay unknown.
         requireRemoteDestination(asm, maps, "source checked");
-        loadNextHop(asm, maps);
-        send(asm, maps, keyLength).jump("done");
+        send(count(loadNextHop(asm, maps), maps), maps, keyLength).jump("done");
         flood(asm, maps, FloodList.ALL, keyLength);
         return end(asm.label("done"), TC_ACT_SHOT);
     }
@@ -132,11 +133,19 @@ final class OutboundProgram {
         asm.load32(R1, R0, DatapathMaps.MAC_KIND).jumpIf(R1, EQUAL, DatapathMaps.REMOTE, "pass");
     }
 
-    /** For the remote address whose entry is in R0: its peer in R8, and the next hop in R9. */
-    private static void loadNextHop(BpfAssembler asm, DatapathMaps maps) {
+    /**
+     * For the remote address whose entry is in R0: its peer in R8, and {@link
+     * Snippets#findNextHop}.
+     */
+    private static BpfAssembler loadNextHop(BpfAssembler asm, DatapathMaps maps) {
         asm.load32(R8, R0, DatapathMaps.MAC_TARGET);
         Snippets.findNextHop(asm, maps, R8, "pass");
+        return asm;
+    }
+
+    private static BpfAssembler count(BpfAssembler asm, DatapathMaps maps) {
         Snippets.count(asm, maps, R6, R8, DatapathMaps.SENT_FRAMES, "counted");
+        return asm;
     }
 
     /** Sends the frame to the peer in R8 by the neighbour in R9, or continues after this code. */

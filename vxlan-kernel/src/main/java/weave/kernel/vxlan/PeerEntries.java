@@ -31,7 +31,7 @@ final class PeerEntries implements AutoCloseable {
         int device;
         int mark;
         DirectWay way = DirectWay.NONE;
-        boolean carries;
+        int carries;
         boolean forgotten;
 
         /** Whether it was forgotten so lately that no other way to it is believed in. */
@@ -161,6 +161,14 @@ final class PeerEntries implements AutoCloseable {
     }
 
     void carry(long peer, boolean carries) {
+        setCarries(peer, carries ? DatapathMaps.CARRYING : 0);
+    }
+
+    void standBy(long peer) {
+        setCarries(peer, DatapathMaps.STANDING_BY);
+    }
+
+    private void setCarries(long peer, int carries) {
         Neighbour neighbour = neighbours.get(peer);
         if (neighbour != null && neighbour.carries != carries) {
             neighbour.carries = carries;
@@ -232,7 +240,7 @@ final class PeerEntries implements AutoCloseable {
         Neighbour neighbour = neighbours.get(peer);
         if (neighbour != null && neighbour.forgotten) {
             neighbours.remove(peer);
-            neighbour.carries = false;
+            neighbour.carries = 0;
             write(neighbour);
             freeIndexes.set(neighbour.index);
             program();
@@ -248,6 +256,24 @@ final class PeerEntries implements AutoCloseable {
     void hold(Set<Integer> shortIds) {
         held.clear();
         shortIds.forEach(held::set);
+        shortIds.forEach(shortId -> activate(programmed.nextHop(shortId)));
+    }
+
+    /** A probe has just passed, so a path that stands by carries, unless sleeve still can. */
+    private void activate(int index) {
+        Optional<Neighbour> hop = neighbourAt(index);
+        key.set(JAVA_INT, 0, index);
+        maps.neighbours().lookup(key, value);
+        if (value.get(JAVA_INT, DatapathMaps.NEIGHBOUR_CARRIES) == DatapathMaps.STANDING_BY
+                && hop.map(one -> one.forgotten).orElse(true)) {
+            hop.ifPresent(one -> one.carries = DatapathMaps.CARRYING);
+            value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_CARRIES, DatapathMaps.CARRYING);
+            maps.neighbours().update(key, value);
+        }
+    }
+
+    private Optional<Neighbour> neighbourAt(int index) {
+        return neighbours.values().stream().filter(one -> one.index == index).findAny();
     }
 
     /** Removes the entry of a kernel-only peer at once. */
@@ -261,8 +287,7 @@ final class PeerEntries implements AutoCloseable {
     /** Describes the kernel-only peer with this short id. */
     UnattendedPeer describe(int shortId, long name) {
         int index = programmed.nextHop(shortId);
-        Optional<Neighbour> hop =
-                neighbours.values().stream().filter(one -> one.index == index).findAny();
+        Optional<Neighbour> hop = neighbourAt(index);
         if (hop.isPresent()) {
             return new UnattendedPeer(name, hop.get().forgotten ? hop.get().ip : 0, false);
         }
@@ -401,7 +426,7 @@ final class PeerEntries implements AutoCloseable {
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_IP, neighbour.ip);
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_MARK, neighbour.mark);
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_DEVICE, neighbour.device);
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_CARRIES, neighbour.carries ? 1 : 0);
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_CARRIES, neighbour.carries);
         boolean isDirect = neighbour.mark == 0 && !neighbour.way.equals(DirectWay.NONE);
         writeWay(isDirect ? neighbour.way : DirectWay.NONE, neighbour.ip);
         if (!isDirect) {

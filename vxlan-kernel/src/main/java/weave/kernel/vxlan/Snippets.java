@@ -184,8 +184,8 @@ final class Snippets {
     }
 
     /**
-     * Puts the entry of the neighbour that carries frames for a peer into R9. Jumps to {@code none}
-     * if there is none. Changes R0 to R5.
+     * Puts the entry of a peer's next hop into R9, and into R1 whether it carries or stands by.
+     * Jumps to {@code none} if it does neither. Changes R0 to R5.
      */
     static void findNextHop(BpfAssembler asm, DatapathMaps maps, Register shortId, String none) {
         element(asm, maps.peers(), shortId, none);

@@ -282,6 +282,11 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     }
 
     @Override
+    public void standBy(long peer) {
+        peers.standBy(peer);
+    }
+
+    @Override
     public void forget(long peer) {
         int times = peers.forget(peer);
         uplinks.forget(peer);

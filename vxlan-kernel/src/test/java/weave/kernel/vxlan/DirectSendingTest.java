@@ -42,13 +42,15 @@ class DirectSendingTest {
     private final PeerEntries peers = new PeerEntries(maps, ForwardingSnapshot.alone(SELF));
     private final MacEntries macs = new MacEntries(maps.macs());
     private final SettingsEntry settings = new SettingsEntry(maps.settings());
+    private final LifeSign daemon = new LifeSign(maps, (int) BpfTunnelKey.SIZE);
     private final TapBypass tap = new TapBypass();
     private final GuardCall guard = new GuardCall();
     private final BpfProgram program =
             BpfProgram.load(
                     "weave_test",
                     BpfConstants.BPF_PROG_TYPE_SCHED_CLS,
-                    OutboundProgram.assembleForPort(maps, tap, guard, (int) BpfTunnelKey.SIZE));
+                    OutboundProgram.assembleForPort(
+                            maps, daemon, tap, guard, (int) BpfTunnelKey.SIZE));
 
     DirectSendingTest() {
         settings.self(ID_SELF);
@@ -67,6 +69,7 @@ class DirectSendingTest {
     @AfterEach
     void close() {
         program.close();
+        daemon.close();
         tap.close();
         guard.close();
         settings.close();

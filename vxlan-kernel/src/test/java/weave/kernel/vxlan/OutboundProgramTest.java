@@ -49,6 +49,7 @@ class OutboundProgramTest {
     private final DatapathMaps maps = DatapathMaps.create();
     private final PeerEntries peers = new PeerEntries(maps, ForwardingSnapshot.alone(SELF));
     private final MacEntries macs = new MacEntries(maps.macs());
+    private final LifeSign daemon = new LifeSign(maps, (int) BpfTunnelKey.SIZE);
     private final TapBypass tap = new TapBypass();
     private final GuardCall guard = new GuardCall();
     private final List<BpfProgram> programs = new ArrayList<>();
@@ -73,6 +74,7 @@ class OutboundProgramTest {
     @AfterEach
     void close() {
         programs.forEach(BpfProgram::close);
+        daemon.close();
         tap.close();
         guard.close();
         peers.close();
@@ -87,7 +89,8 @@ class OutboundProgramTest {
                         "weave_test",
                         BpfConstants.BPF_PROG_TYPE_SCHED_CLS,
                         isPort
-                                ? OutboundProgram.assembleForPort(maps, tap, guard, keyLength)
+                                ? OutboundProgram.assembleForPort(
+                                        maps, daemon, tap, guard, keyLength)
                                 : OutboundProgram.assembleForTap(maps, keyLength));
         programs.add(program);
         return program;

@@ -24,7 +24,9 @@ class ProgramsTest {
                 LifeSign daemon = new LifeSign(maps, keyLength);
                 TapBypass tap = new TapBypass();
                 GuardCall guard = new GuardCall()) {
-            assertEquals(7, mapsOf(OutboundProgram.assembleForPort(maps, tap, guard, keyLength)));
+            assertEquals(
+                    8,
+                    mapsOf(OutboundProgram.assembleForPort(maps, daemon, tap, guard, keyLength)));
             assertEquals(6, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
             assertEquals(7, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
             assertEquals(

@@ -135,6 +135,38 @@ class UnattendedForwardingTest extends OnVxlanHost {
         assertArrayEquals(frame(AT_LEFT, BOX), host.await(host.tap).getLast());
     }
 
+    /** A late heartbeat may have moved the connection to sleeve just before a daemon ended. */
+    @Test
+    void shouldUseAPathThatStandsByWhenThisDaemonHasEnded() throws Exception {
+        byte[] frame = frame(AT_LEFT, BOX);
+        standBy();
+        host.sendFromBox(frame);
+        assertArrayEquals(frame, host.await(host.tap).getLast());
+
+        stopDaemon();
+        host.sendFromBox(frame);
+        assertArrayEquals(vxlan(ID_SELF, ID_LEFT, frame), next(host.left));
+        host.start();
+    }
+
+    @Test
+    void shouldUseAPathThatStandsByWhenTheNeighboursDaemonHasEnded() throws Exception {
+        listen();
+        standBy();
+        loseLeft();
+        respondUntilReported();
+        byte[] frame = frame(AT_LEFT, BOX);
+        host.sendFromBox(frame);
+        assertArrayEquals(vxlan(ID_SELF, ID_LEFT, frame), next(host.left));
+    }
+
+    private void standBy() throws Exception {
+        host.call(() -> {
+            host.datapath.standBy(LEFT);
+            return null;
+        });
+    }
+
     @Test
     void shouldNotSendAProbeWhenAContainerWritesOne() throws Exception {
         host.sendFromBox(ProbeFrame.request(ID_LEFT, 1));
