@@ -95,10 +95,14 @@ final class Endpoint implements AutoCloseable {
 
     /** Makes one TCP connection; returns the response or {@link #NO_RESPONSE}. */
     String tcp(String host, int port) {
+        return tcp(host, port, TIMEOUT_MILLIS);
+    }
+
+    String tcp(String host, int port, int timeoutMillis) {
         return inside(() -> {
             try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(host, port), TIMEOUT_MILLIS);
-                socket.setSoTimeout(TIMEOUT_MILLIS);
+                socket.connect(new InetSocketAddress(host, port), timeoutMillis);
+                socket.setSoTimeout(timeoutMillis);
                 return new String(socket.getInputStream().readAllBytes(), US_ASCII);
             } catch (IOException _) {
                 return NO_RESPONSE;

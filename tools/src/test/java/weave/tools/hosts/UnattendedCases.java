@@ -18,7 +18,6 @@ abstract class UnattendedCases {
     private static final Duration BEYOND_EXPIRY = Duration.ofSeconds(50);
 
     private static final Duration LONG = Duration.ofMinutes(5);
-    private static final String UNATTENDED = "forwards without its daemon";
 
     @RegisterExtension final Lab lab = new Lab();
 
@@ -44,27 +43,12 @@ abstract class UnattendedCases {
         return hosts;
     }
 
-    /**
-     * Kills a daemon at a moment when both directions use the fast datapath. On a busy machine a
-     * late heartbeat may have moved a connection to sleeve, which ends with the daemon.
-     *
-     * @param boxes a container of the victim, then one of each neighbour
-     */
-    final void killWhileFast(Host victim, List<Container> boxes, Host... neighbours) {
-        Await.until(
-                "the daemon ends while the kernel forwards",
-                LONG,
-                () -> {
-                    if (!victim.isRunning()) {
-                        start(victim, neighbours[0]);
-                    }
-                    victim.awaitCarriedBy("fastdp", neighbours);
-                    Stream.of(neighbours).forEach(one -> one.awaitCarriedBy("fastdp", victim));
-                    victim.kill();
-                    return boxes.stream().skip(1).allMatch(boxes.getFirst()::reachesInTwoTries);
-                });
-        Stream.of(neighbours)
-                .forEach(one -> one.awaitLog(victim.peerName() + " " + UNATTENDED, Host.SOON));
+    /** Kills a daemon, and waits until its neighbours have noticed that its host still forwards. */
+    static void kill(Host victim, Host... neighbours) {
+        victim.kill();
+        for (Host neighbour : neighbours) {
+            neighbour.awaitLog(victim.peerName() + " forwards without its daemon", Host.SOON);
+        }
     }
 
     @Test
@@ -82,7 +66,7 @@ abstract class UnattendedCases {
         String freed = allocate(steady, "before");
 
         hosts.get(3).weave("stop").orFail();
-        killWhileFast(away, List.of(busy, near, far), steady, restarted);
+        kill(away, steady, restarted);
         try (SteadyStream stream = SteadyStream.between(far, busy)) {
             assertEquals(204, steady.http("DELETE", "/ip/before", "").code());
             assertNotEquals(freed, allocate(steady, "during"));

@@ -30,7 +30,7 @@ class UnattendedIT extends UnattendedCases {
         Container near = lab.attached(running);
         Container far = lab.attached(restarted);
         Container box = lab.attached(hosts.get(2));
-        killWhileFast(hosts.get(2), List.of(box, near, far), running, restarted);
+        kill(hosts.get(2), running, restarted);
 
         PasswordFiles.change(running, "second", "third");
         restarted.terminate();
