@@ -2,11 +2,14 @@ package weave.tools.support.http;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.Collection;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -16,6 +19,8 @@ import javax.net.ssl.TrustManagerFactory;
 /** Makes what encrypts connections of certificates and keys in PEM. */
 public final class TlsContexts {
     private static final char[] NO_PASSWORD = {};
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
 
     private TlsContexts() {}
 
@@ -72,8 +77,16 @@ public final class TlsContexts {
 
     private static Collection<? extends Certificate> certificates(byte[] pem)
             throws GeneralSecurityException {
+        // The JDK rejects other blocks, such as the key in kubelet's combined file.
+        String blocks =
+                CERTIFICATE
+                        .matcher(new String(pem, StandardCharsets.ISO_8859_1))
+                        .results()
+                        .map(block -> block.group() + "\n")
+                        .collect(Collectors.joining());
+        byte[] encoded = blocks.isEmpty() ? pem : blocks.getBytes(StandardCharsets.ISO_8859_1);
         return CertificateFactory.getInstance("X.509")
-                .generateCertificates(new ByteArrayInputStream(pem));
+                .generateCertificates(new ByteArrayInputStream(encoded));
     }
 
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
