@@ -2,46 +2,22 @@ package weave.tools.kubernetes;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PushbackInputStream;
-import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.ProtocolException;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
-import weave.tools.support.http.LongReply;
 
 /**
- * HTTP client for the API server. It opens one connection per request, since requests are few and
- * the long-lived ones are watches. Responses are parsed as they arrive, not buffered. Thread-safe;
- * interrupting a virtual thread cancels its request.
+ * HTTP client for the API server. It keeps no idle connections, since requests are few and the
+ * long-lived ones are watches; requests that follow each other share one through a {@link
+ * #session}. Thread-safe; interrupting a virtual thread cancels its request.
  */
 public final class ApiClient {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
 
     /** Larger than the API server's limit for a whole object. */
     private static final int STRING_LENGTH_MAX = 4 << 20;
 
-    /** Long lists compress to a tenth; decompressing is faster than decrypting the full size. */
-    private static final String ACCEPT_GZIP = "Accept-Encoding: gzip\r\n";
-
-    private static final int GZIP_FIRST_BYTE = 0x1f;
-    private static final int GZIP_BUFFER_LENGTH = 8192;
-    private static final int ERROR_LENGTH_MAX = 4096;
     private static final int DEPTH_MAX = 100;
 
     static final JsonFactory JSON =
@@ -52,10 +28,12 @@ public final class ApiClient {
                                     .maxStringLength(STRING_LENGTH_MAX)
                                     .build())
                     .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                    // It would block until a watch's first event.
+                    .disable(JsonFactory.Feature.CHARSET_DETECTION)
                     .build();
 
     private final ApiServerConfig access;
-    private final TlsSocketFactoryCache tls;
+    private final ApiConnector connector;
     private final Duration defaultIdleTimeout;
 
     public ApiClient(ApiServerConfig access) {
@@ -67,7 +45,7 @@ public final class ApiClient {
      */
     ApiClient(ApiServerConfig access, Duration defaultIdleTimeout) {
         this.access = access;
-        this.tls = new TlsSocketFactoryCache(access);
+        this.connector = new ApiConnector(access, defaultIdleTimeout);
         this.defaultIdleTimeout = defaultIdleTimeout;
     }
 
@@ -80,14 +58,21 @@ public final class ApiClient {
         T read(JsonParser in) throws IOException;
     }
 
+    /** Begins a sequence of requests; the caller closes it. */
+    ApiSession session() {
+        return new ApiSession(access, connector, defaultIdleTimeout);
+    }
+
     /**
-     * Sends a GET request.
+     * Sends a GET request, and repeats it if the server names a delay in {@code Retry-After}.
      *
      * @throws ApiException if the response has an error status
      * @throws IOException if there is no response; the message is one line
      */
     <T> T get(String path, BodyReader<T> reader) throws IOException {
-        return exchange("GET", path, ACCEPT_GZIP, "", defaultIdleTimeout, REQUEST_TIMEOUT, reader);
+        try (ApiSession session = session()) {
+            return session.get(path, reader);
+        }
     }
 
     /** Like {@link #get}, but returns empty on status 404. */
@@ -113,139 +98,12 @@ public final class ApiClient {
         }
     }
 
-    /**
-     * Sends a GET request that has a streaming response.
-     *
-     * @param idleTimeout the longest time without data
-     * @param totalTimeout the longest duration of the whole response
-     */
-    <T> T watch(String path, Duration idleTimeout, Duration totalTimeout, BodyReader<T> reader)
-            throws IOException {
-        return exchange("GET", path, "", "", idleTimeout, totalTimeout, reader);
-    }
-
-    /** Sends a request with a body; {@code type} is its content type. */
+    /** Like {@link #get}, for a request with a body; {@code type} is its content type. */
     <T> T send(String method, String path, String type, String body, BodyReader<T> reader)
             throws IOException {
-        return exchange(
-                method,
-                path,
-                "Content-Type: " + type + "\r\n",
-                body,
-                defaultIdleTimeout,
-                REQUEST_TIMEOUT,
-                reader);
-    }
-
-    private <T> T exchange(
-            String method,
-            String path,
-            String headers,
-            String body,
-            Duration idleTimeout,
-            Duration totalTimeout,
-            BodyReader<T> reader)
-            throws IOException {
-        String head = head(method, path, headers, body);
-        try (Socket socket = connect()) {
-            socket.getOutputStream().write((head + body).getBytes(StandardCharsets.UTF_8));
-            LongReply response =
-                    new LongReply(new DeadlineInputStream(socket, idleTimeout, totalTimeout));
-            InputStream content = headers.equals(ACCEPT_GZIP) ? decompressed(response) : response;
-            if (!response.isSuccess()) {
-                throw errorOf(response.status(), content);
-            }
-            try (JsonParser json = JSON.createParser(content)) {
-                return reader.read(json);
-            }
-        } catch (SocketTimeoutException e) {
-            throw new IOException("timed out reading from the API server at " + access, e);
-        } catch (EOFException | ProtocolException e) {
-            throw new IOException("invalid response from the API server: " + e.getMessage(), e);
-        } catch (JsonProcessingException e) {
-            throw new IOException("invalid response from the API server: unexpected JSON", e);
+        try (ApiSession session = session()) {
+            return session.send(method, path, type, body, reader);
         }
-    }
-
-    private String head(String method, String path, String headers, String body)
-            throws IOException {
-        StringBuilder head = new StringBuilder();
-        head.append(method).append(' ').append(path).append(" HTTP/1.1\r\nHost: ").append(access);
-        head.append("\r\nUser-Agent: weaved\r\nAccept: application/json\r\nConnection: close\r\n");
-        if (access.token().isPresent()) {
-            head.append("Authorization: Bearer ")
-                    .append(token(access.token().get()))
-                    .append("\r\n");
-        }
-        if (!body.isEmpty()) {
-            int length = body.getBytes(StandardCharsets.UTF_8).length;
-            head.append("Content-Length: ").append(length).append("\r\n");
-        }
-        return head.append(headers).append("\r\n").toString();
-    }
-
-    /** Detects gzip by the first byte, which no JSON text starts with. */
-    private static InputStream decompressed(LongReply response) throws IOException {
-        PushbackInputStream body = new PushbackInputStream(response);
-        int first = body.read();
-        if (first >= 0) {
-            body.unread(first);
-        }
-        return first == GZIP_FIRST_BYTE ? new GZIPInputStream(body, GZIP_BUFFER_LENGTH) : body;
-    }
-
-    private static String token(CredentialSource source) throws IOException {
-        String token = new String(source.read(), StandardCharsets.US_ASCII).strip();
-        if (!token.matches("[!-~]+")) {
-            throw new IOException("the token for the API server is empty or malformed");
-        }
-        return token;
-    }
-
-    private Socket connect() throws IOException {
-        Socket plain = new Socket();
-        try {
-            plain.connect(
-                    new InetSocketAddress(access.host(), access.port()),
-                    (int) CONNECT_TIMEOUT.toMillis());
-            plain.setSoTimeout((int) defaultIdleTimeout.toMillis());
-            SSLSocket socket =
-                    (SSLSocket) tls.get().createSocket(plain, access.host(), access.port(), true);
-            SSLParameters parameters = socket.getSSLParameters();
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            socket.setSSLParameters(parameters);
-            socket.startHandshake();
-            return socket;
-        } catch (SSLException e) {
-            plain.close();
-            throw new IOException(
-                    "TLS handshake failed with the API server at " + access + ": " + line(e), e);
-        } catch (UnknownHostException | ConnectException | SocketTimeoutException e) {
-            plain.close();
-            throw new IOException(
-                    "cannot connect to the API server at " + access + ": " + line(e), e);
-        } catch (IOException | RuntimeException e) {
-            plain.close();
-            throw e;
-        }
-    }
-
-    /** The body is a Status object, or arbitrary text from a proxy in front of the server. */
-    private static ApiException errorOf(int status, InputStream response) throws IOException {
-        String text = new String(response.readNBytes(ERROR_LENGTH_MAX), StandardCharsets.UTF_8);
-        String reason = text;
-        try (JsonParser json = JSON.createParser(text)) {
-            json.nextToken();
-            Optional<String> message = JsonFields.text(json, "message");
-            reason = message.orElse(text);
-        } catch (JsonProcessingException _) {
-            // Not JSON: report the raw text.
-        }
-        return new ApiException(status, oneLine(reason));
-    }
-
-    private static String line(Exception e) {
-        return oneLine(String.valueOf(e.getMessage()));
     }
 
     static String oneLine(String text) {

@@ -8,24 +8,31 @@ import java.util.Optional;
 /**
  * The API server's address and the credentials for it.
  *
- * @param host a host name or IP address
+ * @param pathPrefix precedes the path of every request; empty, or without a slash at its end
+ * @param tlsServerName expected in the server's certificate instead of the address's host
  * @param caCertificates the CAs that may sign the server's certificate, as PEM
- * @param token the bearer token
- * @param clientCertificate used instead of the token, or in addition
  */
 public record ApiServerConfig(
-        String host,
-        int port,
+        HostPort address,
+        String pathPrefix,
+        Optional<String> tlsServerName,
+        Optional<ProxyTunnel> proxy,
         CredentialSource caCertificates,
-        Optional<CredentialSource> token,
-        Optional<ClientCertificate> clientCertificate) {
+        Credentials.Provider credentials) {
     private static final Path SERVICE_ACCOUNT =
             Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
-    private static final int PORT_MAX = 65_535;
-
-    /** A client certificate and its key, as PEM. */
-    record ClientCertificate(CredentialSource certificate, CredentialSource key) {}
+    /** A direct connection with a bearer token. */
+    static ApiServerConfig ofToken(
+            HostPort address, CredentialSource caCertificates, CredentialSource token) {
+        return new ApiServerConfig(
+                address,
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                caCertificates,
+                Credentials.from(Optional.of(token), Optional.empty(), Optional.empty()));
+    }
 
     /**
      * The in-cluster configuration that Kubernetes gives every pod.
@@ -43,18 +50,17 @@ public record ApiServerConfig(
             throw new IOException(
                     "not running in a pod (KUBERNETES_SERVICE_HOST is not set): use --kubeconfig");
         }
-        return new ApiServerConfig(
-                host.strip(),
-                port(environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443")),
+        int port = port(environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443"));
+        return ofToken(
+                new HostPort(host.strip(), port),
                 CredentialSource.ofFile(serviceAccount.resolve("ca.crt")),
-                Optional.of(CredentialSource.ofFile(serviceAccount.resolve("token"))),
-                Optional.empty());
+                CredentialSource.ofFile(serviceAccount.resolve("token")));
     }
 
     static int port(String text) throws IOException {
         if (text.strip().matches("[0-9]{1,5}")) {
             int port = Integer.parseInt(text.strip());
-            if (port > 0 && port <= PORT_MAX) {
+            if (port > 0 && port <= HostPort.PORT_MAX) {
                 return port;
             }
         }
@@ -64,6 +70,6 @@ public record ApiServerConfig(
     /** Returns {@code host:port}, never the credentials. */
     @Override
     public String toString() {
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+        return address.toString();
     }
 }

@@ -9,16 +9,14 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
 import weave.tools.policy.YamlDecoder;
 
-/**
- * Reads a kubeconfig file, YAML or JSON. Only the current context is used. Credential plugins
- * ({@code exec}) are not supported, because a daemon cannot log in through another program.
- */
+/** Reads a kubeconfig file, YAML or JSON. Only the current context is used. */
 final class Kubeconfig {
     private static final int HTTPS_PORT = 443;
     private static final int DEPTH_MAX = 100;
@@ -74,25 +72,60 @@ final class Kubeconfig {
         JsonNode context = named("contexts", current).path("context");
         JsonNode cluster = named("clusters", context.path("cluster").asText("")).path("cluster");
         JsonNode user = named("users", context.path("user").asText("")).path("user");
-        URI server = URI.create(cluster.path("server").asText(""));
-        if (!"https".equals(server.getScheme()) || server.getHost() == null) {
-            throw new IOException("invalid cluster server: expected https://host:port");
+        URI server = server(cluster.path("server").asText(""));
+        HostPort address = HostPort.of(server, HTTPS_PORT);
+        ApiServerConfig.port(Integer.toString(address.port()));
+        String proxy = cluster.path("proxy-url").asText("");
+        CredentialSource caCertificates =
+                credential(cluster, "certificate-authority")
+                        .orElseThrow(
+                                () -> new IOException("the cluster has no certificate-authority"));
+        return new ApiServerConfig(
+                address,
+                server.getRawPath().replaceFirst("/+$", ""),
+                tlsServerName(cluster.path("tls-server-name").asText("")),
+                proxy.isEmpty() ? Optional.empty() : Optional.of(ProxyTunnel.parse(proxy)),
+                caCertificates,
+                credentials(user, cluster, caCertificates));
+    }
+
+    /** The message omits the URL, which may hold a password. */
+    private static URI server(String url) throws IOException {
+        try {
+            URI server = new URI(new URI(url).toASCIIString());
+            if ("https".equals(server.getScheme()) && server.getHost() != null) {
+                return server;
+            }
+        } catch (URISyntaxException _) {
+            // Reported below.
         }
+        throw new IOException("invalid cluster server: expected https://host:port");
+    }
+
+    private static Optional<String> tlsServerName(String name) throws IOException {
+        if (!name.matches("[A-Za-z0-9._:-]{0,253}")) {
+            throw new IOException("invalid tls-server-name: expected a host name or IP address");
+        }
+        return name.isEmpty() ? Optional.empty() : Optional.of(name);
+    }
+
+    /** As in client-go, a token or certificate in the file takes precedence over a plugin. */
+    private Credentials.Provider credentials(
+            JsonNode user, JsonNode cluster, CredentialSource caCertificates) throws IOException {
         Optional<CredentialSource> certificate = credential(user, "client-certificate");
         Optional<CredentialSource> key = credential(user, "client-key");
         Optional<CredentialSource> token = token(user);
-        if (token.isEmpty() && (certificate.isEmpty() || key.isEmpty())) {
-            throw new IOException("the user has neither a token nor a certificate with its key");
+        if (token.isPresent() || (certificate.isPresent() && key.isPresent())) {
+            return Credentials.from(token, certificate, key);
         }
-        return new ApiServerConfig(
-                server.getHost().replaceAll("[\\[\\]]", ""),
-                server.getPort() < 0 ? HTTPS_PORT : ApiServerConfig.port("" + server.getPort()),
-                credential(cluster, "certificate-authority")
-                        .orElseThrow(
-                                () -> new IOException("the cluster has no certificate-authority")),
-                token,
-                certificate.flatMap(pem ->
-                        key.map(keyPem -> new ApiServerConfig.ClientCertificate(pem, keyPem))));
+        if (!user.hasNonNull("exec")) {
+            throw new IOException(
+                    "the user has neither a token nor a certificate with its key, and no exec"
+                            + " plugin");
+        }
+        return new ExecPlugin(
+                ExecPluginConfig.parse(user.get("exec"), cluster, caCertificates, file),
+                ExecPlugin.TIMEOUT);
     }
 
     private JsonNode named(String list, String name) throws IOException {
@@ -115,12 +148,20 @@ final class Kubeconfig {
                 : Optional.of(CredentialSource.of(token.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Given inline as Base64 in {@code <name>-data}, or as a path in {@code <name>}. */
-    private Optional<CredentialSource> credential(JsonNode from, String name) {
+    /**
+     * Given inline as Base64, which may be wrapped, in {@code <name>-data}, or as a path in {@code
+     * <name>}.
+     */
+    private Optional<CredentialSource> credential(JsonNode from, String name) throws IOException {
         String data = from.path(name + "-data").asText("");
         String path = from.path(name).asText("");
         if (!data.isEmpty()) {
-            return Optional.of(CredentialSource.of(Base64.getDecoder().decode(data)));
+            try {
+                byte[] bytes = Base64.getDecoder().decode(data.replaceAll("\\s", ""));
+                return Optional.of(CredentialSource.of(bytes));
+            } catch (IllegalArgumentException _) {
+                throw new IOException("invalid " + name + "-data: expected Base64");
+            }
         }
         return path.isEmpty()
                 ? Optional.empty()

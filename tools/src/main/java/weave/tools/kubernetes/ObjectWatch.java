@@ -5,32 +5,30 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Lists all objects of one kind, then watches them from that resource version. It lists again only
- * when the server no longer has the version (status 410). While the server is unreachable, the last
- * known objects stay in use.
+ * Lists all objects of one kind, then watches them from that resource version. While the server is
+ * unreachable, the last known objects stay in use.
  *
  * <pre>
  *   list ─▶ watch ─▶ ended, broken, idle ─▶ watch again, from the last version received
- *    ▲        └───── 410 ──┐
- *    └─────────────────────┘
+ *    ▲        │                               │
+ *    └────────┴── error event, 410 ───────────┴── the server was down, or its version is older
  * </pre>
+ *
+ * <p>An etcd restore causes no error: the server accepts a version of the lost history. Hence the
+ * list after an outage, and the comparison of versions after a watch that ended in any unusual way.
  */
 final class ObjectWatch<T> implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved.kubernetes");
 
-    /** Reads from the server's cache, which is recent enough here and cheaper than etcd. */
-    private static final String FROM_CACHE = "resourceVersion=0";
+    /** Limits the effect of a wrong {@code Retry-After} header. */
+    private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(2);
 
     private static final String NO_RESPONSE_YET = "the API server has not responded yet";
 
@@ -39,20 +37,33 @@ final class ObjectWatch<T> implements AutoCloseable {
     private final Timeouts timeouts;
     private final Store<T> store;
     private final Thread thread;
+    private final ObjectLister<T> lister;
 
-    /** The resource version to resume from; {@code null} if a list is needed. */
-    private String version;
+    /** The last resource version received; empty before the first list. */
+    private String version = "";
+
+    private Next next = Next.LIST;
+
+    /** Whether the server has accepted the watch of the current step. */
+    private boolean isEstablished;
 
     private int failures;
     private volatile String trouble = NO_RESPONSE_YET;
+
+    /** How the next step begins. */
+    private enum Next {
+        LIST,
+        COMPARE_VERSIONS,
+        WATCH
+    }
 
     /**
      * A kind of object to watch.
      *
      * @param plural its name in messages
      * @param query selector parameters, ending with {@code &}; empty for all objects
-     * @param pageSize objects per list request, or 0 for no paging; for an unpaged list the server
-     *     needs memory for all objects at once
+     * @param pageSize objects per list request, or 0 for no paging; the server's cache may ignore
+     *     it
      * @param countMax the most objects that are accepted
      */
     record Kind<T>(
@@ -68,6 +79,12 @@ final class ObjectWatch<T> implements AutoCloseable {
         /** All objects at a path, listed in pages. */
         static <T> Kind<T> paged(String plural, String path, int countMax, Parser<T> parser) {
             return new Kind<>(plural, path, "", DEFAULT_PAGE_SIZE, countMax, parser);
+        }
+
+        void checkCount(int count) throws IOException {
+            if (count > countMax) {
+                throw new IOException("the API server lists more than " + countMax + " " + plural);
+            }
         }
     }
 
@@ -104,8 +121,8 @@ final class ObjectWatch<T> implements AutoCloseable {
      * The timeouts of a watch.
      *
      * @param watch the longest duration before the server ends it
-     * @param idle the time without data after which the connection counts as dead; bookmarks arrive
-     *     every minute
+     * @param idle the time without data after which the watch is renewed, in case its connection is
+     *     dead; most servers send a bookmark every minute
      * @param backoffMin the delay before a retry; doubles with each failure up to {@code
      *     backoffMax}
      */
@@ -123,6 +140,7 @@ final class ObjectWatch<T> implements AutoCloseable {
         this.kind = kind;
         this.timeouts = timeouts;
         this.store = store;
+        this.lister = new ObjectLister<>(kind);
         this.thread = Thread.ofVirtual().name("weaved-" + kind.plural()).unstarted(this::run);
     }
 
@@ -152,22 +170,40 @@ final class ObjectWatch<T> implements AutoCloseable {
     }
 
     private void step() throws InterruptedException {
-        try {
-            if (version == null) {
-                list();
+        isEstablished = false;
+        try (ApiSession session = api.session()) {
+            if (next == Next.COMPARE_VERSIONS && lister.isServerBehind(session, version)) {
+                LOG.log(
+                        Level.WARNING,
+                        kind.plural()
+                                + ": the API server's resource version went backwards, as after an"
+                                + " etcd restore; listing again");
+                next = Next.LIST;
             }
-            watch();
+            if (next == Next.LIST) {
+                list(session);
+            }
+            watch(session);
         } catch (ApiException refused) {
-            if (refused.status() == ApiException.GONE && version != null) {
-                version = null;
-                failures++;
-                backOff();
-            } else {
-                failed(refused);
-            }
+            refused(refused);
         } catch (IOException | RuntimeException failure) {
-            failed(failure);
+            failed(failure, !isEstablished);
+            backOff(Duration.ZERO);
         }
+    }
+
+    private void refused(ApiException refused) throws InterruptedException {
+        boolean isThrottled = refused.status() == ApiException.TOO_MANY_REQUESTS;
+        if (refused.isVersionUnavailable() && next != Next.LIST) {
+            next = Next.LIST;
+            failures++;
+        } else {
+            if (isEstablished && !isThrottled) {
+                next = Next.LIST;
+            }
+            failed(refused, refused.isServerError());
+        }
+        backOff(refused.retryAfter().orElse(Duration.ZERO));
     }
 
     private void recovered() {
@@ -178,12 +214,20 @@ final class ObjectWatch<T> implements AutoCloseable {
         }
     }
 
-    /** The first failure is not reported: watches break whenever an API server is replaced. */
-    private void failed(Exception failure) throws InterruptedException {
+    /**
+     * The first failure is not reported: watches break whenever an API server is replaced.
+     *
+     * @param isOutage whether the server was unable to respond
+     */
+    private void failed(Exception failure, boolean isOutage) throws InterruptedException {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedException();
         }
-        if (++failures > 1 || version == null) {
+        failures++;
+        if (failures > 1 && isOutage) {
+            next = Next.LIST;
+        }
+        if (failures > 1 || version.isEmpty()) {
             String message = ApiClient.oneLine(String.valueOf(failure.getMessage()));
             if (!message.equals(trouble)) {
                 LOG.log(Level.WARNING, kind.plural() + ": " + message + "; using cached data");
@@ -191,91 +235,31 @@ final class ObjectWatch<T> implements AutoCloseable {
             trouble = message;
             store.troubleChanged();
         }
-        backOff();
     }
 
-    private void backOff() throws InterruptedException {
+    private void backOff(Duration retryAfter) throws InterruptedException {
         long doubled = timeouts.backoffMin().toMillis() << Math.min(failures - 1, 10);
         long delay = Math.min(doubled, timeouts.backoffMax().toMillis());
-        Thread.sleep(ThreadLocalRandom.current().nextLong(delay / 2, delay + 1));
+        Thread.sleep(
+                Math.max(
+                        Math.min(retryAfter.toMillis(), RETRY_AFTER_MAX.toMillis()),
+                        ThreadLocalRandom.current().nextLong(delay / 2, delay + 1)));
     }
 
-    private void list() throws IOException {
-        List<Item<T>> listed = new ArrayList<>();
-        String listedVersion =
-                kind.pageSize() == 0 ? page(FROM_CACHE, listed).version() : pages(listed);
-        if (listedVersion.isEmpty()) {
-            throw new IOException(
-                    "the API server's list of " + kind.plural() + " has no resourceVersion");
-        }
-        version = listedVersion;
-        store.replace(listed);
-        recovered();
-    }
-
-    /** All pages belong to one resource version, which the server expires after a few minutes. */
-    private String pages(List<Item<T>> listed) throws IOException {
-        String limit = "limit=" + kind.pageSize();
-        Page page = page(limit, listed);
-        try {
-            while (!page.continueToken().isEmpty()) {
-                String next = URLEncoder.encode(page.continueToken(), StandardCharsets.US_ASCII);
-                page = page(limit + "&continue=" + next, listed);
-            }
-        } catch (ApiException refused) {
-            if (refused.status() != ApiException.GONE) {
-                throw refused;
-            }
-            listed.clear();
-            page = page(FROM_CACHE, listed);
-        }
-        return page.version();
-    }
-
-    /**
-     * One page of a list.
-     *
-     * @param continueToken requests the next page; empty on the last one
-     */
-    private record Page(String version, String continueToken) {}
-
-    private Page page(String paging, List<Item<T>> listed) throws IOException {
-        return api.get(kind.path() + "?" + kind.query() + paging, in -> readPage(in, listed));
-    }
-
-    private Page readPage(JsonParser in, List<Item<T>> listed) throws IOException {
-        Map<String, String> metadata = new HashMap<>();
-        in.nextToken();
-        JsonFields.forEachField(
-                in,
-                field -> {
-                    if (field.equals("metadata")) {
-                        metadata.putAll(JsonFields.texts(in, "resourceVersion", "continue"));
-                    } else if (field.equals("items")) {
-                        JsonFields.forEachElement(in, () -> add(listed, in));
-                    }
-                });
-        return new Page(
-                metadata.getOrDefault("resourceVersion", ""),
-                metadata.getOrDefault("continue", ""));
-    }
-
-    private void add(List<Item<T>> listed, JsonParser in) throws IOException {
-        Item<T> item = kind.parser().read(in);
-        if (!item.name().isEmpty() && item.object().isPresent()) {
-            limit(listed.size() + 1);
-            listed.add(item);
+    private void list(ApiSession session) throws IOException {
+        boolean isFirst = version.isEmpty();
+        ObjectLister.Listing<T> listing = lister.list(session, version);
+        store.replace(listing.items());
+        version = listing.version();
+        next = Next.WATCH;
+        // Later trouble ends only with a working watch, or it would flap while only lists work.
+        if (isFirst) {
+            failures = 0;
+            recovered();
         }
     }
 
-    private void limit(int count) throws IOException {
-        if (count > kind.countMax()) {
-            throw new IOException(
-                    "the API server lists more than " + kind.countMax() + " " + kind.plural());
-        }
-    }
-
-    private void watch() throws IOException {
+    private void watch(ApiSession session) throws IOException {
         long seconds = timeouts.watch().toSeconds();
         long timeoutSeconds = ThreadLocalRandom.current().nextLong(seconds / 2, seconds + 1);
         String path =
@@ -286,25 +270,45 @@ final class ObjectWatch<T> implements AutoCloseable {
                         + timeoutSeconds
                         + "&resourceVersion="
                         + version;
+        next = Next.COMPARE_VERSIONS;
         long startNanos = System.nanoTime();
-        boolean hadEvents =
-                api.watch(
-                        path,
-                        timeouts.idle(),
-                        timeouts.watch().plus(timeouts.idle()),
-                        in -> {
-                            recovered();
-                            boolean hasEvents = false;
-                            while (in.nextToken() != null) {
-                                event(in);
-                                hasEvents = true;
-                                failures = 0;
-                            }
-                            return hasEvents;
-                        });
-        if (!hadEvents && System.nanoTime() - startNanos < timeouts.backoffMin().toNanos()) {
+        boolean hadEvents;
+        try {
+            Duration total = timeouts.watch().plus(timeouts.idle());
+            hadEvents = session.watch(path, timeouts.idle(), total, this::events);
+        } catch (IOException failure) {
+            // A quiet watch that timed out, or that a load balancer closed, has worked.
+            if (isEstablished
+                    && !(failure instanceof ApiException)
+                    && hasLasted(startNanos, timeouts.backoffMin())) {
+                failures = 0;
+            }
+            throw failure;
+        }
+        if (!hadEvents && !hasLasted(startNanos, timeouts.backoffMin())) {
             throw new IOException("the API server closes every watch immediately");
         }
+        failures = 0;
+        if (hadEvents && hasLasted(startNanos, Duration.ofSeconds(timeoutSeconds))) {
+            next = Next.WATCH;
+        }
+    }
+
+    private static boolean hasLasted(long startNanos, Duration time) {
+        return System.nanoTime() - startNanos >= time.toNanos();
+    }
+
+    /** Applies events until the watch ends, and returns whether there were any. */
+    private boolean events(JsonParser in) throws IOException {
+        boolean hasEvents = false;
+        isEstablished = true;
+        recovered();
+        while (in.nextToken() != null) {
+            event(in);
+            hasEvents = true;
+            failures = 0;
+        }
+        return hasEvents;
     }
 
     /** An event is {@code {"type": …, "object": …}}; the type comes first. */
@@ -314,7 +318,6 @@ final class ObjectWatch<T> implements AutoCloseable {
                     "invalid watch event from the API server: expected a JSON object");
         }
         String[] type = {""};
-        int[] code = {0};
         List<Item<T>> read = new ArrayList<>(1);
         JsonFields.forEachField(
                 in,
@@ -322,13 +325,13 @@ final class ObjectWatch<T> implements AutoCloseable {
                     if (field.equals("type")) {
                         type[0] = in.getValueAsString("");
                     } else if (field.equals("object") && type[0].equals("ERROR")) {
-                        JsonFields.inField(in, "code", () -> code[0] = in.getValueAsInt());
+                        throw ApiException.ofEvent(in);
                     } else if (field.equals("object")) {
                         read.add(kind.parser().read(in));
                     }
                 });
-        if (type[0].equals("ERROR") || read.isEmpty()) {
-            throw new ApiException(code[0], "watch terminated");
+        if (read.isEmpty()) {
+            throw new IOException("invalid watch event from the API server: it has no object");
         }
         apply(type[0], read.getFirst());
     }
@@ -338,7 +341,7 @@ final class ObjectWatch<T> implements AutoCloseable {
         if (!item.name().isEmpty() && !type.equals("BOOKMARK")) {
             boolean isGone = type.equals("DELETED") || item.object().isEmpty();
             if (!isGone) {
-                limit(store.size());
+                kind.checkCount(store.size());
             }
             store.update(
                     isGone

@@ -1,5 +1,7 @@
 package weave.tools.kubernetes;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -12,12 +14,12 @@ import weave.tools.support.http.TlsContexts;
  * when the CA certificates or the client certificate change.
  */
 final class TlsSocketFactoryCache {
-    private final ApiServerConfig access;
+    private final CredentialSource caCertificates;
     private byte[][] cachedCredentials;
     private SSLSocketFactory factory;
 
-    TlsSocketFactoryCache(ApiServerConfig access) {
-        this.access = access;
+    TlsSocketFactoryCache(CredentialSource caCertificates) {
+        this.caCertificates = caCertificates;
     }
 
     /**
@@ -25,11 +27,11 @@ final class TlsSocketFactoryCache {
      *
      * @throws IOException if a certificate or key is unreadable or invalid; the message is one line
      */
-    synchronized SSLSocketFactory get() throws IOException {
-        byte[] authorities = access.caCertificates().read();
-        Optional<ApiServerConfig.ClientCertificate> client = access.clientCertificate();
-        byte[] certificate = client.isPresent() ? client.get().certificate().read() : null;
-        byte[] key = client.isPresent() ? client.get().key().read() : null;
+    synchronized SSLSocketFactory get(Optional<Credentials.ClientCertificate> client)
+            throws IOException {
+        byte[] authorities = caCertificates.read();
+        byte[] certificate = client.map(own -> own.certificate().getBytes(ISO_8859_1)).orElse(null);
+        byte[] key = client.map(own -> own.key().getBytes(ISO_8859_1)).orElse(null);
         byte[][] credentials = {authorities, certificate, key};
         if (!Arrays.deepEquals(credentials, cachedCredentials)) {
             try {

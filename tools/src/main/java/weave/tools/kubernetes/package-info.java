@@ -7,5 +7,7 @@
  *   ApiServerConfig ─▶ ApiClient ─▶ ObjectWatch ─▶ NodeStore, ClusterPolicies ─▶ listeners
  *   address, login     a request    list and watch of one kind
  * </pre>
+ *
+ * <p>An {@code ApiSession} sends requests on a connection from {@code ApiConnector}.
  */
 package weave.tools.kubernetes;

@@ -1,6 +1,5 @@
 package weave.tools.kubernetes;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,15 +9,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import weave.tools.support.http.PrivateKeys;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ApiClientTest {
     private static final Duration SHORT = Duration.ofMillis(300);
@@ -65,7 +63,9 @@ class ApiClientTest {
             assertEquals("gzip", api.requests().getFirst().headers().get("accept-encoding"));
             // A streaming response must be parsed as it arrives.
             Duration patience = Duration.ofSeconds(10);
-            assertEquals(name, client.watch("/", patience, patience, ApiClientTest::name));
+            try (ApiSession session = client.session()) {
+                assertEquals(name, session.watch("/", patience, patience, ApiClientTest::name));
+            }
             assertEquals(null, api.requests().getLast().headers().get("accept-encoding"));
         }
     }
@@ -150,16 +150,15 @@ class ApiClientTest {
     @Test
     void shouldTimeOutWhenTheResponseNeverEnds() throws IOException {
         try (FakeApiServer api =
-                FakeApiServer.start((_, answer) -> {
-                    for (answer.begin(); ; sleep(SHORT.dividedBy(10))) {
-                        answer.chunk(" ");
-                    }
-                })) {
+                        FakeApiServer.start((_, answer) -> {
+                            for (answer.begin(); ; sleep(SHORT.dividedBy(10))) {
+                                answer.chunk(" ");
+                            }
+                        });
+                ApiSession session = new ApiClient(api.access()).session()) {
             assertThrows(
                     IOException.class,
-                    () ->
-                            new ApiClient(api.access())
-                                    .watch("/", SHORT, SHORT.multipliedBy(2), ApiClientTest::name));
+                    () -> session.watch("/", SHORT, SHORT.multipliedBy(2), ApiClientTest::name));
         }
     }
 
@@ -172,7 +171,7 @@ class ApiClientTest {
                         "HTTP/1.1 200 OK\r\nX: " + "y".repeat(70_000) + "\r\n\r\n",
                         "HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n",
                         "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{",
-                        "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nffffffff\r\n{}",
+                        "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nffffffff\r\n{",
                         "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n{}\r\n0\r\n\r\n",
                         "HTTP/1.1 200 OK\r\n\r\n{\"a\":" + "[".repeat(1000),
                         "HTTP/1.1 200 OK\r\n\r\n<html>");
@@ -191,14 +190,11 @@ class ApiClientTest {
     @Test
     void shouldTrustOnlyTheClustersCertificateAuthorities() throws IOException {
         try (FakeApiServer api = FakeApiServer.start((_, answer) -> answer.whole(200, "{}"))) {
-            ApiServerConfig right = api.access();
             ApiServerConfig wrong =
-                    new ApiServerConfig(
-                            right.host(),
-                            right.port(),
+                    ApiServerConfig.ofToken(
+                            api.access().address(),
                             CredentialSource.of(ServerCertificate.make().certificate()),
-                            right.token(),
-                            Optional.empty());
+                            CredentialSource.of("secret".getBytes(StandardCharsets.US_ASCII)));
 
             IOException refused =
                     assertThrows(
@@ -228,18 +224,96 @@ class ApiClientTest {
     }
 
     @Test
-    void shouldReadKeysInBothForms() throws Exception {
-        byte[] usual = FakeApiServer.ownCertificate().key();
-        byte[] expected = PrivateKeys.parse(usual).getEncoded();
-        // An RSA key in PKCS #8 is a 26-byte header followed by its PKCS #1 form.
-        byte[] inner = Arrays.copyOfRange(expected, 26, expected.length);
+    void shouldPrefixEveryPathWhenTheServerHasOne(@TempDir Path folder) throws IOException {
+        try (FakeApiServer api = FakeApiServer.start((_, answer) -> answer.whole(200, "{}"))) {
+            FakeApiServer.client(folder, api.serverField("/k8s/c%20d/"), "token: t")
+                    .get("/api/v1/nodes?limit=1", ApiClientTest::name);
 
-        assertArrayEquals(
-                expected,
-                PrivateKeys.parse(ServerCertificate.pem("RSA PRIVATE KEY", inner)).getEncoded());
-        assertThrows(
-                GeneralSecurityException.class,
-                () -> PrivateKeys.parse("none".getBytes(StandardCharsets.US_ASCII)));
+            assertEquals("/k8s/c%20d/api/v1/nodes?limit=1", api.requests().getFirst().path());
+        }
+    }
+
+    @Test
+    void shouldVerifyTheTlsServerNameWhenItIsSet(@TempDir Path folder) throws IOException {
+        try (FakeApiServer api = FakeApiServer.start((_, answer) -> answer.whole(200, "{}"))) {
+            String notInCertificate = "server: 'https://localhost:" + api.port() + "'";
+            ApiClient right =
+                    FakeApiServer.client(
+                            folder, notInCertificate + ", tls-server-name: 127.0.0.1", "token: t");
+            ApiClient wrong =
+                    FakeApiServer.client(
+                            folder, api.serverField("") + ", tls-server-name: other", "token: t");
+
+            assertEquals("none", right.get("/", ApiClientTest::name));
+            assertThrows(IOException.class, () -> wrong.get("/", ApiClientTest::name));
+            assertEquals(1, api.requests().size());
+        }
+    }
+
+    @Test
+    void shouldWaitAndRepeatWhenTheServerSendsRetryAfter() throws IOException {
+        AtomicInteger count = new AtomicInteger();
+        try (FakeApiServer api =
+                FakeApiServer.start((request, answer) -> {
+                    switch (count.incrementAndGet()) {
+                        case 1 -> answer.retryAfter(429, "1", "busy");
+                        case 2 -> answer.retryAfter(503, "0", "starting");
+                        default -> answer.whole(201, request.body());
+                    }
+                })) {
+            long startNanos = System.nanoTime();
+
+            String name =
+                    new ApiClient(api.access())
+                            .send("POST", "/", "a/b", "{\"name\":\"x\"}", ApiClientTest::name);
+
+            assertEquals("x", name);
+            assertTrue(System.nanoTime() - startNanos >= Duration.ofSeconds(1).toNanos());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "429,0,busy,11",
+        "429,3600,busy,1",
+        "429,soon,busy,1",
+        "403,0,forbidden,1",
+        "504,0,Too large resource version,1"
+    })
+    void shouldFailWhenRetriesAreExhaustedOrUseless(
+            int status, String seconds, String message, int requests) throws IOException {
+        try (FakeApiServer api =
+                FakeApiServer.start(
+                        (_, answer) -> answer.keepAlive().retryAfter(status, seconds, message))) {
+            ApiClient client = new ApiClient(api.access());
+
+            ApiException refused =
+                    assertThrows(ApiException.class, () -> client.get("/", ApiClientTest::name));
+
+            assertEquals(status, refused.status());
+            assertEquals(requests, api.requests().size());
+            assertEquals(1, api.connections());
+        }
+    }
+
+    @Test
+    void shouldReconnectOnlyWhenTheServerHasClosedTheConnection() throws IOException {
+        try (FakeApiServer api =
+                        FakeApiServer.start((request, answer) -> {
+                            String body = "{\"name\":\"" + request.path() + "\"}\n";
+                            switch (request.path()) {
+                                case "/gzip" -> answer.keepAlive().zipped(body);
+                                case "/chunks" -> answer.keepAlive().begin().chunk(body).end();
+                                default -> answer.whole(200, body);
+                            }
+                        });
+                ApiSession session = new ApiClient(api.access()).session()) {
+            for (String path : List.of("/gzip", "/chunks", "/close", "/gzip")) {
+                assertEquals(path, session.get(path, ApiClientTest::name));
+            }
+
+            assertEquals(2, api.connections());
+        }
     }
 
     static void sleep(Duration time) {

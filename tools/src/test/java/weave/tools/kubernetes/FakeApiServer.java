@@ -8,19 +8,24 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.SSLServerSocket;
 
-/** A fake API server over TLS whose responses the test supplies. One request per connection. */
+/**
+ * A fake API server over TLS whose responses the test supplies. It closes the connection after each
+ * response, unless the handler calls {@link Response#keepAlive}.
+ */
 public final class FakeApiServer implements AutoCloseable {
     private static final ServerCertificate CERTIFICATE = certificate();
 
@@ -28,6 +33,7 @@ public final class FakeApiServer implements AutoCloseable {
     private final Handler handler;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final List<Request> requests = new CopyOnWriteArrayList<>();
+    private final AtomicInteger connections = new AtomicInteger();
 
     /** Handles one request. */
     @FunctionalInterface
@@ -82,12 +88,27 @@ public final class FakeApiServer implements AutoCloseable {
     }
 
     ApiServerConfig access(CredentialSource token) throws IOException {
-        return new ApiServerConfig(
-                "127.0.0.1",
-                listener.getLocalPort(),
+        return ApiServerConfig.ofToken(
+                new HostPort("127.0.0.1", port()),
                 CredentialSource.of(CERTIFICATE.certificate()),
-                Optional.of(token),
-                Optional.empty());
+                token);
+    }
+
+    /** A client for a kubeconfig with these fields of the cluster and the user. */
+    static ApiClient client(Path folder, String cluster, String user) throws IOException {
+        Files.write(folder.resolve("ca.crt"), CERTIFICATE.certificate());
+        return new ApiClient(
+                KubeconfigFile.read(folder, "certificate-authority: ca.crt, " + cluster, user));
+    }
+
+    /** The field {@code server} of a kubeconfig, with a path that may be empty. */
+    String serverField(String path) {
+        return "server: 'https://127.0.0.1:" + port() + path + "'";
+    }
+
+    /** The number of connections so far. */
+    int connections() {
+        return connections.get();
     }
 
     /** The client configuration as a kubeconfig. */
@@ -129,6 +150,7 @@ public final class FakeApiServer implements AutoCloseable {
             try {
                 Socket socket = listener.accept();
                 open.add(socket);
+                connections.incrementAndGet();
                 if (listener.isClosed()) {
                     // A concurrent close may have missed this connection.
                     socket.close();
@@ -142,9 +164,13 @@ public final class FakeApiServer implements AutoCloseable {
 
     private void serve(Socket socket) {
         try (socket) {
-            Request request = read(socket.getInputStream());
-            requests.add(request);
-            handler.handle(request, new Response(socket.getOutputStream()));
+            Response response;
+            do {
+                Request request = read(socket.getInputStream());
+                requests.add(request);
+                response = new Response(socket.getOutputStream());
+                handler.handle(request, response);
+            } while (response.isKeptAlive);
         } catch (IOException _) {
             // The client has disconnected.
         } finally {
@@ -181,6 +207,7 @@ public final class FakeApiServer implements AutoCloseable {
     /** The response to one request. */
     public static final class Response {
         private final OutputStream out;
+        private boolean isKeptAlive;
 
         private Response(OutputStream out) {
             this.out = out;
@@ -189,6 +216,19 @@ public final class FakeApiServer implements AutoCloseable {
         /** A response that the client never receives. */
         static Response lost() {
             return new Response(OutputStream.nullOutputStream());
+        }
+
+        /** Lets the client send another request on this connection. */
+        Response keepAlive() {
+            isKeptAlive = true;
+            return this;
+        }
+
+        /** Sends an error with the header {@code Retry-After}. */
+        void retryAfter(int status, String seconds, String message) throws IOException {
+            raw(
+                    "HTTP/1.1 %d X\r\nRetry-After: %s\r\nContent-Length: %d\r\n\r\n%s"
+                            .formatted(status, seconds, message.length(), message));
         }
 
         /** Sends a complete response. */

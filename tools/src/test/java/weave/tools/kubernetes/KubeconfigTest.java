@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,9 +67,46 @@ class KubeconfigTest {
 
         assertEquals("10.0.0.1:6443", access.toString());
         assertEquals("CA", text(access.caCertificates()));
-        assertEquals("abc", text(access.token().orElseThrow()));
-        assertEquals("CERTIFICATE", text(access.clientCertificate().orElseThrow().certificate()));
-        assertEquals("KEY", text(access.clientCertificate().orElseThrow().key()));
+        assertEquals(
+                new Credentials(
+                        Optional.of("abc"),
+                        Optional.of(new Credentials.ClientCertificate("CERTIFICATE", "KEY"))),
+                access.credentials().get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"|\n      Q0\n      E=", "Q0\n      E=", "\"Q0\\r\\nE=\""})
+    void shouldDecodeBase64WhenItIsWrapped(String data) throws IOException {
+        assertEquals("CA", text(read(USUAL.replace("Q0E=", data)).caCertificates()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    proxy-url: "ftp://u:hush@p"   | token: t                | invalid proxy-url
+                    proxy-url: "http://u:hush @p" | token: t                | invalid proxy-url
+                    proxy-url: "http://p:99999"   | token: t                | invalid proxy-url
+                    server: "https://u:hush @s"   | token: t                | invalid cluster server
+                    tls-server-name: a b          | token: t                | invalid tls-server-name
+                    x: y | client-key-data: hush!                           | invalid client-key-data
+                    x: y | exec: {apiVersion: v1, command: c}               | invalid exec apiVersion
+                    x: y | exec: {V1}                                       | has no command
+                    x: y | exec: {V1, command: c, interactiveMode: Always}  | needs a terminal
+                    x: y | exec: {V1, command: c, env: [{value: hush}]}     | invalid exec env
+                    """)
+    void shouldReportOneLineWithoutSecretsWhenAFieldIsInvalid(
+            String cluster, String user, String complaint) {
+        String fields = "server: 'https://s', certificate-authority: ca, " + cluster;
+        String login = user.replace("V1", "apiVersion: client.authentication.k8s.io/v1");
+
+        String message =
+                assertThrows(IOException.class, () -> KubeconfigFile.read(folder, fields, login))
+                        .getMessage();
+
+        assertTrue(message.contains(complaint) && !message.contains("hush"), message);
+        assertEquals(1, message.lines().count());
     }
 
     @Test
@@ -91,11 +129,12 @@ class KubeconfigTest {
     void shouldReadFilesAsWindowsSavesThem(String charset) throws IOException {
         String json = new YAMLMapper().readTree(USUAL).toPrettyString().replace("  ", "\t");
         Path file = folder.resolve("config");
+        Files.writeString(folder.resolve("own.crt"), "CERTIFICATE");
         for (String text : List.of(USUAL, json)) {
             Files.writeString(
                     file, "\uFEFF" + text.replace("\n", "\r\n"), Charset.forName(charset));
 
-            assertEquals("abc", text(Kubeconfig.read(file).token().orElseThrow()));
+            assertEquals("abc", Kubeconfig.read(file).credentials().get().token().orElseThrow());
         }
     }
 

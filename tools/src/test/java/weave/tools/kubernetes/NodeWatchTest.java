@@ -105,7 +105,8 @@ class NodeWatchTest {
         try (FakeApiServer api =
                         FakeApiServer.start((request, answer) -> {
                             if (!request.isWatch()) {
-                                answer.whole(200, list(5));
+                                boolean isComparison = request.path().endsWith("limit=1");
+                                answer.whole(200, list(isComparison ? 43 : 5));
                             } else if (request.path().endsWith("resourceVersion=5")) {
                                 answer.begin().chunk(bookmark(42)).raw("5\r\n{\"a");
                             } else {
@@ -116,7 +117,7 @@ class NodeWatchTest {
                 ObjectWatch<ClusterNode> _ = watch(api)) {
             assertEquals(Set.of(), next().keySet());
             assertEquals(Set.of("b"), next().keySet());
-            assertTrue(api.requests().get(2).path().endsWith("resourceVersion=42"));
+            assertTrue(api.requests().getLast().path().endsWith("resourceVersion=42"));
         }
     }
 
@@ -177,7 +178,7 @@ class NodeWatchTest {
                 until(() -> watch.trouble().isEmpty());
             }
         }
-        assertTrue(heard.isEmpty(), "nodes were forgotten");
+        heard.forEach(nodes -> assertEquals(Set.of("a"), nodes.keySet()));
     }
 
     @Test

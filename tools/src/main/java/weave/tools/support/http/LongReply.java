@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -50,6 +51,18 @@ public final class LongReply extends InputStream {
     /** The HTTP status code. */
     public int status() {
         return status;
+    }
+
+    /** The value of the first header with this name, in any case. */
+    public Optional<String> header(String name) {
+        return head.header(name);
+    }
+
+    /** Whether the body has been read to its end, and the server accepts another request. */
+    public boolean isConnectionReusable() {
+        return body.isComplete()
+                && !reader.hasBuffered()
+                && !header("Connection").orElse("").equalsIgnoreCase("close");
     }
 
     public boolean isSuccess() {
