@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import weave.gossip.ipam.Cidr;
 import weave.tools.daemon.findings.Finding;
 
@@ -18,7 +19,14 @@ public final class ClusterConfigCheck {
     private static final String KUBEADM =
             "/api/v1/namespaces/kube-system/configmaps/kubeadm-config";
 
-    private static final int FORBIDDEN = 403;
+    /** Has the first address of the service range. It is listed, as the daemon may not get it. */
+    private static final String API_SERVICE =
+            "/api/v1/namespaces/default/services?fieldSelector=metadata.name%3Dkubernetes";
+
+    /** Their addresses are spread over the service range, which may enclose the pod range. */
+    private static final String SOME_SERVICES = "/api/v1/services?limit=50";
+
+    private static final String OVERLAP = "ServiceRangeOverlaps";
     private static final JsonMapper JSON = new JsonMapper();
 
     private final ApiClient api;
@@ -59,7 +67,45 @@ public final class ClusterConfigCheck {
         if (!configuration.isBlank()) {
             compare(new YAMLMapper().readTree(configuration).path("networking"), findings);
         }
+        if (findings.stream().noneMatch(finding -> finding.reason().equals(OVERLAP))) {
+            serviceInRange().ifPresent(one -> findings.add(overlap(range, "such as " + one)));
+        }
         return findings;
+    }
+
+    /** Finds an overlap in clusters that do not publish their service range, such as k3s. */
+    private Optional<String> serviceInRange() throws IOException {
+        for (String path : List.of(API_SERVICE, SOME_SERVICES)) {
+            for (Cidr address :
+                    readIfPermitted(path, ClusterConfigCheck::clusterIps, List.<Cidr>of())) {
+                if (address.range().overlaps(range.range())) {
+                    return Optional.of(address.addressText());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The IPv4 addresses in a list of services. */
+    private static List<Cidr> clusterIps(JsonParser in) throws IOException {
+        List<Cidr> addresses = new ArrayList<>();
+        JsonFields.ValueReader address = () -> addresses.addAll(networks(in.getText() + "/32"));
+        JsonFields.ValueReader spec =
+                () ->
+                        JsonFields.inField(
+                                in, "clusterIPs", () -> JsonFields.forEachElement(in, address));
+        JsonFields.ValueReader service = () -> JsonFields.inField(in, "spec", spec);
+        in.nextToken();
+        JsonFields.inField(in, "items", () -> JsonFields.forEachElement(in, service));
+        return addresses;
+    }
+
+    private Finding overlap(Cidr subject, String services) {
+        return Finding.warn(
+                OVERLAP,
+                subject.toString(),
+                "the pod range " + range + " overlaps the addresses of services, " + services,
+                "set IPALLOC_RANGE to another range before creating pods");
     }
 
     private void compare(JsonNode networking, List<Finding> findings) {
@@ -78,15 +124,7 @@ public final class ClusterConfigCheck {
         }
         for (Cidr services : networks(networking.path("serviceSubnet").asText(""))) {
             if (services.range().overlaps(range.range())) {
-                findings.add(
-                        Finding.warn(
-                                "ServiceRangeOverlaps",
-                                services.toString(),
-                                "the pod range "
-                                        + range
-                                        + " overlaps the addresses of services, "
-                                        + services,
-                                "set IPALLOC_RANGE to another range before creating pods"));
+                findings.add(overlap(services, services.toString()));
             }
         }
     }
@@ -115,7 +153,8 @@ public final class ClusterConfigCheck {
 
     private <T> T readIfPermitted(String path, ApiClient.BodyReader<T> reader, T fallback)
             throws IOException {
-        return ApiClient.emptyOn(FORBIDDEN, () -> api.find(path, reader).orElse(fallback))
+        return ApiClient.emptyOn(
+                        ApiException.FORBIDDEN, () -> api.find(path, reader).orElse(fallback))
                 .orElse(fallback);
     }
 }

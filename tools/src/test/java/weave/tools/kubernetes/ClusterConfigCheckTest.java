@@ -56,6 +56,29 @@ class ClusterConfigCheckTest {
 
     @ParameterizedTest
     @CsvSource({
+        "10.43.0.1,10.43.0.10,10.32.0.0/12,10.43.0.1",
+        "10.96.0.1,10.100.7.9,10.100.0.0/16,10.100.7.9",
+        "10.43.0.1,None,10.42.0.0/16,",
+        "fd00::1,10.43.0.10,10.32.0.0/12,10.43.0.10"
+    })
+    void shouldCompareTheAddressesOfServicesWhenKubeadmIsAbsent(
+            String apiService, String other, String range, String example) throws IOException {
+        String list = "{\"items\":[{\"spec\":{}},{\"spec\":{\"clusterIPs\":[\"%s\"]}}]}";
+        FakeCluster cluster = new FakeCluster();
+        cluster.put("/api/v1/namespaces/default/services", list.replace("%s", apiService));
+        cluster.put("/api/v1/services", list.replace("%s", other));
+        String overlap = "the pod range " + range + " overlaps the addresses of services, such as ";
+
+        assertEquals(
+                example == null ? List.of() : List.of(overlap + example),
+                look(cluster, range).stream()
+                        .map(Finding::message)
+                        .map(text -> text.split(":", 2)[0])
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "10.32.0.0/12,10.96.0.0/12,",
         "'fd00::/48,10.0.0.0/8',fd01::/108,",
         "10.244.0.0/16,10.96.0.0/12,PodRangeDiffers",
