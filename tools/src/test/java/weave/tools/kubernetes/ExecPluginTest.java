@@ -104,13 +104,13 @@ class ExecPluginTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    echo hush; echo hush >&2; exit 3                     | failed: exit status 3
-                    echo hush                                            | expected JSON
-                    true                                                 | expected an ExecCredential
-                    yes hush                                             | output is too long
-                    status "'clientKeyData':'hush'"                      | a certificate with its key
-                    status "'token':'hush hush'"                         | empty or malformed
-                    status "'token':'t','expirationTimestamp':'hush'"    | RFC 3339
+                    echo hush; echo hush >&2; exit 3 | failed: exit status 3
+                    echo hush | expected JSON
+                    true | expected an ExecCredential
+                    yes hush | output is too long
+                    status "'clientKeyData':'hush'" | a certificate with its key
+                    status "'token':'hush hush'" | empty or malformed
+                    status "'token':'t','expirationTimestamp':'hush'" | RFC 3339
                     """)
     void shouldReportOneLineWithoutTheOutputWhenThePluginFails(String script, String complaint)
             throws IOException {

@@ -85,16 +85,16 @@ class KubeconfigTest {
             delimiter = '|',
             textBlock =
                     """
-                    proxy-url: "ftp://u:hush@p"   | token: t                | invalid proxy-url
-                    proxy-url: "http://u:hush @p" | token: t                | invalid proxy-url
-                    proxy-url: "http://p:99999"   | token: t                | invalid proxy-url
-                    server: "https://u:hush @s"   | token: t                | invalid cluster server
-                    tls-server-name: a b          | token: t                | invalid tls-server-name
-                    x: y | client-key-data: hush!                           | invalid client-key-data
-                    x: y | exec: {apiVersion: v1, command: c}               | invalid exec apiVersion
-                    x: y | exec: {V1}                                       | has no command
-                    x: y | exec: {V1, command: c, interactiveMode: Always}  | needs a terminal
-                    x: y | exec: {V1, command: c, env: [{value: hush}]}     | invalid exec env
+                    proxy-url: "ftp://u:hush@p" | token: t | invalid proxy-url
+                    proxy-url: "http://u:hush @p" | token: t | invalid proxy-url
+                    proxy-url: "http://p:99999" | token: t | invalid proxy-url
+                    server: "https://u:hush @s" | token: t | invalid cluster server
+                    tls-server-name: a b | token: t | invalid tls-server-name
+                    x: y | client-key-data: hush! | invalid client-key-data
+                    x: y | exec: {apiVersion: v1, command: c} | invalid exec apiVersion
+                    x: y | exec: {V1} | has no command
+                    x: y | exec: {V1, command: c, interactiveMode: Always} | needs a terminal
+                    x: y | exec: {V1, command: c, env: [{value: hush}]} | invalid exec env
                     """)
     void shouldReportOneLineWithoutSecretsWhenAFieldIsInvalid(
             String cluster, String user, String complaint) {
