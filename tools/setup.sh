@@ -63,6 +63,8 @@ JDK_PACKAGE=openjdk-25-jdk-headless
 # For the tests of the netavark plugin: Debian 12's Podman is too old for plugins. NetavarkIT reads these.
 PODMAN_VERSION=5.8.2
 NETAVARK_VERSION=1.17.2
+# For the tests of the chart, which read it, and for tools/cluster.
+HELM_VERSION=4.2.0
 
 say() { printf '%s: %s\n' "$program" "$*"; }
 die() { printf '%s: %s\n' "$program" "$*" >&2; exit 1; }
@@ -210,6 +212,24 @@ install_podman() {
     install_from_conda_forge "Podman $PODMAN_VERSION" "$CACHE/podman-$PODMAN_VERSION-$NETAVARK_VERSION" \
         "podman=$PODMAN_VERSION" "netavark=$NETAVARK_VERSION"
 }
+
+install_helm() {
+    install_from_conda_forge "Helm $HELM_VERSION" "$CACHE/helm-$HELM_VERSION" "kubernetes-helm=$HELM_VERSION"
+}
+
+# conda-forge has no promtool. Debian 12 has it in the package prometheus, whose installation would start a
+# server, so the program is only unpacked.
+install_promtool() (
+    folder=$CACHE/promtool package=promtool
+    [ ! -e "$folder/complete" ] || exit 0
+    say "downloading promtool from Debian"
+    apt-cache show prometheus >/dev/null 2>&1 || patiently "reading the lists of packages" read_package_lists
+    apt-cache show promtool 2>/dev/null | grep '^Version:' >/dev/null || package=prometheus
+    rm -rf "$folder" && mkdir -p "$folder" && cd "$folder" || exit
+    patiently downloading apt_quietly -o APT::Sandbox::User=root download "$package" \
+        || die "apt-get could not download $package"
+    dpkg-deb --fsys-tarfile ./*.deb | tar -x --strip-components=2 ./usr/bin/promtool && rm ./*.deb && touch complete
+)
 
 # Builds the package of this machine's architecture from the checkout. Sets `version` and `package`.
 build_package() {

@@ -85,8 +85,10 @@ prepare_platforms() {
     excluded_tags='kernel-lab|soak'
     [ "$lab" = yes ] || excluded_tags+='|guest'
     [ "$hosts" = yes ] || return 0
-    stage "Podman, Kubernetes and kernels"
+    stage "Podman, Helm, Kubernetes and kernels"
     install_podman || omit netavark '@Tag\("netavark"\)' "install micromamba, for Podman $PODMAN_VERSION"
+    install_helm || omit helm '@Tag\("helm"\)' "install micromamba, for Helm $HELM_VERSION"
+    install_promtool || return
     "$top/tools/cluster" prepare || status=$?
     case $status in
         0) ;;

@@ -1,5 +1,5 @@
 # weaved on every node of a cluster: kubectl apply -f weave.yaml
-# The image's name stands in one place, below. docs/operating/kubernetes.md has the rest.
+# Generated from ./chart with its default values. See docs/operating/kubernetes.md.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -19,11 +19,11 @@ rules:
 - apiGroups: [""]
   resources: [nodes/status]
   verbs: [patch]
-# What `kubectl describe node` shows.
+# Findings, for `kubectl describe node`.
 - apiGroups: [""]
   resources: [events]
   verbs: [create]
-# Network policies, whom they mean, and who is behind services.
+# Network policies, the pods they select, and the backends of services.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [list, watch]
@@ -58,8 +58,7 @@ metadata:
   namespace: kube-system
   labels: {name: weave-net}
 rules:
-# Which peer runs on which node, and whose turn it is to look after addresses of those that are gone.
-# Also the record of the safeguards that the installation began with.
+# The peer-to-node map, the list of safeguards, and the lock for reclaiming the addresses of deleted nodes.
 - apiGroups: [""]
   resources: [configmaps]
   resourceNames: [weave-net]
@@ -109,7 +108,7 @@ spec:
       labels: {name: weave-net}
     spec:
       hostNetwork: true
-      # For containers that `weave attach` names by a process, and to wait for the daemon from outside.
+      # `weave attach` may name a container by its process, and `weave` waits for the daemon's process.
       hostPID: true
       dnsPolicy: ClusterFirstWithHostNet
       priorityClassName: system-node-critical
@@ -122,44 +121,17 @@ spec:
         image: localhost/weaved:0.1.0
         command: [/usr/lib/weaved/libexec/kubernetes]
         env:
-        # Network policies are enforced; "0" for everybody may talk to everybody.
+        # Settings, such as {name: IPALLOC_RANGE, value: 10.32.0.0/12}: see docs/operating/kubernetes.md.
         - {name: EXPECT_NPC, value: "1"}
-        # "1" or "0": whether a pod with egress isolation may reach its own node. Unset, it may only after a
-        # takeover from Weave Net.
-        # - {name: ALLOW_EGRESS_TO_NODE, value: "1"}
-        # "0" leaves new connections to ClusterIPs to kube-proxy. Set it and let the nodes drain before a rollback.
-        # - {name: SERVICE_TRANSLATION, value: "0"}
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
         # For older images, so that a rollback stays encrypted. This one reads the volume "passwords".
         - name: WEAVE_PASSWORD
           valueFrom: {secretKeyRef: {name: weave-passwd, key: weave-passwd, optional: true}}
-        # What a privileged container has beyond that stays out: devices, and the other half of root's rights.
-        # Linux before 5.11 also wants SYS_RESOURCE, or a containerd without a limit to locked memory.
         securityContext:
-          # The usual profile forbids to enter the namespaces of pods.
-          appArmorProfile: {type: Unconfined}
-          capabilities:
-            drop: [ALL]
-            add:
-            # Interfaces, the packet filter, raw sockets.
-            - NET_ADMIN
-            - NET_RAW
-            # The fast datapath's programs.
-            - BPF
-            - PERFMON
-            # Namespaces of pods, and settings below /proc/sys.
-            - SYS_ADMIN
-            - SYS_PTRACE
-            # br_netfilter, vxlan.
-            - SYS_MODULE
-            # Threads that carry frames go first, and their memory stays in place.
-            - SYS_NICE
-            - IPC_LOCK
-            # Folders of the host that are not root's.
-            - DAC_OVERRIDE
-        # None of these asks more than whether the daemon answers: the network of a node does not end with
-        # the API server, nor with other nodes.
+          # For a list of capabilities instead, see "Privileges" in docs/operating/helm.md.
+          privileged: true
+        # The probes check only this daemon: a node's network must survive the API server and other nodes.
         startupProbe:
           httpGet: {host: 127.0.0.1, path: /status, port: 6784}
           periodSeconds: 1
@@ -172,14 +144,15 @@ spec:
           timeoutSeconds: 10
           periodSeconds: 20
           failureThreshold: 6
-        # A daemon of a small cluster has 90 MB; its heap ends at 512 MB, and `weave` in this container has its own.
-        # Without a limit of the processor, which would delay frames.
         resources:
-          requests: {cpu: 50m, memory: 150Mi}
-          limits: {memory: 1Gi}
+          limits:
+            memory: 1Gi
+          requests:
+            cpu: 50m
+            memory: 192Mi
         volumeMounts:
         - {name: socket, mountPath: /run/weave}
-        # The namespaces of pods, which runtimes name by paths, as they come.
+        # Runtimes mount the network namespaces of new pods here.
         - {name: namespaces, mountPath: /run/netns, mountPropagation: HostToContainer}
         - {name: tun, mountPath: /dev/net/tun}
         - {name: lock, mountPath: /run/xtables.lock}
@@ -195,8 +168,8 @@ spec:
       - {name: tun, hostPath: {path: /dev/net/tun, type: CharDevice}}
       - {name: lock, hostPath: {path: /run/xtables.lock, type: FileOrCreate}}
       - {name: state, hostPath: {path: /var/lib/weave, type: DirectoryOrCreate}}
-      - {name: programs, hostPath: {path: /opt/cni/bin, type: DirectoryOrCreate}}
-      - {name: configuration, hostPath: {path: /etc/cni/net.d, type: DirectoryOrCreate}}
+      - {name: programs, hostPath: {path: "/opt/cni/bin", type: DirectoryOrCreate}}
+      - {name: configuration, hostPath: {path: "/etc/cni/net.d", type: DirectoryOrCreate}}
       - {name: machine-id, hostPath: {path: /etc/machine-id, type: FileOrCreate}}
       - {name: passwords, secret: {secretName: weave-passwd, optional: true, defaultMode: 256}}
       - {name: modules, hostPath: {path: /lib/modules}}
