@@ -17,7 +17,7 @@
             <directory>src/main/dist/libexec</directory>
             <outputDirectory>libexec</outputDirectory>
             <excludes>
-                <exclude>kubernetes</exclude>
+                <exclude>kubernetes*</exclude>
                 <exclude>train</exclude>
             </excludes>
             <fileMode>0644</fileMode>
@@ -26,7 +26,7 @@
             <directory>src/main/dist/libexec</directory>
             <outputDirectory>libexec</outputDirectory>
             <includes>
-                <include>kubernetes</include>
+                <include>kubernetes*</include>
                 <include>train</include>
             </includes>
             <fileMode>0755</fileMode>
