@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
 # Part of tools/check: the parts of --soak. A part is a function soak_NAME; most select tests by tags.
 
-SOAK_PARTS=(seeds long timing policy sid released kernels nics install)
+SOAK_PARTS=(seeds long timing policy chart oldest sid released kernels nics install)
 SID_PACKAGES=(containerd containernetworking-plugins docker.io docker-compose)
 WITH_SOAK=-Dexcluded.tests=kernel-lab
 # The release that peers of this version must work with.
@@ -26,12 +26,18 @@ soak_long() {
 }
 
 soak_timing() {
-    local tags='soak&alone&!guest&!policy'
+    local tags='soak&alone&!guest&!policy&!chart'
     run_tests -Pprivileged surefire:test "$WITH_SOAK" "-Dgroups=$tags" -Dsurefire.reportNameSuffix=timing \
         && serial_tests "$WITH_SOAK" "-Dalone.tests=$tags" -Dsurefire.reportNameSuffix=timing
 }
 
 soak_policy() { serial_tests "$WITH_SOAK" '-Dalone.tests=soak&policy' -Dsurefire.reportNameSuffix=policy; }
+
+soak_chart() { serial_tests "$WITH_SOAK" '-Dalone.tests=soak&chart' -Dsurefire.reportNameSuffix=chart; }
+
+soak_oldest() {
+    WEAVED_KUBERNETES=oldest serial_tests "$WITH_SOAK" '-Dalone.tests=cluster&oldest' -Dsurefire.reportNameSuffix=oldest
+}
 
 soak_sid() {
     patiently "downloading from Debian sid" unpack_sid "$work/sid" || return

@@ -41,7 +41,9 @@ install_weaved() {
 
 install_dns() {
     kubectl -n kube-system apply -f - >/dev/null <<MANIFEST
-{apiVersion: v1, kind: ServiceAccount, metadata: {name: coredns}}
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: coredns}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

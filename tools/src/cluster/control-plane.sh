@@ -7,6 +7,12 @@ kubectl() {
         --kubeconfig "$state/pki/admin.conf" --cache-dir "$state/kubectl" "$@"
 }
 
+helm() {
+    install_helm >&2 || die "Helm is not available: install micromamba (https://mamba.readthedocs.io)"
+    nsenter "--net=/run/netns/$name" env -u HTTPS_PROXY -u https_proxy "KUBECACHEDIR=$state/kubectl" \
+        "$CACHE/helm-$HELM_VERSION/bin/helm" --kubeconfig "$state/pki/admin.conf" "$@"
+}
+
 new_key() { openssl ecparam -name prime256v1 -genkey -noout -out "$1"; }
 
 # issue FILE SUBJECT [ALTERNATIVE-NAMES]: writes FILE.key, FILE.crt and the kubeconfig FILE.conf.

@@ -2,6 +2,8 @@
 # Versions and addresses of the cluster of tools/cluster, for that script and for its nodes.
 
 KUBERNETES_VERSION=1.34.3
+OLDEST_KUBERNETES_VERSION=1.24.3
+[ "${WEAVED_KUBERNETES:-}" != oldest ] || KUBERNETES_VERSION=$OLDEST_KUBERNETES_VERSION
 ETCD_VERSION=3.4.16
 COREDNS_VERSION=1.8.4
 

@@ -76,6 +76,16 @@ final class Cluster implements AutoCloseable {
         return run("", ("kubectl " + arguments).split(" "));
     }
 
+    /** Runs Helm in {@code kube-system}, likewise. */
+    String helm(String arguments) {
+        return run("", ("helm -n kube-system " + arguments).split(" ")).orFail().strip();
+    }
+
+    /** Starts a kubectl that keeps running. The caller ends it, with its descendants. */
+    Process startKubectl(String arguments) throws IOException {
+        return builder(("kubectl " + arguments).split(" ")).redirectErrorStream(true).start();
+    }
+
     void apply(String namespace, String manifest) {
         run(manifest, "kubectl", "-n", namespace, "apply", "-f", "-").orFail();
     }
@@ -105,11 +115,16 @@ final class Cluster implements AutoCloseable {
                 "cluster", Path.of(run("", "netns", where).orFail().strip()));
     }
 
-    private NetworkNamespace.Result run(String input, String... arguments) {
+    private ProcessBuilder builder(String... arguments) {
         List<String> command = new ArrayList<>(List.of(PROGRAM));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("WEAVED_CLUSTER", folder.toString());
+        return builder;
+    }
+
+    private NetworkNamespace.Result run(String input, String... arguments) {
+        ProcessBuilder builder = builder(arguments);
         try {
             Process process = builder.start();
             CompletableFuture<String> errors =
@@ -122,7 +137,7 @@ final class Cluster implements AutoCloseable {
             String output = process.inputReader().readAllAsString();
             return new NetworkNamespace.Result(process.waitFor(), output, errors.join());
         } catch (IOException | InterruptedException e) {
-            throw new AssertionError(String.join(" ", command), e);
+            throw new AssertionError(String.join(" ", builder.command()), e);
         }
     }
 

@@ -5,10 +5,12 @@ import static weave.tools.cluster.Endpoint.NO_RESPONSE;
 import static weave.tools.cluster.Endpoint.TCP_PORT;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A NetworkPolicy from a real API server, enforced by the DaemonSet with its own RBAC rules. */
 @InCluster
+@Tag("oldest")
 class NetworkPolicyIT {
     @Test
     void shouldAdmitOnlyTheSelectedPodWhenAPolicyIsolatesTheServer(Cluster cluster)

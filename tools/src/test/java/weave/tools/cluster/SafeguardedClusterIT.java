@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import weave.testkit.Await;
 import weave.tools.kubernetes.Safeguards;
 
 /** The cluster is a new installation: weave.yaml alone turns the safeguards on. */
 @InCluster
+@Tag("oldest")
 class SafeguardedClusterIT {
     private static void createPod(Workspace space, String name, String address) {
         space.apply(

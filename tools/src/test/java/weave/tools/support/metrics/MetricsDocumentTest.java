@@ -35,6 +35,7 @@ class MetricsDocumentTest {
                         The daemon serves metrics in Prometheus' text format at `/metrics` on both
                         HTTP addresses: `curl http://127.0.0.1:6782/metrics`. Series from Weave Net
                         keep their names and labels. This page is generated from the code.
+                        The Helm chart includes [alerts and a dashboard](helm.md#monitoring).
                         """);
         for (MetricGroup group : AllMetrics.GROUPS) {
             page.append("\n## ").append(group.title()).append("\n\n");
