@@ -61,12 +61,10 @@ class HelmIT {
             int port = Integer.parseInt(address.group(1));
             try (Socket socket = outside.call(() -> new Socket("127.0.0.1", port))) {
                 String request =
-                        "GET / HTTP/1.1\r\n"
-                                + "Host: %s\r\n"
-                                + "Accept: text/html\r\n"
-                                + "Connection: close\r\n\r\n";
+                        "GET / HTTP/1.1\r\nAccept: text/html\r\nConnection: close\r\n"
+                                + ("Host: " + address.group() + "\r\n\r\n");
                 socket.setSoTimeout((int) Endpoint.SOON.toMillis());
-                socket.getOutputStream().write(request.formatted(address.group()).getBytes(UTF_8));
+                socket.getOutputStream().write(request.getBytes(UTF_8));
                 String page = new String(socket.getInputStream().readAllBytes(), UTF_8);
                 assertTrue(page.contains("<title>weaved</title>"), page);
             }
@@ -109,7 +107,9 @@ class HelmIT {
         cluster.kubectl(SYSTEM + "delete configmap,lease weave-net --ignore-not-found");
         String traces =
                 """
-                { ip -o link; iptables-save; find /etc/cni/net.d /opt/cni/bin /var/lib/weave -mindepth 1
+                {
+                    ip -o link; iptables-save
+                    find /etc/cni/net.d /opt/cni/bin /var/lib/weave -mindepth 1
                 } | grep -iE 'weave|vxlan' || true
                 """;
         for (int node : Cluster.NODES) {
