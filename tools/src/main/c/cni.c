@@ -1,14 +1,16 @@
 /*
  * weave-net and weave-ipam, the CNI plugins. A runtime starts a new process for every call, so they only
- * forward the call to the daemon.
+ * forward the call to the daemon. If `ipam.type` names another plugin, weave-net also runs that one: the
+ * daemon may be in a container, without the plugin's files and sockets.
  *
  *   runtime ── CNI_…, configuration on stdin ──▶ this ── POST /weave-net?CNI_… ──▶ weaved
  *           ◀── result on stdout, status 0 or 1 ──    ◀── 200 or an error ──
  */
+#include "delegate.h"
+#include "json.h"
 #include "kernel.h"
 #include "plugin.h"
-
-#define VERSIONS "[\"0.1.0\",\"0.2.0\",\"0.3.0\",\"0.3.1\",\"0.4.0\",\"1.0.0\",\"1.1.0\"]"
+#include "versions.h"
 
 /* The daemon writes it every 5 s while the socket is open. */
 static const char HEARTBEAT[] = RUN_FOLDER "/cni-alive";
@@ -21,18 +23,32 @@ enum {
     REPLACEMENT_SECONDS_MAX = 60,
 
     FAILED = 1,
+    MESSAGE_MAX = 1000,
+
+    /* HTTP statuses. */
+    OK = 200,
+    ACCEPTED = 202,
 
     /* Error codes of the specification. */
     BAD_ENVIRONMENT = 4,
     IO_FAILURE = 5,
+    BAD_CONFIGURATION = 7,
     TRY_AGAIN_LATER = 11,
     NOT_AVAILABLE = 50
 };
 
-static char target_bytes[TARGET_MAX];
+struct call {
+    const char *command;
+    char **environment;
+    bool is_ipam;
+
+    /* The path and the query of the request to the daemon. */
+    struct text target;
+    struct delegate delegate;
+};
 
 static const char *const FORWARDED[] = {
-    "CNI_COMMAND", "CNI_CONTAINERID", "CNI_NETNS", "CNI_IFNAME", "CNI_ARGS", "CNI_NETNS_OVERRIDE",
+    "CNI_CONTAINERID", "CNI_NETNS", "CNI_IFNAME", "CNI_ARGS", "CNI_NETNS_OVERRIDE",
 };
 
 static const char *variable_or_empty(char **environment, const char *name) {
@@ -40,13 +56,35 @@ static const char *variable_or_empty(char **environment, const char *name) {
     return value == 0 ? "" : value;
 }
 
+static bool is_status(const struct call *call) {
+    return is_same(call->command, "STATUS");
+}
+
+static void build_target(struct call *call) {
+    static char bytes[TARGET_MAX + DELEGATION_QUERY_MAX];
+    struct text *target = &call->target;
+    *target = (struct text){bytes, sizeof bytes, 0, false};
+    append(target, call->is_ipam ? "/weave-ipam" : "/weave-net");
+    append(target, "?CNI_COMMAND=");
+    append_encoded(target, call->command);
+    for (size_t i = 0; i < sizeof FORWARDED / sizeof *FORWARDED; i++) {
+        append(target, "&");
+        append(target, FORWARDED[i]);
+        append(target, "=");
+        append_encoded(target, variable_or_empty(call->environment, FORWARDED[i]));
+    }
+}
+
 static int fail(int code, const char *message) {
-    char bytes[400];
+    char bytes[MESSAGE_MAX + 100];
     struct text text = {bytes, sizeof bytes, 0, false};
     append(&text, "{\"cniVersion\":\"1.0.0\",\"code\":");
     append_number(&text, (unsigned long)code);
     append(&text, ",\"msg\":\"");
-    append(&text, message);
+    for (; *message != 0; message++) {
+        bool is_plain = *message >= ' ' && *message <= '~' && *message != '"' && *message != '\\';
+        append_bytes(&text, is_plain ? message : "?", 1);
+    }
     append(&text, "\"}\n");
     write_all(STDOUT, text.bytes, text.length);
     return FAILED;
@@ -85,32 +123,14 @@ static const char *base_name(const char *path) {
     return name;
 }
 
-int run(int count, char **arguments, char **environment) {
-    const char *command = variable_or_empty(environment, "CNI_COMMAND");
-    if (*command == 0) {
-        return print_usage();
-    }
-    if (is_same(command, "VERSION")) {
-        return print_versions();
-    }
-    bool is_status = is_same(command, "STATUS");
+static struct answer call_daemon(const struct call *call) {
+    return is_same(call->command, "DEL")
+            ? forward_deletion(&call->target)
+            : forward(&call->target, is_status(call) ? STATUS_RETRY_MILLIS : RETRY_MILLIS);
+}
 
-    struct text target = {target_bytes, sizeof target_bytes, 0, false};
-    bool is_ipam = count > 0 && is_same(base_name(arguments[0]), "weave-ipam");
-    append(&target, is_ipam ? "/weave-ipam?" : "/weave-net?");
-    for (size_t i = 0; i < sizeof FORWARDED / sizeof *FORWARDED; i++) {
-        append(&target, i == 0 ? "" : "&");
-        append(&target, FORWARDED[i]);
-        append(&target, "=");
-        append_encoded(&target, variable_or_empty(environment, FORWARDED[i]));
-    }
-    if (target.is_cut) {
-        return fail(BAD_ENVIRONMENT, "the CNI_ variables are too long: want 3000 bytes at most");
-    }
-
-    struct answer response = is_same(command, "DEL")
-            ? forward_deletion(&target)
-            : forward(&target, is_status ? STATUS_RETRY_MILLIS : RETRY_MILLIS);
+/* Prints the daemon's response, or why there is none. Returns the exit status. */
+static int report_response(const struct call *call, struct answer response) {
     switch (response.status) {
         case STDIN_UNREADABLE:
             return fail(IO_FAILURE, "cannot read the configuration from stdin");
@@ -118,17 +138,138 @@ int run(int count, char **arguments, char **environment) {
             return fail(IO_FAILURE, "the configuration on stdin is too long: want 1 MiB at most");
         case NOT_ROOT:
             return fail(
-                    is_status ? NOT_AVAILABLE : IO_FAILURE,
+                    is_status(call) ? NOT_AVAILABLE : IO_FAILURE,
                     "permission denied for " PLUGIN_SOCKET ": run the container runtime as root");
         case NO_RESPONSE:
-            if (is_status && is_being_replaced()) {
+            if (is_status(call) && is_being_replaced()) {
                 return 0;
             }
             return fail(
-                    is_status ? NOT_AVAILABLE : TRY_AGAIN_LATER,
+                    is_status(call) ? NOT_AVAILABLE : TRY_AGAIN_LATER,
                     "weaved does not answer at " PLUGIN_SOCKET ": start it, or see `weave status`");
         default:
             write_all(STDOUT, response.body, response.length);
-            return response.status == 200 ? 0 : FAILED;
+            return response.status == OK ? 0 : FAILED;
     }
+}
+
+static int fail_missing_delegate(const struct call *call) {
+    char bytes[MESSAGE_MAX];
+    struct text message = {bytes, sizeof bytes - 1, 0, false};
+    append(&message, "the IPAM plugin ");
+    append(&message, call->delegate.name);
+    append(&message, " is not installed: install it, or correct ipam.type; CNI_PATH=");
+    append(&message, variable_or_empty(call->environment, "CNI_PATH"));
+    bytes[message.length] = 0;
+    return fail(is_status(call) ? NOT_AVAILABLE : BAD_CONFIGURATION, bytes);
+}
+
+/* Prints the delegate's own error object if it has written one. */
+static int fail_as_delegate(const struct call *call, struct delegate_exit exit, struct span output) {
+    static const char *const REASONS[] = {
+        [DELEGATE_EXITED] = " printed no CNI error, and exited with status ",
+        [DELEGATE_KILLED] = " was killed by signal ",
+        [DELEGATE_NOT_STARTED] = " cannot be executed: errno ",
+        [DELEGATE_OUTPUT_TOO_LONG] = " printed too much: the limit in bytes is ",
+    };
+    if (exit.outcome == DELEGATE_EXITED && json_member(output, "code").length > 0) {
+        write_all(STDOUT, output.bytes, output.length);
+        return FAILED;
+    }
+    char bytes[MESSAGE_MAX];
+    struct text message = {bytes, sizeof bytes - 1, 0, false};
+    append(&message, "the IPAM plugin ");
+    append(&message, call->delegate.path);
+    append(&message, REASONS[exit.outcome]);
+    append_number(
+            &message, exit.outcome == DELEGATE_OUTPUT_TOO_LONG ? IPAM_RESULT_MAX : (unsigned long)exit.number);
+    bytes[message.length] = 0;
+    return fail(is_status(call) ? NOT_AVAILABLE : IO_FAILURE, bytes);
+}
+
+/*
+ * Returns whether the delegate succeeded; `result` is valid until the next call.
+ * A runtime reads one error only, so a failure is printed only if it `is_first_error`.
+ */
+static bool call_delegate(const struct call *call, bool is_first_error, struct span *result) {
+    static char bytes[IPAM_RESULT_MAX];
+    struct text output = {bytes, sizeof bytes, 0, false};
+    struct delegate_exit exit = run_delegate(&call->delegate, call->command, standard_input(), &output);
+    *result = (struct span){output.bytes, output.length};
+    bool has_succeeded = exit.outcome == DELEGATE_EXITED && exit.number == 0;
+    if (!has_succeeded && is_first_error) {
+        fail_as_delegate(call, exit, *result);
+    }
+    return has_succeeded;
+}
+
+/* Removes the interface and releases the addresses of an ADD that has printed its error. */
+static void undo_add(struct call *call) {
+    call->command = "DEL";
+    build_target(call);
+    forward_deletion(&call->target);
+    struct span ignored;
+    call_delegate(call, false, &ignored);
+}
+
+/* The daemon creates the interface first, because a delegate such as dhcp uses it; see Delegation.java. */
+static int add_with_delegate(struct call *call) {
+    if (!find_delegate(&call->delegate)) {
+        return fail_missing_delegate(call);
+    }
+    append(&call->target, "&delegate=");
+    append_encoded(&call->target, call->delegate.name);
+    struct answer prepared = call_daemon(call);
+    if (prepared.status != ACCEPTED) {
+        return report_response(call, prepared);
+    }
+    struct span result;
+    if (call_delegate(call, true, &result)) {
+        append(&call->target, "&result-length=");
+        append_number(&call->target, result.length);
+        if (report_response(call, forward_with(&call->target, result, RETRY_MILLIS)) == 0) {
+            return 0;
+        }
+    }
+    undo_add(call);
+    return FAILED;
+}
+
+/* DEL, CHECK, GC and STATUS. The daemon is first, so that an address is unused when it is released. */
+static int forward_to_both(struct call *call) {
+    int status = report_response(call, call_daemon(call));
+    /* GC continues after errors, to release as much as it can. */
+    if (status != 0 && !is_same(call->command, "GC")) {
+        return status;
+    }
+    if (!find_delegate(&call->delegate)) {
+        return status != 0 ? status : fail_missing_delegate(call);
+    }
+    struct span ignored;
+    return call_delegate(call, status == 0, &ignored) ? status : FAILED;
+}
+
+int run(int count, char **arguments, char **environment) {
+    static struct call call;
+    call.command = variable_or_empty(environment, "CNI_COMMAND");
+    if (*call.command == 0) {
+        return print_usage();
+    }
+    if (is_same(call.command, "VERSION")) {
+        return print_versions();
+    }
+    const char *program = count > 0 ? base_name(arguments[0]) : "";
+    call.environment = environment;
+    call.delegate.environment = environment;
+    call.is_ipam = is_same(program, "weave-ipam");
+    build_target(&call);
+    if (call.target.length > TARGET_MAX) {
+        return fail(BAD_ENVIRONMENT, "the CNI_ variables are too long: want 3000 bytes at most");
+    }
+    /* A plugin that delegated to itself would recurse without end. */
+    if (call.is_ipam || !read_delegate_name(standard_input(), &call.delegate)
+            || is_same(call.delegate.name, program)) {
+        return report_response(&call, call_daemon(&call));
+    }
+    return is_same(call.command, "ADD") ? add_with_delegate(&call) : forward_to_both(&call);
 }

@@ -65,6 +65,13 @@ int64_t seconds_since_written(const char *path) {
     return now.seconds - (int64_t)found[ITS_SECONDS];
 }
 
+bool is_regular_file(const char *path) {
+    enum { TYPE = 1, ITS_MODE = 28 / 2, TYPE_MASK = 0170000, REGULAR = 0100000 };
+    uint16_t found[256 / 2] = {0}; /* a struct statx */
+    return kernel_call(CALL_STATX, HERE, (long)path, 0, TYPE, (long)found) == 0
+            && (found[ITS_MODE] & TYPE_MASK) == REGULAR;
+}
+
 long write_all(int file, const char *bytes, size_t length) {
     size_t written = 0;
     while (written < length) {

@@ -5,6 +5,7 @@
 #ifndef KERNEL_H
 #define KERNEL_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -13,7 +14,9 @@ enum {
     CALL_READ = 0, CALL_WRITE = 1, CALL_CLOSE = 3, CALL_SIGACTION = 13, CALL_NANOSLEEP = 35,
     CALL_GETPID = 39, CALL_SOCKET = 41, CALL_CONNECT = 42, CALL_SETSOCKOPT = 54, CALL_EXECVE = 59,
     CALL_CLOCK_GETTIME = 228, CALL_EXIT_GROUP = 231, CALL_OPENAT = 257, CALL_MKDIRAT = 258,
-    CALL_UNLINKAT = 263, CALL_RENAMEAT = 264, CALL_ACCESSAT = 269, CALL_STATX = 332
+    CALL_UNLINKAT = 263, CALL_RENAMEAT = 264, CALL_ACCESSAT = 269, CALL_STATX = 332,
+    CALL_LSEEK = 8, CALL_CLONE = 56, CALL_WAIT4 = 61, CALL_DUP3 = 292, CALL_PIPE2 = 293,
+    CALL_MEMFD_CREATE = 319
 };
 
 static inline long kernel_call(long number, long a, long b, long c, long d, long e) {
@@ -31,7 +34,9 @@ enum {
     CALL_MKDIRAT = 34, CALL_UNLINKAT = 35, CALL_RENAMEAT = 38, CALL_ACCESSAT = 48, CALL_OPENAT = 56,
     CALL_CLOSE = 57, CALL_READ = 63, CALL_WRITE = 64, CALL_EXIT_GROUP = 94, CALL_NANOSLEEP = 101,
     CALL_CLOCK_GETTIME = 113, CALL_SIGACTION = 134, CALL_GETPID = 172, CALL_SOCKET = 198,
-    CALL_CONNECT = 203, CALL_SETSOCKOPT = 208, CALL_EXECVE = 221, CALL_STATX = 291
+    CALL_CONNECT = 203, CALL_SETSOCKOPT = 208, CALL_EXECVE = 221, CALL_STATX = 291,
+    CALL_DUP3 = 24, CALL_PIPE2 = 59, CALL_LSEEK = 62, CALL_CLONE = 220, CALL_WAIT4 = 260,
+    CALL_MEMFD_CREATE = 279
 };
 
 static inline long kernel_call(long number, long a, long b, long c, long d, long e) {
@@ -66,6 +71,9 @@ void sleep_millis(int millis);
 
 /* The age of a file's last modification; negative if it does not exist. */
 int64_t seconds_since_written(const char *path);
+
+/* Follows symbolic links. */
+bool is_regular_file(const char *path);
 
 /* Exits immediately. */
 __attribute__((noreturn)) void end(int status);

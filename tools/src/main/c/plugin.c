@@ -9,7 +9,6 @@ static const char DELETIONS[] = RUN_FOLDER "/cni-deletions";
 static const char REQUESTED[] = RUN_FOLDER "/cni-requested";
 
 enum {
-    BODY_MAX = 1 << 20,
     RESPONSE_MAX = 1 << 20,
     ACCESS_DENIED = -13,
 
@@ -18,25 +17,41 @@ enum {
     EXCLUSIVE = 0200
 };
 
-static char body[BODY_MAX];
-static char request_bytes[BODY_MAX + TARGET_MAX + 200];
+static char stdin_bytes[STDIN_MAX];
+static char request_bytes[STDIN_MAX + IPAM_RESULT_MAX + TARGET_MAX + DELEGATION_QUERY_MAX + 200];
 static char response_bytes[RESPONSE_MAX];
 
-/* Returns 0, STDIN_UNREADABLE or STDIN_TOO_LONG. */
-static int build_request(const struct text *target, struct text *request) {
-    long length = read_all(STDIN, body, sizeof body);
-    if (length < 0) {
-        return STDIN_UNREADABLE;
+static const struct span NOTHING = {"", 0};
+
+/* Returns the length, STDIN_UNREADABLE or STDIN_TOO_LONG. */
+static long read_stdin_once(void) {
+    static bool is_read;
+    static long length;
+    if (!is_read) {
+        is_read = true;
+        length = read_all(STDIN, stdin_bytes, sizeof stdin_bytes);
     }
-    if ((size_t)length > sizeof body) {
-        return STDIN_TOO_LONG;
+    return length < 0 ? STDIN_UNREADABLE : length > STDIN_MAX ? STDIN_TOO_LONG : length;
+}
+
+struct span standard_input(void) {
+    long length = read_stdin_once();
+    return length < 0 ? NOTHING : (struct span){stdin_bytes, (size_t)length};
+}
+
+/* Returns 0, STDIN_UNREADABLE or STDIN_TOO_LONG. */
+static int build_request(const struct text *target, struct span suffix, struct text *request) {
+    long length = read_stdin_once();
+    if (length < 0) {
+        return (int)length;
     }
     append(request, "POST ");
     append_bytes(request, target->bytes, target->length);
     append(request, " HTTP/1.1\r\nhost: weaved\r\nconnection: close\r\ncontent-length: ");
-    append_number(request, (unsigned long)length);
+    append_number(request, (unsigned long)length + suffix.length);
     append(request, "\r\ncontent-type: application/json\r\n\r\n");
-    append_bytes(request, body, (size_t)length);
+    append_bytes(request, stdin_bytes, (size_t)length);
+    append_bytes(request, suffix.bytes, suffix.length);
     return 0;
 }
 
@@ -93,8 +108,12 @@ static void save_deletion(const struct text *request) {
 }
 
 struct answer forward(const struct text *target, int retry_millis) {
+    return forward_with(target, NOTHING, retry_millis);
+}
+
+struct answer forward_with(const struct text *target, struct span suffix, int retry_millis) {
     struct text request = {request_bytes, sizeof request_bytes, 0, false};
-    int error = build_request(target, &request);
+    int error = build_request(target, suffix, &request);
     if (error != 0) {
         return (struct answer){error, 0, 0};
     }
@@ -112,7 +131,7 @@ struct answer forward(const struct text *target, int retry_millis) {
 
 struct answer forward_deletion(const struct text *target) {
     struct text request = {request_bytes, sizeof request_bytes, 0, false};
-    int error = build_request(target, &request);
+    int error = build_request(target, NOTHING, &request);
     if (error != 0) {
         return (struct answer){error, 0, 0};
     }

@@ -11,6 +11,13 @@ enum {
     /* The daemon accepts request lines of 4096 bytes. */
     TARGET_MAX = 3500,
 
+    /* Further room for the name of a delegate and the length of its result. */
+    DELEGATION_QUERY_MAX = 400,
+
+    /* The daemon accepts bodies of the sum of these two; see PluginCall.java. */
+    STDIN_MAX = 1 << 20,
+    IPAM_RESULT_MAX = 1 << 16,
+
     /* Long enough for a restart of the daemon. */
     RETRY_MILLIS = 10000,
 
@@ -21,11 +28,17 @@ enum {
     NOT_ROOT = -3
 };
 
+/* Reads stdin on the first call. Empty if that fails, which `forward` then reports. */
+struct span standard_input(void);
+
 /*
  * Posts stdin to `target`, a path with a query. While no daemon responds, this asks for the socket to be
  * opened, and retries for `retry_millis`.
  */
 struct answer forward(const struct text *target, int retry_millis);
+
+/* The same, with up to IPAM_RESULT_MAX further bytes after stdin. */
+struct answer forward_with(const struct text *target, struct span suffix, int retry_millis);
 
 /*
  * The same for a deletion, which succeeds without a daemon: a container must be able to stop at any time.

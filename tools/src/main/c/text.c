@@ -21,6 +21,10 @@ bool is_same(const char *one, const char *other) {
     return begins_with(one, other) && one[length_of(other)] == 0;
 }
 
+bool span_is(struct span span, const char *text) {
+    return span.length == length_of(text) && begins_with(span.bytes, text);
+}
+
 void append_bytes(struct text *text, const char *more, size_t length) {
     if (length > text->room - text->length) {
         text->is_cut = true;

@@ -12,9 +12,16 @@ struct text {
     bool is_cut;
 };
 
+/* Bytes that need not end with 0. */
+struct span {
+    const char *bytes;
+    size_t length;
+};
+
 size_t length_of(const char *text);
 bool begins_with(const char *text, const char *beginning);
 bool is_same(const char *one, const char *other);
+bool span_is(struct span span, const char *text);
 
 void append_bytes(struct text *text, const char *more, size_t length);
 void append(struct text *text, const char *more);

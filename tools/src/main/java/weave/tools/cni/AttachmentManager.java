@@ -6,10 +6,11 @@ import java.net.InetAddress;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -49,6 +50,7 @@ final class AttachmentManager {
     private final AddressPool poolWithTimeout;
     private final WorkloadRegistry registry;
     private final PublishedPorts publishedPorts;
+    private final AttachmentCheck check;
     private final KeyedSequencer calls = new KeyedSequencer();
 
     /**
@@ -65,6 +67,9 @@ final class AttachmentManager {
      */
     record Attached(Cable veth, List<Cidr> addresses, Routing routing) {}
 
+    /** A veth pair that exists, with the container's namespace. */
+    private record Veth(Cable cable, Link port, Namespace namespace) {}
+
     AttachmentManager(
             LocalSwitch target,
             AddressPool pool,
@@ -76,6 +81,7 @@ final class AttachmentManager {
         this.poolWithTimeout = pool.within(ALLOCATION_TIMEOUT);
         this.registry = registry;
         this.publishedPorts = publishedPorts;
+        this.check = new AttachmentCheck(target.bridge(), pool, registry);
     }
 
     /**
@@ -114,19 +120,66 @@ final class AttachmentManager {
             Namespace namespace,
             Function<List<Cidr>, Routing> router,
             Predicate<Attached> respond) {
+        Attachment attachment = spec.attachment();
         locked(
-                spec.attachment(),
+                attachment,
                 () -> {
-                    removeStalePort(spec.attachment(), namespace);
-                    boolean isDone = false;
-                    try {
-                        isDone = create(spec, namespace, router, respond);
-                    } finally {
-                        if (!isDone) {
-                            remove(spec.attachment());
-                        }
-                    }
+                    removeStalePort(attachment, namespace);
+                    removeUnless(
+                            attachment,
+                            () -> {
+                                Supplier<List<Cidr>> allocation = beginAllocation(spec);
+                                Veth veth = createVeth(spec, namespace);
+                                return configure(spec, veth, allocation.get(), router, respond);
+                            });
                 });
+    }
+
+    /** Creates an interface that is down and has no addresses, for a delegated IPAM plugin. */
+    void prepare(InterfaceSpec spec, Namespace namespace, BooleanSupplier respond) {
+        Attachment attachment = spec.attachment();
+        locked(
+                attachment,
+                () -> {
+                    removeStalePort(attachment, namespace);
+                    removeUnless(
+                            attachment,
+                            () -> {
+                                createVeth(spec, namespace);
+                                return respond.getAsBoolean();
+                            });
+                });
+    }
+
+    /** Claims the delegate's addresses, and continues like {@link #attach}. */
+    void complete(
+            InterfaceSpec spec,
+            Namespace namespace,
+            List<Cidr> addresses,
+            Function<List<Cidr>, Routing> router,
+            Predicate<Attached> respond) {
+        Attachment attachment = spec.attachment();
+        BooleanSupplier steps =
+                () -> {
+                    // Unlike an operator, a delegate cannot know that an unreachable owner has
+                    // not allocated the address, so this claim waits for the owner.
+                    addresses.stream()
+                            .filter(Cidr::isIpv4)
+                            .forEach(cidr -> poolWithTimeout.restore(attachment.ident(), cidr));
+                    return configure(spec, prepared(spec, namespace), addresses, router, respond);
+                };
+        locked(attachment, () -> removeUnless(attachment, steps));
+    }
+
+    private void removeUnless(Attachment attachment, BooleanSupplier succeeds) {
+        boolean isDone = false;
+        try {
+            isDone = succeeds.getAsBoolean();
+        } finally {
+            if (!isDone) {
+                remove(attachment);
+            }
+        }
     }
 
     /** Only allocates addresses, for {@code weave-ipam}. A repeated call returns the same ones. */
@@ -134,13 +187,12 @@ final class AttachmentManager {
         locked(
                 spec.attachment(),
                 () -> {
-                    boolean isDone = !pool.all(spec.attachment().ident()).isEmpty();
-                    try {
-                        isDone |= respond.test(beginAllocation(spec).get());
-                    } finally {
-                        if (!isDone) {
-                            remove(spec.attachment());
-                        }
+                    boolean isRepeated = !pool.all(spec.attachment().ident()).isEmpty();
+                    BooleanSupplier steps = () -> respond.test(beginAllocation(spec).get());
+                    if (isRepeated) {
+                        steps.getAsBoolean();
+                    } else {
+                        removeUnless(spec.attachment(), steps);
                     }
                 });
     }
@@ -193,24 +245,44 @@ final class AttachmentManager {
                         + " already: delete it first");
     }
 
-    private boolean create(
-            InterfaceSpec spec,
-            Namespace namespace,
-            Function<List<Cidr>, Routing> router,
-            Predicate<Attached> respond) {
-        Supplier<List<Cidr>> allocation = beginAllocation(spec);
-        Cable veth = veth(spec, namespace);
-        boolean isDelayed = BandwidthChain.delaysPort(spec);
-        Link port;
+    private Veth createVeth(InterfaceSpec spec, Namespace namespace) {
+        Cable cable = cable(spec, namespace, spec.mac());
+        String name = spec.containerName();
         try {
-            String name = spec.containerName();
-            port = isDelayed ? host.createDetached(veth, name) : host.plugIn(veth, name);
+            boolean isDelayed = BandwidthChain.delaysPort(spec);
+            Link port = isDelayed ? host.createDetached(cable, name) : host.plugIn(cable, name);
+            return new Veth(cable, port, namespace);
         } catch (LinuxException refused) {
             throw refused.errno() == Errno.EEXIST ? interfaceExists(spec.attachment()) : refused;
         }
+    }
+
+    /** The pair that {@link #prepare} has created, perhaps in an earlier daemon. */
+    private Veth prepared(InterfaceSpec spec, Namespace namespace) {
+        try (Links links = new Links()) {
+            Link port =
+                    links.byName(spec.attachment().port())
+                            .filter(link -> link.peerNamespaceId() == links.idOf(namespace))
+                            .orElseThrow(() ->
+                                    new CniException(
+                                            CniException.TRY_AGAIN_LATER,
+                                            "the interface was removed while the IPAM plugin ran"));
+            OptionalLong mac = OptionalLong.of(Attachment.peerMac(port.mac()));
+            return new Veth(cable(spec, namespace, mac), port, namespace);
+        }
+    }
+
+    private boolean configure(
+            InterfaceSpec spec,
+            Veth pair,
+            List<Cidr> addresses,
+            Function<List<Cidr>, Routing> router,
+            Predicate<Attached> respond) {
+        Cable veth = pair.cable;
+        Link port = pair.port;
+        boolean isDelayed = BandwidthChain.delaysPort(spec);
         ContainerInterface inside =
-                ContainerInterface.withoutRules(namespace, port.otherEnd(veth.member()));
-        List<Cidr> addresses = allocation.get();
+                ContainerInterface.withoutRules(pair.namespace, port.otherEnd(veth.member()));
         Routing routing = router.apply(addresses);
         List<ContainerRoute> added =
                 inside.begin(new ContainerInterface.Settings(addresses, routing.routes, false));
@@ -235,7 +307,7 @@ final class AttachmentManager {
         // The runtime does not wait for the gratuitous ARP: the container takes longer to start.
         try {
             if (registry.protectsIdentities()) {
-                MacFollower.start(registry, spec.attachment(), namespace, port.index());
+                MacFollower.start(registry, spec.attachment(), pair.namespace, port.index());
             }
             host.awaitReady(port.index());
             inside.announce(addresses);
@@ -245,9 +317,9 @@ final class AttachmentManager {
         return true;
     }
 
-    private Cable veth(InterfaceSpec spec, Namespace namespace) {
+    private Cable cable(InterfaceSpec spec, Namespace namespace, OptionalLong mac) {
         VethEnd random = new VethEnd(spec.attachment().interfaceName()).in(namespace);
-        VethEnd inside = random.withMac(spec.mac().orElse(random.mac()));
+        VethEnd inside = random.withMac(mac.orElse(random.mac()));
         return new Cable(
                 new VethEnd(spec.attachment().port()).withMac(Attachment.peerMac(inside.mac())),
                 inside,
@@ -351,53 +423,9 @@ final class AttachmentManager {
      */
     void check(Attachment attachment, Supplier<Namespace> namespace, List<ContainerRoute> routes) {
         try {
-            calls.run(attachment.ident(), () -> checkAll(attachment, namespace, routes));
+            calls.run(attachment.ident(), () -> check.verify(attachment, namespace, routes));
         } catch (LinuxException refused) {
             throw new CniException(CniException.IO_FAILURE, refused.getMessage(), refused);
         }
-    }
-
-    private void checkAll(
-            Attachment attachment, Supplier<Namespace> namespace, List<ContainerRoute> routes) {
-        List<Cidr> addresses = pool.all(attachment.ident());
-        if (addresses.isEmpty()) {
-            throw broken("no address is allocated to it");
-        }
-        if (attachment.hasPort()) {
-            try (Namespace opened = namespace.get()) {
-                checkInterface(attachment, opened, addresses, routes);
-            }
-        }
-    }
-
-    private void checkInterface(
-            Attachment attachment,
-            Namespace namespace,
-            List<Cidr> addresses,
-            List<ContainerRoute> routes) {
-        String name = attachment.interfaceName();
-        ContainerInterface inside = ContainerInterface.withoutRules(namespace, name);
-        Link link = inside.find().orElseThrow(() -> broken("it has no interface " + name));
-        if (!link.isUp()) {
-            throw broken(name + " is down");
-        }
-        List<Cidr> missing = new ArrayList<>(addresses);
-        missing.removeAll(inside.addresses());
-        if (!missing.isEmpty()) {
-            throw broken(name + " has no address " + missing.getFirst());
-        }
-        for (ContainerRoute route : routes) {
-            if (!inside.has(route)) {
-                throw broken("it has no route " + route);
-            }
-        }
-        if (!Links.isThere(attachment.port())) {
-            throw broken(name + " is not attached to " + target.bridge());
-        }
-    }
-
-    private static CniException broken(String reason) {
-        return new CniException(
-                CniException.MISSING, "the container's network is broken: " + reason);
     }
 }

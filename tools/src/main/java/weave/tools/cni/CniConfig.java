@@ -5,6 +5,7 @@ import static weave.tools.cni.ConfigValues.text;
 import static weave.tools.cni.ConfigValues.texts;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
@@ -22,6 +23,7 @@ import weave.tools.workload.ContainerRoute;
  * The parsed configuration of a CNI ADD. A pod's annotations take precedence over the runtime's
  * arguments, and those over the configuration file. Unknown keys are logged and ignored.
  *
+ * @param spec without addresses if they are {@linkplain Delegation delegated}
  * @param gateway the host if empty
  * @param routes a default route through the gateway if empty; otherwise only these
  * @param dns returned to the runtime unchanged
@@ -49,9 +51,13 @@ record CniConfig(
         requireFalse(configuration, "ipMasq", "weave expose sets up masquerading");
         String wantedBridge = text(configuration, "bridge").orElse(bridge);
         require(wantedBridge.equals(bridge), "bridge", wantedBridge, bridge + ", or nothing");
-        JsonNode ipam = configuration.path("ipam");
-        String type = text(ipam, "type").orElse("weave-ipam");
-        require(type.equals("weave-ipam"), "ipam.type", type, "weave-ipam, or nothing");
+        boolean isDelegated = Delegation.isConfigured(configuration);
+        if (isDelegated) {
+            request.delegation().requireRunnable(configuration, request.attachment());
+            requireNoAnnotations(configuration);
+        }
+        // The keys of a delegate have its own meanings.
+        JsonNode ipam = isDelegated ? MissingNode.getInstance() : configuration.path("ipam");
         return new CniConfig(
                 new InterfaceSpec(
                         request.attachment(),
@@ -59,7 +65,7 @@ record CniConfig(
                         mtu(configuration.path("mtu")),
                         mac(request),
                         hairpin(configuration.path("hairpinMode")),
-                        addresses(request, defaultSubnet),
+                        isDelegated ? List.of() : addresses(request, defaultSubnet),
                         Set.of(),
                         BandwidthChain.timeout(configuration)),
                 text(ipam, "gateway").map(gateway -> ConfigValues.address("ipam.gateway", gateway)),
@@ -67,6 +73,18 @@ record CniConfig(
                         ? Optional.empty()
                         : Optional.of(routes("ipam.routes", ipam.path("routes"))),
                 configuration.path("dns"));
+    }
+
+    private static void requireNoAnnotations(JsonNode configuration) {
+        JsonNode annotations = configuration.at("/runtimeConfig/io.kubernetes.cri.pod-annotations");
+        for (String name : List.of(ADDRESS_ANNOTATION, SUBNET_ANNOTATION)) {
+            if (text(annotations, name).isPresent()) {
+                throw new CniException(
+                        CniException.NOT_PERMITTED,
+                        "annotation %s: the IPAM plugin %s chooses the addresses: remove the annotation"
+                                .formatted(name, configuration.at("/ipam/type").asText()));
+            }
+        }
     }
 
     private static List<AddressRequest> addresses(
@@ -110,7 +128,7 @@ record CniConfig(
             String name, List<String> all, String defaultPrefix) {
         return all.stream()
                 .map(text -> text.contains("/") ? text : text + defaultPrefix)
-                .map(text -> ConfigValues.staticAddress(name, text))
+                .<AddressRequest>map(text -> ConfigValues.staticAddress(name, text))
                 .toList();
     }
 

@@ -8,7 +8,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import weave.gossip.ipam.Cidr;
@@ -36,13 +38,13 @@ record CniHandler(
     private static final Logger LOG = System.getLogger("weaved.cni");
 
     /**
-     * @param respond sends a result, and returns whether the plugin is still there to receive it
+     * @param call receives the result, if the command has one
      * @throws CniException if the command fails
      */
-    void handle(CniRequest request, Predicate<String> respond) {
+    void handle(CniRequest request, PluginCall call) {
         LOG.log(Level.DEBUG, "{0} {1}", request.command(), request.attachment());
         switch (request.command()) {
-            case ADD -> add(request, result -> respond.test(result.json(request.version()) + "\n"));
+            case ADD -> add(request, call);
             case DEL -> attachments.delete(request.attachment());
             case CHECK ->
                     attachments.check(
@@ -57,7 +59,8 @@ record CniHandler(
         }
     }
 
-    private void add(CniRequest request, Predicate<CniResult> respond) {
+    private void add(CniRequest request, PluginCall call) {
+        Predicate<CniResult> respond = result -> call.answer(result.json(request.version()) + "\n");
         deletions.replay();
         CniConfig config = CniConfig.parse(request, bridge, pool.defaultSubnet());
         annotations.require(request, config.spec().addresses(), pool.range());
@@ -67,12 +70,39 @@ record CniHandler(
             return;
         }
         try (Namespace namespace = open(request)) {
-            attachments.attach(
-                    config.spec(),
-                    namespace,
-                    addresses -> routing(config, addresses),
-                    attached -> respond.test(result(request, config, attached)));
+            if (!Delegation.isConfigured(request.configuration())) {
+                attachments.attach(
+                        config.spec(),
+                        namespace,
+                        addresses -> routing(config, addresses),
+                        attached ->
+                                respond.test(result(request, attached, Map.of(), config.dns())));
+            } else if (request.delegation().result().isEmpty()) {
+                attachments.prepare(config.spec(), namespace, call::proceed);
+            } else {
+                complete(request, config, namespace, respond);
+            }
         }
+    }
+
+    private void complete(
+            CniRequest request,
+            CniConfig config,
+            Namespace namespace,
+            Predicate<CniResult> respond) {
+        Delegation delegation = request.delegation();
+        IpamResult ipam = IpamResult.parse(delegation.plugin(), delegation.result().orElseThrow());
+        boolean hasRouting = !ipam.routes().isEmpty() || !ipam.gateways().isEmpty();
+        JsonNode dns = config.dns().isEmpty() ? ipam.dns() : config.dns();
+        attachments.complete(
+                config.spec(),
+                namespace,
+                ipam.addresses(),
+                addresses ->
+                        hasRouting
+                                ? new Routing(Optional.empty(), ipam.routes())
+                                : routing(config, addresses),
+                attached -> respond.test(result(request, attached, ipam.gateways(), dns)));
     }
 
     private static Namespace open(CniRequest request) {
@@ -103,17 +133,40 @@ record CniHandler(
     }
 
     private static CniResult ipamResult(CniConfig config, List<Cidr> addresses) {
-        Routing routing = new Routing(config.gateway(), config.routes().orElse(List.of()));
-        return new CniResult(Optional.empty(), "", addresses, routing, config.dns());
+        return new CniResult(
+                Optional.empty(),
+                "",
+                addresses,
+                gateways(addresses, config.gateway()),
+                config.routes().orElse(List.of()),
+                config.dns());
     }
 
-    private static CniResult result(CniRequest request, CniConfig config, Attached attached) {
+    /**
+     * @param delegated the gateways that a delegate has returned
+     */
+    private static CniResult result(
+            CniRequest request, Attached attached, Map<Cidr, InetAddress> delegated, JsonNode dns) {
         return new CniResult(
                 Optional.of(attached.veth()),
                 request.namespace(),
                 attached.addresses(),
-                attached.routing(),
-                config.dns());
+                delegated.isEmpty()
+                        ? gateways(attached.addresses(), attached.routing().gateway())
+                        : delegated,
+                attached.routing().routes(),
+                dns);
+    }
+
+    /** Assigns a gateway to the addresses of its family. */
+    private static Map<Cidr, InetAddress> gateways(
+            List<Cidr> addresses, Optional<InetAddress> gateway) {
+        Map<Cidr, InetAddress> gateways = new HashMap<>();
+        for (Cidr address : addresses) {
+            gateway.filter(one -> Cidr.ofOne(one).isIpv4() == address.isIpv4())
+                    .ifPresent(one -> gateways.put(address, one));
+        }
+        return gateways;
     }
 
     /** The routes that the last plugin of the chain reported, in the main table like ours. */

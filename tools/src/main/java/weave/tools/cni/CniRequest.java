@@ -24,7 +24,8 @@ record CniRequest(
         String namespace,
         Map<String, String> arguments,
         SpecVersion version,
-        JsonNode configuration) {
+        JsonNode configuration,
+        Delegation delegation) {
 
     /** All commands but VERSION, which the plugin handles itself. */
     enum Command {
@@ -49,7 +50,8 @@ record CniRequest(
     static CniRequest of(Request request) {
         Command command = command(first(request, "CNI_COMMAND"));
         Attachment attachment = command.hasAttachment ? attachment(request) : null;
-        JsonNode configuration = configuration(request, command);
+        Delegation delegation = Delegation.of(request);
+        JsonNode configuration = configuration(delegation.withoutResult(request), command);
         String version = configuration.path("cniVersion").asText("");
         return new CniRequest(
                 command,
@@ -58,7 +60,8 @@ record CniRequest(
                 arguments(first(request, "CNI_ARGS")),
                 // DEL must succeed whatever the configuration says.
                 command == Command.DEL ? SpecVersion.V1_0_0 : SpecVersion.of(version),
-                configuration);
+                configuration,
+                delegation);
     }
 
     private static Attachment attachment(Request request) {

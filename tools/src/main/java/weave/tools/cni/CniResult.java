@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.VethEnd;
-import weave.tools.cni.AttachmentManager.Routing;
 import weave.tools.workload.Cable;
 import weave.tools.workload.ContainerRoute;
 
@@ -19,10 +19,16 @@ import weave.tools.workload.ContainerRoute;
  *
  * @param veth the pair that was created; empty for {@code weave-ipam}
  * @param sandbox the runtime's path of the container's namespace
- * @param dns copied from the configuration
+ * @param gateways of those addresses that have one
+ * @param dns copied from the configuration, or from the delegate's result
  */
 record CniResult(
-        Optional<Cable> veth, String sandbox, List<Cidr> addresses, Routing routing, JsonNode dns) {
+        Optional<Cable> veth,
+        String sandbox,
+        List<Cidr> addresses,
+        Map<Cidr, InetAddress> gateways,
+        List<ContainerRoute> routes,
+        JsonNode dns) {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     /** In the format of the given version of the specification. */
@@ -36,7 +42,7 @@ record CniResult(
                 add(interfaces, pair.member(), pair.mtu(), version).put("sandbox", sandbox);
             });
             addresses.forEach(cidr -> add(result.withArray("ips"), cidr, version));
-            routing.routes().forEach(route -> add(result.withArray("routes"), route));
+            routes.forEach(route -> add(result.withArray("routes"), route));
         } else {
             family(true).ifPresent(ip -> result.set("ip4", ip));
             family(false).ifPresent(ip -> result.set("ip6", ip));
@@ -57,7 +63,7 @@ record CniResult(
             node.put("version", cidr.isIpv4() ? "4" : "6");
         }
         node.put("address", cidr.toString());
-        addGateway(node, cidr.isIpv4());
+        addGateway(node, cidr);
         if (veth.isPresent()) {
             // The container's end is the second.
             node.put("interface", 1);
@@ -78,17 +84,17 @@ record CniResult(
                 .findFirst()
                 .map(cidr -> {
                     ObjectNode node = JSON.objectNode().put("ip", cidr.toString());
-                    addGateway(node, isIpv4);
-                    routing.routes().stream()
+                    addGateway(node, cidr);
+                    routes.stream()
                             .filter(route -> route.destination().isIpv4() == isIpv4)
                             .forEach(route -> add(node.withArray("routes"), route));
                     return node;
                 });
     }
 
-    private void addGateway(ObjectNode node, boolean isIpv4) {
-        routing.gateway()
-                .filter(gateway -> gateway instanceof Inet4Address == isIpv4)
-                .ifPresent(gateway -> node.put("gateway", Cidr.text(gateway)));
+    private void addGateway(ObjectNode node, Cidr address) {
+        if (gateways.containsKey(address)) {
+            node.put("gateway", Cidr.text(gateways.get(address)));
+        }
     }
 }

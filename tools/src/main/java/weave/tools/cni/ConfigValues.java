@@ -79,7 +79,7 @@ final class ConfigValues {
     }
 
     /** A static address with its prefix length. */
-    static AddressRequest staticAddress(String name, String text) {
+    static AddressRequest.Given staticAddress(String name, String text) {
         Cidr cidr = parse(name, text, "an address like 10.40.0.7/16", Cidr::parse);
         return checked(name, new AddressRequest.Given(cidr));
     }
@@ -96,7 +96,7 @@ final class ConfigValues {
                                 : Cidr.parse(cidr));
     }
 
-    private static AddressRequest checked(String name, AddressRequest request) {
+    private static <T extends AddressRequest> T checked(String name, T request) {
         try {
             AddressRequest.checkAll(List.of(request));
             return request;

@@ -17,11 +17,16 @@ import weave.tools.support.http.Response;
  * weave.tools.support.http.HttpServer} would take longer than attaching the container.
  */
 final class PluginCall implements AutoCloseable {
-    /** The plugin's own limit is 3500 bytes and some short fields. */
+    /** The plugin's own limit is 3900 bytes and some short fields. */
     private static final int HEAD_MAX = 8_192;
 
-    /** The plugin's own limit; a pod may have 256 KiB of annotations. */
-    private static final int CONFIGURATION_MAX = 1 << 20;
+    /**
+     * The plugin's own limits for the configuration, in which a pod may have 256 KiB of
+     * annotations, and for a delegate's result.
+     */
+    private static final int BODY_MAX = (1 << 20) + (1 << 16);
+
+    private static final int ACCEPTED = 202;
 
     private final SocketChannel plugin;
     private volatile boolean hasRequest;
@@ -45,7 +50,7 @@ final class PluginCall implements AutoCloseable {
                 new MessageReader(into -> plugin.read(ByteBuffer.wrap(into)), HEAD_MAX);
         try {
             MessageHead head = reader.readRequestHead();
-            byte[] configuration = reader.readBody(head.requestBody(), CONFIGURATION_MAX).content();
+            byte[] configuration = reader.readBody(head.requestBody(), BODY_MAX).content();
             if (reader.hasBuffered()) {
                 throw malformed("the body is longer than its Content-Length");
             }
@@ -88,6 +93,15 @@ final class PluginCall implements AutoCloseable {
      */
     boolean answer(String json) {
         return answer(Response.OK, json);
+    }
+
+    /**
+     * Tells the plugin to run its {@linkplain Delegation delegate}.
+     *
+     * @return whether the plugin was still connected
+     */
+    boolean proceed() {
+        return answer(ACCEPTED, "");
     }
 
     /** Sends an error response. */

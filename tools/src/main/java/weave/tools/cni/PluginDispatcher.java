@@ -29,7 +29,7 @@ final class PluginDispatcher implements Consumer<PluginCall> {
             if (isNetavark) {
                 netavark.handle(request, call::answer);
             } else {
-                cni.handle(CniRequest.of(request), call::answer);
+                cni.handle(CniRequest.of(request), call);
             }
             // For commands without a result. A second response is not sent.
             call.answer("");

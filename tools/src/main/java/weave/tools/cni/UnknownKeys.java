@@ -43,9 +43,11 @@ final class UnknownKeys {
         if (isMainPlugin) {
             find(configuration, "", PLUGIN, found);
         }
-        JsonNode ipam = configuration.path("ipam");
-        find(ipam, "ipam.", IPAM, found);
-        ipam.path("routes").forEach(route -> find(route, "ipam.routes.", ROUTE, found));
+        if (!Delegation.isConfigured(configuration)) {
+            JsonNode ipam = configuration.path("ipam");
+            find(ipam, "ipam.", IPAM, found);
+            ipam.path("routes").forEach(route -> find(route, "ipam.routes.", ROUTE, found));
+        }
         return found.isEmpty()
                 ? Optional.empty()
                 : Optional.of("the CNI configuration has " + String.join("; ", found));

@@ -71,7 +71,7 @@ class PluginSocketTest {
                 "GET /weave-net HTTP/1.1\r\n\r\n",
                 "POST\r\n\r\n",
                 "POST /weave-net HTTP/1.1\r\ncontent-length: -1\r\n\r\n",
-                "POST /weave-net HTTP/1.1\r\ncontent-length: 1048577\r\n\r\n",
+                "POST /weave-net HTTP/1.1\r\ncontent-length: 1114113\r\n\r\n",
                 "POST /weave-net HTTP/1.1\r\ncontent-length: x\r\n\r\n",
                 "POST /weave-net HTTP/1.1\r\ncontent-length: 1\r\n\r\n{}",
             })

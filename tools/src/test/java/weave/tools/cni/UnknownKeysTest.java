@@ -17,6 +17,7 @@ class UnknownKeysTest {
                 "{subnet: 10.0.0.0/8}                    | true  | subnet",
                 "{ipam: {subnett: 10.0.0.0/8}}           | true  | ipam.subnett",
                 "{ipam: {routes: [{dst: a, via: b}]}}    | true  | ipam.routes.via",
+                "{ipam: {type: host-local, ranges: []}}  | true  | ''",
                 "{master: eth0, ipam: {type: weave-ipam}} | false | ''",
                 "{master: eth0, ipam: {ranges: []}}      | false | ipam.ranges"
             })

@@ -33,6 +33,7 @@ class CniIT {
     private Host one;
     private Host two;
     private CniRuntime runtime;
+    private CniRuntime remote;
 
     @BeforeAll
     void startHosts() {
@@ -43,6 +44,7 @@ class CniIT {
         two.start("--peers=" + one.address());
         one.awaitConnectedTo(two);
         runtime = new CniRuntime(one);
+        remote = new CniRuntime(two);
     }
 
     @Test
@@ -61,7 +63,7 @@ class CniIT {
         String address =
                 CniRuntime.address(
                         runtime.add(left, "CNI_ARGS=K8S_POD_NAME=web-1;K8S_POD_NAMESPACE=a"));
-        new CniRuntime(two).add(right).orFail();
+        remote.add(right).orFail();
         right.awaitReaches(address);
         // The host is the way to everywhere else.
         left.awaitReaches(one.address());
@@ -208,8 +210,9 @@ class CniIT {
                 "ADD | A=b | {\"mtu\":\"x\"} | 7 | mtu is \"x\": want 68 to 65535",
                 "ADD | A=b | {\"hairpinMode\":1} | 7 | hairpinMode is \"1\": want true or false",
                 "ADD | A=b | {\"isGateway\":true} | 7 | isGateway: want false",
-                "ADD | A=b | {\"ipam\":{\"type\":\"host-local\"}} | 7 | ipam.type is"
-                        + " \"host-local\"",
+                "ADD | A=b | {\"ipam\":{\"type\":\"../static\"}} | 7 | want the file name of",
+                "ADD | A=b | {\"ipam\":{\"type\":\"weave-net\"}} | 7 | want the file name of",
+                "ADD | A=b | {\"ipam\":{\"type\":\"none\"}} | 7 | plugin none is not installed",
                 "ADD | A=b | {\"ipam\":{\"subnet\":\"10.40.9.1/24\"}} | 7 | want a subnet, which"
                         + " is",
                 "ADD | A=b | {\"ipam\":{\"ips\":[\"x\"]}} | 7 | want an address like 10.40.0.7/16",
@@ -245,6 +248,27 @@ class CniIT {
         runtime.delete(pod).orFail();
         assertEquals(address, CniRuntime.address(runtime.call("weave-net", "ADD", other, wish)));
         runtime.delete(other).orFail();
+    }
+
+    @Test
+    void shouldRefuseADelegatedAddressWhenAnotherHostUsesIt() {
+        Box holder = new Box(lab, "holder");
+        Box pod = new Box(lab, "pod");
+        String address = CniRuntime.address(remote.add(holder));
+        String wish =
+                """
+                {"cniVersion":"1.0.0","name":"weave",
+                 "ipam":{"type":"static","addresses":[{"address":"%s/12"}]}}
+                """
+                        .formatted(address);
+        NetworkNamespace.Result refused = runtime.call("weave-net", "ADD", pod, wish);
+        assertEquals(100, CniRuntime.json(refused).path("code").asInt(), refused.toString());
+        remote.delete(holder).orFail();
+        Await.until(
+                "the address is free",
+                Host.SOON,
+                () -> runtime.call("weave-net", "ADD", pod, wish).exit() == 0);
+        runtime.call("weave-net", "DEL", pod, wish).orFail();
     }
 
     @Test

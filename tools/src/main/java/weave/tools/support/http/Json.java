@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** Reads what strangers send as JSON. Numbers stay as they were written. */
-final class Json {
+public final class Json {
     /** Several times what runtimes and Docker send. */
     static final int DEPTH_MAX = 100;
 
@@ -40,7 +40,7 @@ final class Json {
      *
      * @throws RefusalException if it is malformed; the message says where
      */
-    static JsonNode read(byte[] text) {
+    public static JsonNode read(byte[] text) {
         try (JsonParser parser = MAPPER.createParser(text)) {
             return read(parser);
         } catch (IOException e) {
