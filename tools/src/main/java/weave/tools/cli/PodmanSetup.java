@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import weave.tools.cni.CniFiles;
 import weave.tools.host.firewall.Commands;
 import weave.tools.host.firewall.FirewallException;
 

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import weave.tools.cni.CniFiles;
 import weave.tools.host.Distribution;
 import weave.tools.support.FileTrouble;
 
@@ -32,12 +33,12 @@ import weave.tools.support.FileTrouble;
             "  weave setup-cni --bin-dir=/usr/libexec/cni"
         })
 final class SetupCniCommand extends Subcommand {
-    private static final Path PROGRAMS = Path.of("/opt/cni/bin");
+    private static final Path PROGRAMS = CniFiles.PROGRAM_FOLDER;
 
     /** Where Debian installs CNI plugins, and where its runtimes look for them. */
     private static final Path DEBIAN_PROGRAMS = Path.of("/usr/lib/cni");
 
-    private static final Path CONFIGURATIONS = Path.of("/etc/cni/net.d");
+    private static final Path CONFIGURATIONS = CniFiles.CONFIGURATION_FOLDER;
     private static final Path PACKAGE_HOME = Path.of("/usr/lib/weaved");
 
     /** Lists the non-default folders that this command wrote to, for {@code apt purge}. */

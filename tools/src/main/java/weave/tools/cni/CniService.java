@@ -16,6 +16,7 @@ import weave.gossip.store.StateStore;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
+import weave.tools.host.Distribution;
 import weave.tools.host.LocalSwitch;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
@@ -27,8 +28,8 @@ import weave.tools.workload.Workload;
 import weave.tools.workload.WorkloadRegistry;
 
 /**
- * Serves the CNI and netavark plugins. It is disabled until {@code weave setup-cni} or the first
- * call of a plugin enables it, which is saved in the state.
+ * Serves the CNI and netavark plugins. It is disabled until {@code --setup-cni}, {@code weave
+ * setup-cni} or the first call of a plugin enables it, which is saved in the state.
  */
 public final class CniService implements Service {
     private static final Logger LOG = System.getLogger("weaved.cni");
@@ -44,6 +45,7 @@ public final class CniService implements Service {
     private final WorkloadRegistry registry;
     private final Supplier<Optional<DnsListener>> dns;
     private final AnnotationCheck annotations;
+    private final Optional<CniInstaller> installer;
     private final Thread starter =
             Thread.ofVirtual().name("weaved-cni-start").unstarted(this::startWhenWanted);
     private volatile Optional<CniServer> server = Optional.empty();
@@ -51,10 +53,12 @@ public final class CniService implements Service {
     private volatile String trouble;
 
     /**
+     * @param files to install; empty if that is left to {@code weave setup-cni}
      * @param dns empty while our DNS server is not listening
      */
     public CniService(
             Optional<AnnotationLimits> limits,
+            Optional<CniFiles> files,
             boolean isKubernetesNode,
             LocalSwitch target,
             StateStore store,
@@ -71,6 +75,8 @@ public final class CniService implements Service {
         this.registry = registry;
         this.dns = dns;
         this.annotations = new AnnotationCheck(limits);
+        this.installer =
+                files.map(all -> new CniInstaller(all, () -> Distribution.program("weave-cni")));
     }
 
     /** Rewrites a message for users: each attachment's ident becomes its container's name. */
@@ -139,6 +145,7 @@ public final class CniService implements Service {
     /** Synchronized, so that it sees the server whose socket has just appeared. */
     private synchronized boolean isWanted() {
         return server.isPresent()
+                || installer.isPresent()
                 || store.get(KEY).isPresent()
                 || CniServer.isRequested(target.bridge());
     }
@@ -188,6 +195,7 @@ public final class CniService implements Service {
             server =
                     Optional.of(new CniServer(target, pool, registry, exposures, annotations, dns));
             LOG.log(Level.INFO, "Listening for CNI and netavark plugins at " + CniServer.SOCKET);
+            installer.ifPresent(CniInstaller::start);
         }
         if (store.get(KEY).isEmpty()) {
             store.put(KEY, new byte[] {1});
@@ -224,6 +232,7 @@ public final class CniService implements Service {
                                 "cannot update the rules for Podman's published ports: " + reason,
                                 "check that iptables works on this host; the daemon retries"))
                 .ifPresent(findings::add);
+        installer.map(CniInstaller::findings).ifPresent(findings::addAll);
         return findings;
     }
 
@@ -236,6 +245,7 @@ public final class CniService implements Service {
     public synchronized void close() {
         isClosed = true;
         starter.interrupt();
+        installer.ifPresent(CniInstaller::close);
         server.ifPresent(CniServer::close);
     }
 }

@@ -8,5 +8,7 @@
  *   PluginSocket ─▶ PluginDispatcher ─┬▶ CniHandler ──────┬▶ AttachmentManager ─▶ registry
  *                                     └▶ NetavarkHandler ─┘
  * </pre>
+ *
+ * <p>{@code CniFiles} installs the plugins, for {@code weave setup-cni} and {@code CniInstaller}.
  */
 package weave.tools.cni;

@@ -16,6 +16,7 @@ import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
 import weave.tools.cni.CniOptions;
 import weave.tools.cni.CniService;
+import weave.tools.cni.CniSetupOptions;
 import weave.tools.cni.DnsListener;
 import weave.tools.daemon.Services;
 import weave.tools.daemon.StateService;
@@ -311,6 +312,7 @@ final class NodeServices {
             LocalSwitch target, AttachService attach, AddressPool pool, Optional<DnsService> dns) {
         return new CniService(
                 config.of(CniOptions.class),
+                config.of(CniSetupOptions.class),
                 node.isKubernetesNode(),
                 target,
                 store,

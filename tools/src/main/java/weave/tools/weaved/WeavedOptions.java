@@ -7,6 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import weave.tools.cni.CniOptions;
+import weave.tools.cni.CniSetupOptions;
 import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.ControlOptions;
 import weave.tools.daemon.config.Environment;
@@ -239,6 +240,8 @@ final class WeavedOptions {
     boolean refusesPeers;
 
     @Mixin CniOptions cni = new CniOptions();
+
+    @Mixin CniSetupOptions cniSetup = new CniSetupOptions();
 
     @Mixin IpamOptions ipam = new IpamOptions();
 

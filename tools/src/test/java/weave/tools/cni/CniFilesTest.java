@@ -1,4 +1,4 @@
-package weave.tools.cli;
+package weave.tools.cni;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

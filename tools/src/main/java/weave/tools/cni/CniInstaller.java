@@ -1,0 +1,118 @@
+package weave.tools.cni;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Finding.Severity;
+import weave.tools.support.FileTrouble;
+import weave.tools.support.PeriodicTask;
+
+/**
+ * Installs the CNI files for {@code --setup-cni}, retries failures, and reports what keeps runtimes
+ * from using them. Once a file is installed, others may replace it: a newer daemon, or an operator
+ * who deletes the configuration to move to another network.
+ */
+final class CniInstaller implements AutoCloseable {
+    private static final Logger LOG = System.getLogger("weaved.cni");
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+    private static final String WRITE_REMEDY =
+            "fix the folder's mount or permissions, or free space on its disk; the daemon retries";
+
+    private final CniFiles files;
+    private final ProgramSource program;
+    private final PeriodicTask retries = new PeriodicTask("weaved-cni-setup", INTERVAL, this::run);
+    private boolean hasInstalledPrograms;
+    private boolean hasInstalledConfiguration;
+    private volatile List<Finding> findings = List.of();
+
+    /** Locates the plugin in the distribution. */
+    interface ProgramSource {
+        Path path() throws IOException;
+    }
+
+    CniInstaller(CniFiles files, ProgramSource program) {
+        this.files = files;
+        this.program = program;
+    }
+
+    /** Does not block: a folder may be on a slow disk. */
+    void start() {
+        Thread.ofVirtual().name("weaved-cni-setup").start(this::run);
+        retries.start();
+    }
+
+    List<Finding> findings() {
+        return findings;
+    }
+
+    synchronized void run() {
+        List<Finding> found = new ArrayList<>();
+        installPrograms(found);
+        // A configuration without its plugin would make the node ready, and every pod fail.
+        if (files.hasPrograms()) {
+            installConfiguration(found);
+        }
+        if (files.hasConfiguration() || found.isEmpty()) {
+            found.addAll(new ConfigurationCheck(files).findings());
+        }
+        found.stream()
+                .filter(one -> !findings.contains(one))
+                .forEach(one -> LOG.log(Level.WARNING, one.message() + ": " + one.remedy()));
+        findings = List.copyOf(found);
+    }
+
+    private void installPrograms(List<Finding> found) {
+        if (hasInstalledPrograms && files.hasPrograms()) {
+            return;
+        }
+        hasInstalledPrograms = false;
+        try {
+            files.installPrograms(program.path());
+            files.missingPlugin().ifPresent(warning -> LOG.log(Level.WARNING, warning));
+            hasInstalledPrograms = true;
+        } catch (IOException failed) {
+            found.add(writeFailure("CniPluginNotInstalled", files.hasPrograms(), failed));
+        }
+    }
+
+    private void installConfiguration(List<Finding> found) {
+        if (hasInstalledConfiguration && !files.hasConfiguration()) {
+            return;
+        }
+        try {
+            if (files.updateConfiguration(hasInstalledConfiguration)) {
+                LOG.log(Level.INFO, CniFiles.written(files.configuration()));
+            }
+            hasInstalledConfiguration = true;
+        } catch (IOException failed) {
+            found.add(writeFailure("CniConfigurationNotWritten", files.hasConfiguration(), failed));
+        }
+    }
+
+    private static Finding writeFailure(String reason, boolean hasOlder, IOException failed) {
+        String file = failed instanceof FileSystemException named ? named.getFile() : "the plugins";
+        return new Finding(
+                reason,
+                hasOlder ? Severity.WARN : Severity.FAIL,
+                file,
+                "cannot install %s: %s; %s"
+                        .formatted(
+                                file,
+                                FileTrouble.reason(failed),
+                                hasOlder
+                                        ? "the previous file stays in use"
+                                        : "no CNI container can start"),
+                WRITE_REMEDY);
+    }
+
+    @Override
+    public void close() {
+        retries.close();
+    }
+}

@@ -1,0 +1,161 @@
+package weave.tools.cni;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.UsageException;
+import weave.tools.weaved.Flags;
+
+class CniInstallerTest {
+    private Path programs;
+    private Path configurations;
+    private Path configuration;
+    private Path source;
+    private CniInstaller installer;
+
+    @BeforeEach
+    void createFolders(@TempDir Path folder) throws IOException {
+        programs = Files.createDirectory(folder.resolve("bin"));
+        configurations = Files.createDirectory(folder.resolve("conf"));
+        configuration = configurations.resolve("10-weave.conflist");
+        source = Files.writeString(folder.resolve("weave-cni"), "current");
+        installer =
+                new CniInstaller(
+                        new CniFiles(List.of(programs), configurations, true), () -> source);
+        install("portmap");
+    }
+
+    private void install(String plugin) throws IOException {
+        Path program = Files.writeString(programs.resolve(plugin), "#!/bin/sh\n");
+        assertTrue(program.toFile().setExecutable(true));
+    }
+
+    /** Makes writes of a file fail, also for root. Deleting the result ends that. */
+    private static Path obstruct(Path file) throws IOException {
+        return Files.createDirectories(file.resolveSibling("." + file.getFileName() + ".new/x"));
+    }
+
+    private String findingsAfterRun() {
+        installer.run();
+        return installer.findings().stream()
+                .map(finding -> finding.reason() + " " + finding.severity())
+                .collect(Collectors.joining(", "));
+    }
+
+    @Test
+    void shouldWriteNoConfigurationWhenThePluginCannotBeInstalled() throws IOException {
+        Path obstacle = obstruct(programs.resolve("weave-net"));
+        assertEquals("CniPluginNotInstalled FAIL", findingsAfterRun());
+        assertFalse(Files.exists(configuration));
+
+        Files.delete(obstacle);
+        assertEquals("", findingsAfterRun());
+        assertTrue(Files.exists(configuration));
+    }
+
+    @Test
+    void shouldOnlyWarnWhenAnOlderPluginCannotBeReplaced() throws IOException {
+        install("weave-net");
+        install("weave-ipam");
+        obstruct(programs.resolve("weave-net"));
+        assertEquals("CniPluginNotInstalled WARN", findingsAfterRun());
+
+        Files.writeString(programs.resolve("weave-net"), "current");
+        assertEquals("", findingsAfterRun());
+    }
+
+    @Test
+    void shouldRetryWhenTheConfigurationCannotBeWritten() throws IOException {
+        Path obstacle = obstruct(configuration);
+        assertEquals("CniConfigurationNotWritten FAIL", findingsAfterRun());
+
+        Files.delete(obstacle);
+        assertEquals("", findingsAfterRun());
+    }
+
+    @Test
+    void shouldChainPortmapWhenItIsInstalledLater() throws IOException {
+        Files.delete(programs.resolve("portmap"));
+        assertEquals("HostPortsUnavailable WARN", findingsAfterRun());
+
+        install("portmap");
+        assertEquals("", findingsAfterRun());
+        assertFalse(Files.readString(configuration).contains("1.1.0"));
+
+        Files.delete(programs.resolve("portmap"));
+        assertEquals("CniPluginMissing WARN", findingsAfterRun());
+    }
+
+    @Test
+    void shouldLeaveFilesAloneWhenOthersChangeThemLater() throws IOException {
+        installer.run();
+        Files.writeString(programs.resolve("weave-net"), "newer");
+        Files.delete(configuration);
+
+        assertEquals("CniConfigurationMissing FAIL", findingsAfterRun());
+        assertEquals("newer", Files.readString(programs.resolve("weave-net")));
+
+        Files.delete(programs.resolve("weave-net"));
+        installer.run();
+        assertEquals("current", Files.readString(programs.resolve("weave-net")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    05-other.conflist | {'plugins':[{'type':'other'}]} | CniConfigurationShadowed WARN
+                    05-other.json     | {                              | CniConfigurationShadowed WARN
+                    05-other.bak      | {'type':'other'}               | ``
+                    20-other.conf     | {'type':'other'}               | ``
+                    00-multus.conf    | {'type':'multus'}              | ``
+                    00-own.conf       | {'type':'weave-net'}           | HostPortsUnavailable WARN
+                    10-weave.conflist | ``                             | CniConfigurationInvalid FAIL
+                    10-weave.conflist | {'plugins':7}                  | CniConfigurationInvalid FAIL
+                    10-weave.conflist | {'plugins':[                   | CniConfigurationInvalid FAIL
+                    10-weave.conflist | {'type':'weave-net','ipam':{'type':'dhcp'}} \
+                    | CniPluginMissing WARN, HostPortsUnavailable WARN
+                    """)
+    void shouldCheckTheFileThatRuntimesUseWhenAnOperatorWritesOne(
+            String name, String text, String expected) throws IOException {
+        installer.run();
+        String generated = Files.readString(configuration);
+        Path file = Files.writeString(configurations.resolve(name), text.replace('\'', '"'));
+        assertEquals(expected, findingsAfterRun());
+
+        Files.delete(file);
+        Files.writeString(configuration, generated);
+        assertEquals("", findingsAfterRun());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--cni-bin-dir=/opt, true, need --setup-cni",
+        "--setup-cni --cni-conf-dir=net.d, true, want an absolute path",
+        "--setup-cni, flase, want true or false"
+    })
+    void shouldRefuseWhenASettingIsInvalid(String flags, String hairpin, String message) {
+        Environment environment = new Environment(Map.of("HAIRPIN_MODE", hairpin), "host");
+        UsageException refusal =
+                assertThrows(
+                        UsageException.class,
+                        () -> Flags.parse(flags.split(" ")).config(environment));
+        assertTrue(refusal.getMessage().contains(message), refusal.getMessage());
+    }
+}
