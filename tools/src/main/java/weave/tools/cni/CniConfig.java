@@ -81,7 +81,7 @@ record CniConfig(
             if (text(annotations, name).isPresent()) {
                 throw new CniException(
                         CniException.NOT_PERMITTED,
-                        "annotation %s: the IPAM plugin %s chooses the addresses: remove the annotation"
+                        "remove the annotation %s: the IPAM plugin %s chooses the addresses"
                                 .formatted(name, configuration.at("/ipam/type").asText()));
             }
         }

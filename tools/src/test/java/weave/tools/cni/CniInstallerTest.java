@@ -120,15 +120,15 @@ class CniInstallerTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    05-other.conflist | {'plugins':[{'type':'other'}]} | CniConfigurationShadowed WARN
-                    05-other.json     | {                              | CniConfigurationShadowed WARN
-                    05-other.bak      | {'type':'other'}               | ``
-                    20-other.conf     | {'type':'other'}               | ``
-                    00-multus.conf    | {'type':'multus'}              | ``
-                    00-own.conf       | {'type':'weave-net'}           | HostPortsUnavailable WARN
-                    10-weave.conflist | ``                             | CniConfigurationInvalid FAIL
-                    10-weave.conflist | {'plugins':7}                  | CniConfigurationInvalid FAIL
-                    10-weave.conflist | {'plugins':[                   | CniConfigurationInvalid FAIL
+                    05-other.conflist | {'plugins':[{'type':'x'}]} | CniConfigurationShadowed WARN
+                    05-other.json     | {                          | CniConfigurationShadowed WARN
+                    05-other.bak      | {'type':'x'}               | ``
+                    20-other.conf     | {'type':'x'}               | ``
+                    00-multus.conf    | {'type':'multus'}          | ``
+                    00-own.conf       | {'type':'weave-net'}       | HostPortsUnavailable WARN
+                    10-weave.conflist | ``                         | CniConfigurationInvalid FAIL
+                    10-weave.conflist | {'plugins':7}              | CniConfigurationInvalid FAIL
+                    10-weave.conflist | {'plugins':[               | CniConfigurationInvalid FAIL
                     10-weave.conflist | {'type':'weave-net','ipam':{'type':'dhcp'}} \
                     | CniPluginMissing WARN, HostPortsUnavailable WARN
                     """)

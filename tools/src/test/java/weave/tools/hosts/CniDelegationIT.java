@@ -206,7 +206,7 @@ class CniDelegationIT {
             textBlock =
                     """
                     echo '{"code":111,"msg":"pool is empty"}'; exit 1 | 111 | pool is empty
-                    echo oops; exit 3                    | 5 | no CNI error, and exited with status 3
+                    echo oops; exit 3                    | 5 | exited with status 3
                     kill -9 $$                           | 5 | was killed by signal 9
                     head -c 70000 /dev/zero              | 5 | printed too much
                     echo '{"ips":'                       | 6 | IPAM plugin scripted: malformed JSON
