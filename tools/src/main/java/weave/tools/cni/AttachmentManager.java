@@ -187,12 +187,13 @@ final class AttachmentManager {
         locked(
                 spec.attachment(),
                 () -> {
-                    boolean isRepeated = !pool.all(spec.attachment().ident()).isEmpty();
-                    BooleanSupplier steps = () -> respond.test(beginAllocation(spec).get());
-                    if (isRepeated) {
-                        steps.getAsBoolean();
-                    } else {
-                        removeUnless(spec.attachment(), steps);
+                    boolean isDone = !pool.all(spec.attachment().ident()).isEmpty();
+                    try {
+                        isDone |= respond.test(beginAllocation(spec).get());
+                    } finally {
+                        if (!isDone) {
+                            remove(spec.attachment());
+                        }
                     }
                 });
     }
