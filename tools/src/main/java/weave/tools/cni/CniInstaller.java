@@ -22,7 +22,8 @@ final class CniInstaller implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved.cni");
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     private static final String WRITE_REMEDY =
-            "fix the folder's mount or permissions, or free space on its disk; the daemon retries";
+            "make the folder writable or free space on its disk, and the daemon retries; after"
+                    + " changing the host's mount, restart the daemon's pod or container";
 
     private final CniFiles files;
     private final ProgramSource program;
