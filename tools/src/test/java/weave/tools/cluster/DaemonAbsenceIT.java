@@ -35,11 +35,6 @@ class DaemonAbsenceIT {
             }}}}}}}\
             """;
 
-    private static final String RESTORE =
-            """
-            {"spec":{"updateStrategy":%s,"template":{"spec":{"affinity":null}}}}\
-            """;
-
     private Cluster cluster;
     private Daemons daemons;
     private Workspace space;
@@ -141,7 +136,12 @@ class DaemonAbsenceIT {
             churn.awaitMore(Math.toIntExact(absence.toSeconds() * PER_SECOND));
             assertEquals(Endpoint.NO_RESPONSE, stranger.tcp(db.address(), Endpoint.TCP_PORT));
         } finally {
-            cluster.kubectl(SYSTEM + "patch daemonset weave-net -p " + RESTORE.formatted(strategy));
+            String restore =
+                    """
+                    {"spec":{"updateStrategy":%s,"template":{"spec":{"affinity":null}}}}\
+                    """
+                            .formatted(strategy);
+            cluster.kubectl(SYSTEM + "patch daemonset weave-net -p " + restore);
         }
     }
 

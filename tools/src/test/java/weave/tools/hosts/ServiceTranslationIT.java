@@ -90,7 +90,7 @@ class ServiceTranslationIT {
         verifyBothBackendsServe();
         verifyBackendRemoval();
         verifyYielding();
-        verifyKills();
+        verifyKills(datapath);
         verifyDraining();
     }
 
@@ -147,12 +147,17 @@ class ServiceTranslationIT {
                 .orFail();
     }
 
-    private void verifyKills() throws Exception {
+    private void verifyKills(String datapath) throws Exception {
         Socket stream = connect(TIMEOUT_MILLIS);
         DatagramSocket flow = flow();
         assertEquals(REMOTE, call(flow));
         two.kill();
-        awaitStatus("TranslatedServices", "0");
+        if (datapath.equals("sleeve")) {
+            awaitStatus("TranslatedServices", "0");
+        } else {
+            one.awaitLog("forwards without its daemon", Host.SOON);
+            assertEquals(REMOTE, callOnce());
+        }
         start(two);
         awaitStatus("TranslatedServices", "1");
         assertEquals(REMOTE, call(stream));
@@ -160,9 +165,11 @@ class ServiceTranslationIT {
 
         // A local backend, because sleeve carries nothing without a daemon.
         select(LOCAL);
+        Socket local = connect(TIMEOUT_MILLIS);
         one.kill();
-        assertEquals(LOCAL, callOnce());
-        assertEquals(LOCAL, call(flow()));
+        Await.until("the end of the table's lease", Host.SOON, () -> !canConnect());
+        assertEquals(LOCAL, call(local));
+        local.close();
         start(one);
         awaitStatus("TranslatedServices", "1");
         assertEquals(REMOTE, call(stream));

@@ -230,7 +230,9 @@ class UnattendedForwardingTest extends OnVxlanHost {
                 .put(ProbeFrame.STATE, (byte) state)
                 .putInt(ProbeFrame.TOKEN, probe.getInt(ProbeFrame.TOKEN) + tokenError)
                 .putLong(ProbeFrame.NAME, LEFT);
-        host.sendFromLeft(ID_LEFT, ID_SELF, probe.array());
+        byte[] response = new byte[probe.capacity()];
+        probe.get(0, response);
+        host.sendFromLeft(ID_LEFT, ID_SELF, response);
     }
 
     private void awaitState(int state, boolean isSteered) throws Exception {
