@@ -163,7 +163,8 @@ class DockerIT {
             docker.sleeper("early", "--label=tier=web");
             docker.sleeper("late", "--label=tier=db");
             host.weave("attach", "10.2.0.1/16", "early").orFail();
-            other.start("--peers=" + host.address(), "--log-level=debug");
+            // On sleeve it forgets a host whose daemon has exited.
+            other.start("--peers=" + host.address(), "--log-level=debug", "--datapath=sleeve");
             String known = " of " + host.peerName() + " has ";
             other.awaitLogCount("container early" + known + "[10.2.0.1]", 1, Host.SOON);
             host.weave("attach", "10.2.0.2/16", "late").orFail();
