@@ -186,6 +186,7 @@ static void print_sys_socket(void)
     CONSTANT(AF_NETLINK);
     CONSTANT(AF_PACKET);
     CONSTANT(AF_XDP);
+    CONSTANT(SOCK_STREAM);
     CONSTANT(SOCK_DGRAM);
     CONSTANT(SOCK_RAW);
     CONSTANT(SOCK_SEQPACKET);
@@ -198,6 +199,7 @@ static void print_sys_socket(void)
     CONSTANT(SO_RCVBUF);
     CONSTANT(SO_NO_CHECK);
     CONSTANT(SO_REUSEPORT);
+    CONSTANT(SO_PEERCRED);
     CONSTANT(SO_SNDBUFFORCE);
     CONSTANT(SO_RCVBUFFORCE);
     CONSTANT(SO_TIMESTAMPNS);
@@ -215,6 +217,8 @@ static void print_sys_socket(void)
     CONSTANT(MSG_DONTWAIT);
     CONSTANT(MSG_ERRQUEUE);
     CONSTANT(MSG_NOSIGNAL);
+    CONSTANT(MSG_CMSG_CLOEXEC);
+    CONSTANT(SCM_RIGHTS);
 }
 
 static void print_sys_uio(void)

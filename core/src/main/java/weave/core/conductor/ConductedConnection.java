@@ -101,6 +101,12 @@ final class ConductedConnection implements Conducted, SleeveLinkActions {
         link.confirm(nowNanos);
     }
 
+    void repeatHeartbeat() {
+        if (!established && !stopped && sleeve.remoteAddress() != UdpAddress.NONE) {
+            sendHeartbeat();
+        }
+    }
+
     void control(int tag, byte[] payload, long nowNanos) {
         link.control(tag, payload, nowNanos);
     }

@@ -35,6 +35,13 @@ final class SleeveOverlayConnection implements OverlayConnection {
     }
 
     @Override
+    public void repeatHeartbeat() {
+        if (commands.isAlive()) {
+            commands.tell(conducted::repeatHeartbeat);
+        }
+    }
+
+    @Override
     public void control(int tag, byte[] payload) {
         if (commands.isAlive()) {
             commands.tell(() -> conducted.control(tag, payload, System.nanoTime()));

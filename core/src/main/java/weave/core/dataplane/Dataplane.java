@@ -66,6 +66,7 @@ public final class Dataplane implements AutoCloseable {
 
     private final DataplaneConfig config;
     private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
+    private List<Endpoint> endpoints;
     private CountersFile countersFile;
     private Engine engine;
     private Conductor conductor;
@@ -101,27 +102,66 @@ public final class Dataplane implements AutoCloseable {
             ForwardingTable routes,
             KernelDatapath kernel) {
         Dataplane dataplane = new Dataplane(config.settled(ports.size(), !uplinks.isEmpty()));
-        try {
-            dataplane.open(ports, uplinks, routes, kernel);
+        return dataplane.closedOnFailure(() -> {
+            dataplane.open(ports, uplinks, routes, kernel, true);
             dataplane.startThreads();
-            return dataplane;
+        });
+    }
+
+    /**
+     * Like {@link #start}, but neither takes the UDP port nor reads a frame before {@link #begin}.
+     * Another process can forward meanwhile.
+     */
+    public static Dataplane prepare(
+            DataplaneConfig config,
+            List<? extends FramePort> ports,
+            List<? extends Uplink> uplinks,
+            ForwardingTable routes,
+            KernelDatapath kernel) {
+        Dataplane dataplane = new Dataplane(config.settled(ports.size(), !uplinks.isEmpty()));
+        return dataplane.closedOnFailure(
+                () -> dataplane.open(ports, uplinks, routes, kernel, false));
+    }
+
+    /**
+     * Starts a dataplane that was {@linkplain #prepare prepared}.
+     *
+     * @throws weave.linux.LinuxException if the UDP port is in use
+     */
+    public synchronized void begin() {
+        Endpoint.bindAll(endpoints, localIp());
+        startThreads();
+    }
+
+    private Dataplane closedOnFailure(Runnable opening) {
+        try {
+            opening.run();
+            return this;
         } catch (RuntimeException e) {
-            dataplane.close();
+            close();
             throw e;
         }
+    }
+
+    private int localIp() {
+        return config.host() == null ? 0 : UdpAddress.ipOf(config.host());
     }
 
     private void open(
             List<? extends FramePort> ports,
             List<? extends Uplink> uplinks,
             ForwardingTable routes,
-            KernelDatapath kernel) {
+            KernelDatapath kernel,
+            boolean binds) {
         if (kernel != null) {
             fastDatapath = keep(new FastDatapath(kernel, routes));
         }
-        int ip = config.host() == null ? 0 : UdpAddress.ipOf(config.host());
+        int ip = localIp();
         int mark = kernel == null ? Endpoint.NO_MARK : EspKernel.MARK;
-        List<Endpoint> endpoints = Endpoint.open(ip, config.port(), config.tuning(), mark);
+        endpoints =
+                binds
+                        ? Endpoint.open(ip, config.port(), config.tuning(), mark)
+                        : Endpoint.unbound(config.port(), config.tuning(), mark);
         endpoints.forEach(this::keep);
         countersFile = keep(CountersFile.create(config.countersFile()));
         long self = config.self().value();

@@ -5,6 +5,9 @@ public interface OverlayConnection {
     /** The mesh has accepted the connection: datagrams and control messages may be sent now. */
     void confirm();
 
+    /** Repeats the heartbeat now, if the connection is confirmed but not yet established. */
+    default void repeatHeartbeat() {}
+
     /**
      * A control message from the peer's overlay of the same name.
      *

@@ -126,6 +126,11 @@ public final class OverlaySwitch {
         }
     }
 
+    /** Has the overlays that are not yet established repeat their heartbeat now. */
+    public void repeatHeartbeat() {
+        members.forEach(SwitchedOverlay::repeatHeartbeat);
+    }
+
     /** Whether a protocol message with this tag is for {@link #control}. */
     public static boolean isControl(int protocolTag) {
         return protocolTag == CONTROL_TAG || isLegacyControl(protocolTag);

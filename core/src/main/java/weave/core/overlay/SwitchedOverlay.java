@@ -116,6 +116,12 @@ final class SwitchedOverlay implements OverlayListener {
                 : connection.status();
     }
 
+    void repeatHeartbeat() {
+        if (alive) {
+            connection.repeatHeartbeat();
+        }
+    }
+
     void confirm() {
         if (alive) {
             connection.confirm();

@@ -130,6 +130,15 @@ public final class TapPort implements FramePort {
     }
 
     /**
+     * Makes a port of a queue that another process has opened with the same tuning. The descriptor
+     * is closed with the port.
+     */
+    public static TapPort adopt(int fd, String name, Tuning tuning, int slotLength) {
+        boolean segmentsUdp = tuning.offloads() && offerOffloads(new CallState(), fd, name);
+        return new TapPort(fd, name, segmentsUdp, tuning, slotLength);
+    }
+
+    /**
      * Makes a port of a descriptor that only behaves like a TAP's, such as one end of a socket
      * pair: each read and each write is one frame with its vnet header, and neither blocks. The
      * descriptor is closed with the port.

@@ -68,30 +68,39 @@ public final class Endpoint implements AutoCloseable {
      * @throws LinuxException if the kernel refuses, for example because the port is in use
      */
     public static List<Endpoint> open(int ip, int port, Tuning tuning, int mark) {
+        List<Endpoint> endpoints = unbound(port, tuning, mark);
+        try {
+            bindAll(endpoints, ip);
+            return endpoints;
+        } catch (RuntimeException e) {
+            endpoints.forEach(Endpoint::close);
+            throw e;
+        }
+    }
+
+    /**
+     * Creates the sockets of {@link #open} while another process may still have the port. They must
+     * not be used before {@link #bindAll}.
+     */
+    public static List<Endpoint> unbound(int port, Tuning tuning, int mark) {
         CallState state = new CallState();
-        refusePortInUse(state, ip, port);
         int queues = tuning.queues();
         List<Integer> opened = new ArrayList<>();
         int[][] spares = new int[queues][SPARE_SOCKETS];
         SocketOptions options = new SocketOptions(state, tuning);
         try {
             for (int i = 0; i < queues; i++) {
-                int fd = join(state, ip, port, SocketConstants.IP_PMTUDISC_DONT, opened);
-                if (i == 0) {
-                    PeerQueues.attach(state, fd, queues);
-                }
+                member(state, SocketConstants.IP_PMTUDISC_DONT, opened);
             }
             for (int i = 0; i < queues; i++) {
-                join(state, ip, port, SocketConstants.IP_PMTUDISC_DO, opened);
+                member(state, SocketConstants.IP_PMTUDISC_DO, opened);
             }
             for (int i = 0; i < queues && mark != NO_MARK; i++) {
-                int fd = join(state, ip, port, SocketConstants.IP_PMTUDISC_DO, opened);
+                int fd = member(state, SocketConstants.IP_PMTUDISC_DO, opened);
                 option(state, fd, SocketConstants.SOL_SOCKET, SocketConstants.SO_MARK, mark);
             }
             for (int[] ofQueue : spares) {
-                Arrays.setAll(
-                        ofQueue,
-                        _ -> join(state, ip, port, SocketConstants.IP_PMTUDISC_DO, opened));
+                Arrays.setAll(ofQueue, _ -> member(state, SocketConstants.IP_PMTUDISC_DO, opened));
             }
             // Sockets that never receive need the options, too: to decide whether to join what
             // comes from a network card, the kernel looks at any socket of the group, without
@@ -112,13 +121,37 @@ public final class Endpoint implements AutoCloseable {
         return endpoints;
     }
 
-    private static int join(
-            CallState state, int ip, int port, int pathMtuMode, List<Integer> opened) {
+    /**
+     * Binds the sockets of {@link #unbound}.
+     *
+     * @throws LinuxException if the kernel refuses, for example because the port is in use
+     */
+    public static void bindAll(List<Endpoint> endpoints, int ip) {
+        CallState state = new CallState();
+        int port = endpoints.getFirst().port;
+        refusePortInUse(state, ip, port);
+        for (int i = 0; i < endpoints.size(); i++) {
+            bind(state, endpoints.get(i).mainFd, ip, port);
+            if (i == 0) {
+                PeerQueues.attach(state, endpoints.get(i).mainFd, endpoints.size());
+            }
+        }
+        for (Endpoint endpoint : endpoints) {
+            bind(state, endpoint.dontFragmentFd, ip, port);
+            if (endpoint.markedFd != endpoint.dontFragmentFd) {
+                bind(state, endpoint.markedFd, ip, port);
+            }
+            for (int fd : endpoint.spareFds) {
+                bind(state, fd, ip, port);
+            }
+        }
+    }
+
+    private static int member(CallState state, int pathMtuMode, List<Integer> opened) {
         int fd = socket(state);
         opened.add(fd);
         option(state, fd, SocketConstants.SOL_SOCKET, SocketConstants.SO_REUSEPORT, 1);
         pathMtu(state, fd, pathMtuMode);
-        bind(state, fd, ip, port);
         return fd;
     }
 

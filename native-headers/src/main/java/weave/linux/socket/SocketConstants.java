@@ -11,6 +11,7 @@ public final class SocketConstants {
     public static final int AF_PACKET = 17;
     public static final int AF_XDP = 44;
 
+    public static final int SOCK_STREAM = 1;
     public static final int SOCK_DGRAM = 2;
     public static final int SOCK_RAW = 3;
     public static final int SOCK_SEQPACKET = 5;
@@ -31,6 +32,7 @@ public final class SocketConstants {
     public static final int SO_RCVBUF = 8;
     public static final int SO_NO_CHECK = 11;
     public static final int SO_REUSEPORT = 15;
+    public static final int SO_PEERCRED = 17;
     public static final int SO_SNDBUFFORCE = 32;
     public static final int SO_RCVBUFFORCE = 33;
     public static final int SO_TIMESTAMPNS = 35;
@@ -61,6 +63,9 @@ public final class SocketConstants {
     public static final int MSG_DONTWAIT = 0x40;
     public static final int MSG_ERRQUEUE = 0x2000;
     public static final int MSG_NOSIGNAL = 0x4000;
+    public static final int MSG_CMSG_CLOEXEC = 0x40000000;
+
+    public static final int SCM_RIGHTS = 1;
 
     private SocketConstants() {}
 }
