@@ -11,6 +11,7 @@ module weave.gossip {
     requires io.netty.codec.dns;
     requires io.netty.common;
     requires io.netty.transport.classes.epoll;
+    requires io.netty.transport.unix.common;
     requires org.agrona;
 
     exports weave.gossip.channel;

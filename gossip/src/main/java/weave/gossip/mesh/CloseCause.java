@@ -13,6 +13,9 @@ enum CloseCause {
     NAME_COLLISION,
     /** One end has the name of a third running peer. It is redialled often, for the same reason. */
     CLONE,
+    /** The peer has handed over to a successor, which is dialled at once. */
+    HANDOVER,
+
     /** The address leads back to ourselves. */
     SELF;
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.agrona.collections.LongHashSet;
 import weave.core.peer.PeerName;
@@ -50,6 +51,7 @@ final class ConnectionMaker {
     private final Set<PeerName> forgotten = new HashSet<>();
 
     private BiConsumer<PeerName, Boolean> expectation = (name, isBack) -> {};
+    private Supplier<List<String>> callers = List::of;
     private final Delayed soon;
     private final Delayed aWhile;
     private Cancellable retry = () -> {};
@@ -140,6 +142,11 @@ final class ConnectionMaker {
                 .filter(target -> target.lastCause() == CloseCause.PASSWORD && !isBusy(target))
                 .forEach(target -> target.tryNow(loop.nanoTime()));
         soon.request();
+    }
+
+    /** Sets the hosts that count as connected to us while their handshake is in progress. */
+    void awaitCallers(Supplier<List<String>> hosts) {
+        callers = hosts;
     }
 
     /** Sets who hears whether a neighbour may come back when its connection ends. */
@@ -306,7 +313,7 @@ final class ConnectionMaker {
     private void evaluate() {
         Set<String> connected = new HashSet<>();
         Set<PeerName> connectedPeers = new HashSet<>();
-        Set<String> inboundHosts = new HashSet<>();
+        Set<String> inboundHosts = new HashSet<>(callers.get());
         for (MeshLink link : links) {
             connected.add(link.remoteAddress());
             connectedPeers.add(link.remoteName());

@@ -6,6 +6,9 @@ final class Delayed {
     private final long delayNanos;
     private final Runnable task;
     private Cancellable pending;
+    private long shortDelayNanos;
+    private long shortenedNanos;
+    private long shortPeriodNanos;
 
     Delayed(ControlLoop loop, long delayNanos, Runnable task) {
         this.loop = loop;
@@ -15,7 +18,20 @@ final class Delayed {
 
     void request() {
         if (pending == null) {
-            pending = loop.schedule(delayNanos, this::run);
+            boolean isShort =
+                    shortPeriodNanos > 0 && loop.nanoTime() - shortenedNanos < shortPeriodNanos;
+            pending = loop.schedule(isShort ? shortDelayNanos : delayNanos, this::run);
+        }
+    }
+
+    /** Uses a shorter delay for a period, also for a pending request. */
+    void shorten(long toNanos, long periodNanos) {
+        shortDelayNanos = toNanos;
+        shortenedNanos = loop.nanoTime();
+        shortPeriodNanos = periodNanos;
+        if (isPending()) {
+            cancel();
+            request();
         }
     }
 

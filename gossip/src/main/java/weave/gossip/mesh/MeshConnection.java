@@ -166,6 +166,10 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         return overlays != null && overlays.isEstablished();
     }
 
+    void repeatHeartbeat() {
+        guarded(overlays::repeatHeartbeat);
+    }
+
     long roundTripMicros() {
         return wire.roundTripMicros();
     }
@@ -241,7 +245,10 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
 
     @Override
     public void established() {
-        guarded(() -> parts.localPeer().established(this));
+        guarded(() -> {
+            parts.localPeer().established(this);
+            parts.handovers().established(this);
+        });
     }
 
     @Override
@@ -292,6 +299,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
             throw new MeshException(refusal.get());
         }
         parts.claim().joined(this);
+        parts.handovers().added(this);
         onProgress.accept(this);
         overlays.confirm();
         authentication.prove(this::send);
@@ -366,6 +374,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
                     ProtocolMessage.GOSSIP_UNICAST,
                     ProtocolMessage.GOSSIP_BROADCAST ->
                     parts.gossiper().receive(message, this);
+            case ProtocolMessage.HANDOVER -> parts.handovers().announcedBy(this);
             case ProtocolMessage.NO_TAG -> log("ignoring blank message");
             default -> {
                 if (OverlaySwitch.isControl(message.tag())) {
@@ -430,7 +439,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
                 overlays.stop();
             }
         } finally {
-            forget(reason, cause);
+            forget(reason, parts.handovers().ended(this, cause));
         }
     }
 

@@ -26,6 +26,7 @@ record MeshParts(
         ConnectionMaker connectionMaker,
         NameClaim claim,
         IdentityChannel identity,
+        Handovers handovers,
         Supplier<Keyring> keyring,
         SecureRandom secrets,
         RandomGenerator random) {}

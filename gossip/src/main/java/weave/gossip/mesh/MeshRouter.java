@@ -132,9 +132,11 @@ public final class MeshRouter implements Mesh {
                         connectionMaker,
                         claim,
                         identity,
+                        new Handovers(times, loop, peers, neighbours, topology),
                         () -> keyring,
                         new SecureRandom(),
                         random);
+        connectionMaker.awaitCallers(() -> parts.handovers().redialling(acceptor));
     }
 
     /**
@@ -168,6 +170,7 @@ public final class MeshRouter implements Mesh {
         connectionMaker.stop();
         topology.stop();
         unattended.stop();
+        parts.handovers().stop();
         routes.stop();
     }
 
@@ -354,6 +357,11 @@ public final class MeshRouter implements Mesh {
     /** The peers that forward without their daemon. */
     public UnattendedPeers unattended() {
         return unattended;
+    }
+
+    /** The handovers of this peer and of its neighbours. */
+    public Handovers handovers() {
+        return parts.handovers();
     }
 
     /** The routes at this moment. */

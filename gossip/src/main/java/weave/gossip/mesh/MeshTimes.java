@@ -114,6 +114,26 @@ record MeshTimes(int timeScale) {
         return scaled(MINUTES.toNanos(1));
     }
 
+    /** How long a peer that has handed over stays known without a connection. */
+    long successorTimeout() {
+        return scaled(SECONDS.toNanos(10));
+    }
+
+    /** How long after a successor has connected updates and routes wait only briefly. */
+    long expeditedPeriod() {
+        return scaled(SECONDS.toNanos(2));
+    }
+
+    /** Replaces {@link #topologyDelay} and {@link #routesDelay} in that period. */
+    long expeditedDelay() {
+        return scaled(MILLISECONDS.toNanos(2));
+    }
+
+    /** The interval of the first overlay heartbeats on a successor's connection. */
+    long expeditedHeartbeat() {
+        return scaled(MILLISECONDS.toNanos(10));
+    }
+
     private long scaled(long nanos) {
         return Math.max(1, nanos / timeScale);
     }

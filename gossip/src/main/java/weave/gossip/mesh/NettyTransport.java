@@ -18,8 +18,10 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Makes wires of TCP connections, through netty's epoll transport. */
 public final class NettyTransport implements Transport {
@@ -32,16 +34,37 @@ public final class NettyTransport implements Transport {
 
     private final NettyControlLoop loop;
 
+    private final Supplier<OptionalInt> inherited;
+    private volatile EpollServerSocketChannel listening;
+
     public NettyTransport(NettyControlLoop loop) {
+        this(loop, OptionalInt::empty);
+    }
+
+    /**
+     * @param inherited yields a socket that already listens at the address, if there is one; the
+     *     transport then owns it
+     */
+    public NettyTransport(NettyControlLoop loop, Supplier<OptionalInt> inherited) {
         this.loop = loop;
+        this.inherited = inherited;
+    }
+
+    /** The descriptor of the socket that {@link #listen} has opened last, for a successor. */
+    public int listeningDescriptor() {
+        return listening.fd().intValue();
     }
 
     @Override
     public Listener listen(InetSocketAddress address, Consumer<Wire> accepted) throws IOException {
+        OptionalInt socket = inherited.get();
         ServerBootstrap bootstrap =
                 new ServerBootstrap()
                         .group(loop.eventLoop())
-                        .channel(EpollServerSocketChannel.class)
+                        .channelFactory(() ->
+                                socket.isPresent()
+                                        ? new EpollServerSocketChannel(socket.getAsInt())
+                                        : new EpollServerSocketChannel())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .option(ChannelOption.AUTO_READ, false)
@@ -54,14 +77,15 @@ public final class NettyTransport implements Transport {
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                         .handler(new AcceptFailures())
                         .childHandler(handing(accepted));
-        ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
-        if (!bound.isSuccess()) {
+        ChannelFuture bound = socket.isPresent() ? bootstrap.register() : bootstrap.bind(address);
+        if (!bound.awaitUninterruptibly().isSuccess()) {
             throw new IOException(
                     "cannot listen on "
                             + AddressText.of(address)
                             + ": "
                             + NettyTrouble.text(bound.cause()));
         }
+        listening = (EpollServerSocketChannel) bound.channel();
         return new NettyListener(bound.channel());
     }
 

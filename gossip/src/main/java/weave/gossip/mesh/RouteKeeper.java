@@ -68,6 +68,11 @@ final class RouteKeeper {
         return routes;
     }
 
+    /** Publishes changes after {@code delayNanos} for a period. */
+    void expedite(long delayNanos, long periodNanos) {
+        publication.shorten(delayNanos, periodNanos);
+    }
+
     void stop() {
         publication.cancel();
     }

@@ -94,7 +94,7 @@ final class Target {
         } else if (cause == CloseCause.NAME_COLLISION || cause == CloseCause.CLONE) {
             intervalNanos = Math.min(intervalNanos, times.cloneRetryMax());
             backOff(nowNanos, random);
-        } else if (nowNanos - tryAtNanos > times.retryReset()) {
+        } else if (cause == CloseCause.HANDOVER || nowNanos - tryAtNanos > times.retryReset()) {
             tryNow(nowNanos);
         } else {
             backOff(nowNanos, random);

@@ -125,6 +125,12 @@ final class Topology implements GossipChannel {
         collection.request();
     }
 
+    /** Sends updates and publishes routes after {@code delayNanos} for a period. */
+    void expedite(long delayNanos, long periodNanos) {
+        update.shorten(delayNanos, periodNanos);
+        routes.expedite(delayNanos, periodNanos);
+    }
+
     void stop() {
         update.cancel();
         collection.cancel();

@@ -57,6 +57,7 @@ public final class StateStore {
     private volatile String writeFailure;
     private boolean defersFailures;
     private boolean isDamagedFileInPlace;
+    private boolean isReleased;
 
     /** Changes to a store. */
     public interface Changes {
@@ -255,6 +256,11 @@ public final class StateStore {
         write(changed);
     }
 
+    /** Waits for a write in progress, and fails all later ones: another process takes the file. */
+    public synchronized void release() {
+        isReleased = true;
+    }
+
     private void write(SortedMap<String, byte[]> changed) throws IOException {
         try {
             replaceFile(StateFormat.encode(changed));
@@ -282,6 +288,9 @@ public final class StateStore {
     }
 
     private void replaceFile(byte[] bytes) throws IOException {
+        if (isReleased) {
+            throw new IOException("it has been handed over to another daemon");
+        }
         if (!Files.isDirectory(file.getParent())) {
             Files.createDirectories(file.getParent());
         }

@@ -30,6 +30,9 @@ public record ProtocolMessage(int tag, byte[] payload) {
     /** Proofs of the sender's passwords, between peers that announce {@code WeavedKeyring}. */
     public static final int KEYRING = 9;
 
+    /** The sender is about to hand over to a successor. It has no payload. */
+    public static final int HANDOVER = 10;
+
     /** Says that a message has no tag. */
     public static final int NO_TAG = -1;
 

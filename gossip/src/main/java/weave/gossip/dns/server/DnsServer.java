@@ -1,8 +1,10 @@
 package weave.gossip.dns.server;
 
+import io.netty.bootstrap.AbstractBootstrap;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
@@ -11,12 +13,14 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.unix.UnixChannel;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -25,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -42,6 +47,9 @@ public final class DnsServer implements AutoCloseable {
 
     private static final long CLOSE_SECONDS = 5;
 
+    /** Long enough for most upstream servers to respond, too. */
+    private static final long DRAIN_MILLIS = 100;
+
     /** How many datagrams are taken from the kernel at once. */
     private static final int BATCH = 32;
 
@@ -57,6 +65,15 @@ public final class DnsServer implements AutoCloseable {
     private final DnsCounters counters = new DnsCounters();
     private InetSocketAddress address;
     private Queries queries;
+    private Optional<Sockets> inherited = Optional.empty();
+    private Channel tcpListener;
+    private Channel udpListener;
+
+    /** {@code null} unless it listens on all addresses. Used on the server's thread. */
+    private UdpSources sources;
+
+    /** The descriptors of a server's listening sockets. */
+    public record Sockets(int tcp, int udp) {}
 
     private DnsServer(EventLoopGroup group, UpstreamServers upstream) {
         this.group = group;
@@ -136,17 +153,78 @@ public final class DnsServer implements AutoCloseable {
             Function<InetAddress, ClientView> views,
             long idleNanos)
             throws IOException {
-        EventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(
-                        1,
-                        Thread.ofPlatform().name("weaved-dns").daemon(true).factory(),
-                        EpollIoHandler.newFactory());
-        DnsServer server = new DnsServer(group, upstream);
+        DnsServer server = new DnsServer(newGroup(), upstream);
+        server.openOrClose(address, domain, index, upstreamTimeout, views, idleNanos);
+        return server;
+    }
+
+    /**
+     * Like {@link #listenWithViews}, on sockets that another server has bound to the address. The
+     * server owns them. Queries wait in the kernel until {@link #resume}.
+     */
+    public static DnsServer adopt(
+            Sockets sockets,
+            InetSocketAddress address,
+            String domain,
+            NameIndex index,
+            UpstreamServers upstream,
+            Duration upstreamTimeout,
+            Function<InetAddress, ClientView> views)
+            throws IOException {
+        DnsServer server = new DnsServer(newGroup(), upstream);
+        server.inherited = Optional.of(sockets);
+        server.openOrClose(address, domain, index, upstreamTimeout, views, TcpQueries.IDLE_NANOS);
+        return server;
+    }
+
+    /** Begins to read the sockets of {@link #adopt}. */
+    public void resume() {
+        tcpListener.config().setAutoRead(true);
+        udpListener.config().setAutoRead(true);
+    }
+
+    /** The listening sockets, for a successor. They stay this server's. */
+    public Sockets sockets() {
+        return new Sockets(
+                ((UnixChannel) tcpListener).fd().intValue(),
+                ((UnixChannel) udpListener).fd().intValue());
+    }
+
+    /** Leaves new queries in the {@link #sockets}, and answers those in its other sockets. */
+    public void drain() {
+        EventLoop loop = udpListener.eventLoop();
+        Runnable stop =
+                () -> {
+                    tcpListener.config().setAutoRead(false);
+                    udpListener.config().setAutoRead(false);
+                    if (sources != null) {
+                        sources.stopReceiving();
+                    }
+                };
+        loop.submit(stop).awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+        loop.schedule(() -> {}, DRAIN_MILLIS, TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private static EventLoopGroup newGroup() {
+        return new MultiThreadIoEventLoopGroup(
+                1,
+                Thread.ofPlatform().name("weaved-dns").daemon(true).factory(),
+                EpollIoHandler.newFactory());
+    }
+
+    private void openOrClose(
+            InetSocketAddress wanted,
+            String domain,
+            NameIndex index,
+            Duration upstreamTimeout,
+            Function<InetAddress, ClientView> views,
+            long idleNanos)
+            throws IOException {
         try {
-            server.open(address, domain, index, upstreamTimeout, views, idleNanos);
-            return server;
+            open(wanted, domain, index, upstreamTimeout, views, idleNanos);
         } catch (IOException | RuntimeException e) {
-            server.close();
+            close();
             throw e;
         }
     }
@@ -166,10 +244,11 @@ public final class DnsServer implements AutoCloseable {
         Queries own = queries.withViews(views);
         int connections = TcpQueries.CONNECTIONS_PER_CLIENT_MAX;
         Shares clients = new Shares(connections, connections);
-        ServerBootstrap tcpServer = tcp(loopback, opener, own, clients, TcpQueries.IDLE_NANOS);
+        ServerBootstrap tcpServer =
+                tcp(newTcp(loopback, opener), own, clients, TcpQueries.IDLE_NANOS);
         Channel tcp = bound(anyPort, tcpServer.bind(anyPort));
         try {
-            Bootstrap udpServer = udp(loopback, opener, new UdpQueries(own, null));
+            Bootstrap udpServer = udp(newUdp(loopback, opener), new UdpQueries(own, null));
             return new Listener(bound(anyPort, udpServer.bind(anyPort)), tcp);
         } catch (IOException | RuntimeException e) {
             tcp.close();
@@ -246,30 +325,31 @@ public final class DnsServer implements AutoCloseable {
                         counters,
                         loop);
         Shares clients = new Shares(TcpQueries.CLIENTS_MAX, TcpQueries.CONNECTIONS_PER_CLIENT_MAX);
-        ServerBootstrap tcpServer = tcp(wanted.getAddress(), HERE, queries, clients, idleNanos);
+        ChannelFactory<ServerChannel> socket =
+                inherited.isPresent()
+                        ? () -> new EpollServerSocketChannel(inherited.orElseThrow().tcp())
+                        : newTcp(wanted.getAddress(), HERE);
         // TCP first: if the kernel chooses the port, it must be one that is free for TCP.
-        Channel tcp = bound(wanted, tcpServer.bind(wanted));
-        InetSocketAddress chosen = (InetSocketAddress) tcp.localAddress();
+        tcpListener = listening(wanted, tcp(socket, queries, clients, idleNanos));
+        InetSocketAddress chosen = (InetSocketAddress) tcpListener.localAddress();
         address = new InetSocketAddress(wanted.getAddress(), chosen.getPort());
         upstream.begin(address);
         if (wanted.getAddress().isAnyLocalAddress()) {
             openAny();
         } else {
             UdpQueries handler = new UdpQueries(queries, null);
-            bound(address, udp(address.getAddress(), HERE, handler).bind(address));
+            udpListener = listening(address, udp(mainUdp(), handler));
         }
     }
 
     private void openAny() throws IOException {
         Bootstrap bootstrap =
                 udp(
-                        address.getAddress(),
-                        HERE,
+                        mainUdp(),
                         new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel channel) {
-                                UdpSources sources =
-                                        new UdpSources(DnsServer.this::openSource, channel);
+                                sources = new UdpSources(DnsServer.this::openSource, channel);
                                 channel.pipeline().addLast(new UdpQueries(queries, sources));
                                 channel.closeFuture().addListener(_ -> sources.close());
                             }
@@ -278,22 +358,45 @@ public final class DnsServer implements AutoCloseable {
             // Then the recipient of a datagram is the address that was asked.
             bootstrap.option(EpollChannelOption.IP_RECVORIGDSTADDR, true);
         }
-        Channel any = bound(address, bootstrap.bind(address));
+        udpListener = listening(address, bootstrap);
         // Not earlier, or two servers for all addresses would go unnoticed.
-        any.config().setOption(ChannelOption.SO_REUSEADDR, true);
+        udpListener.config().setOption(ChannelOption.SO_REUSEADDR, true);
     }
 
     private ChannelFuture openSource(InetAddress source) {
-        return udp(source, HERE, new UdpQueries(queries, null))
+        return udp(newUdp(source, HERE), new UdpQueries(queries, null))
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .bind(source, address.getPort());
     }
 
-    private Bootstrap udp(InetAddress listening, SocketOpener opener, ChannelHandler handler) {
-        SocketProtocolFamily family = family(listening);
+    private Channel listening(InetSocketAddress at, AbstractBootstrap<?, ?> bootstrap)
+            throws IOException {
+        if (inherited.isEmpty()) {
+            return bound(at, bootstrap.bind(at));
+        }
+        bootstrap.option(ChannelOption.AUTO_READ, false);
+        return bound(at, bootstrap.register());
+    }
+
+    private ChannelFactory<Channel> mainUdp() {
+        return inherited.isPresent()
+                ? () -> new EpollDatagramChannel(inherited.orElseThrow().udp())
+                : newUdp(address.getAddress(), HERE);
+    }
+
+    private static ChannelFactory<Channel> newUdp(InetAddress listening, SocketOpener opener) {
+        return () -> opener.open(() -> new EpollDatagramChannel(family(listening)));
+    }
+
+    private static ChannelFactory<ServerChannel> newTcp(
+            InetAddress listening, SocketOpener opener) {
+        return () -> opener.open(() -> new EpollServerSocketChannel(family(listening)));
+    }
+
+    private Bootstrap udp(ChannelFactory<Channel> socket, ChannelHandler handler) {
         return new Bootstrap()
                 .group(group)
-                .channelFactory(() -> opener.open(() -> new EpollDatagramChannel(family)))
+                .channelFactory(socket)
                 .option(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES)
                 .option(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES)
                 .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, UdpQueries.QUERY_LENGTH_MAX)
@@ -307,17 +410,12 @@ public final class DnsServer implements AutoCloseable {
     }
 
     private ServerBootstrap tcp(
-            InetAddress listening,
-            SocketOpener opener,
-            Queries handler,
-            Shares clients,
-            long idleNanos) {
-        SocketProtocolFamily family = family(listening);
+            ChannelFactory<ServerChannel> socket, Queries handler, Shares clients, long idleNanos) {
         Shares strangers =
                 new Shares(TcpQueries.STRANGERS_MAX, TcpQueries.CONNECTIONS_PER_STRANGER_MAX);
         return new ServerBootstrap()
                 .group(group)
-                .channelFactory(() -> opener.open(() -> new EpollServerSocketChannel(family)))
+                .channelFactory(socket)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)

@@ -3,6 +3,8 @@ package weave.gossip.dns.server;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.socket.DatagramPacket;
+import io.netty.channel.unix.Socket;
+import io.netty.channel.unix.UnixChannel;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,6 +51,22 @@ final class UdpSources {
             Channel channel = opened.isSuccess() ? own : anyAddress;
             channel.writeAndFlush(answer, channel.voidPromise());
         });
+    }
+
+    /**
+     * Leaves new queries to the socket of all addresses; those already queued are still answered.
+     * The kernel delivers no datagrams from others to a socket that is connected to itself.
+     */
+    void stopReceiving() {
+        for (ChannelFuture socket : sockets.values()) {
+            socket.addListener(opened -> {
+                if (opened.isSuccess()) {
+                    // Not through the channel, which would then attribute queries to that address.
+                    UnixChannel channel = (UnixChannel) socket.channel();
+                    new Socket(channel.fd().intValue()).connect(channel.localAddress());
+                }
+            });
+        }
     }
 
     void close() {
