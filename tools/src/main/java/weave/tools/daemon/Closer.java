@@ -4,6 +4,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.Set;
 
 /** What a node has opened, to be closed in the opposite order, whatever refuses on the way. */
 public final class Closer implements AutoCloseable {
@@ -31,6 +33,14 @@ public final class Closer implements AutoCloseable {
                 LOG.log(Level.WARNING, "while stopping: " + e);
             }
         }
+    }
+
+    /** Closes all resources but these, which a later {@link #close} closes. */
+    public void closeExcept(Set<AutoCloseable> kept) {
+        List<AutoCloseable> remaining = opened.stream().filter(kept::contains).toList();
+        opened.removeIf(kept::contains);
+        close();
+        opened.addAll(remaining);
     }
 
     /** Closes everything, and leaves nothing on the host that only this start has made. */

@@ -2,6 +2,7 @@ package weave.tools.daemon;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
 import weave.tools.support.http.Routes;
@@ -71,6 +72,9 @@ public interface Service extends AutoCloseable {
     default boolean isReady() {
         return true;
     }
+
+    /** Adds duplicates of its listening sockets for a successor, if they are {@code usable}. */
+    default void handOver(Inheritance inheritance, Set<Inheritance.Resource> usable) {}
 
     /** Called on {@code weave stop} or {@code reset}, but not for a restart. May block. */
     default void retire() {}

@@ -184,6 +184,11 @@ public final class Services implements AutoCloseable {
         return groups;
     }
 
+    /** Collects the listening sockets for a successor. */
+    public void handOver(Inheritance inheritance, Set<Inheritance.Resource> usable) {
+        running.forEach(service -> service.handOver(inheritance, usable));
+    }
+
     /** An operator has stopped the daemon. */
     public void retire() {
         forEach(Service::retire);

@@ -45,17 +45,26 @@ public record HostSide(
     private static final Logger LOG = System.getLogger("weaved");
 
     /**
-     * Opens it. The TAP comes first: if another daemon has it, that one's bridge is left alone.
+     * Opens the TAP. It comes first: if another daemon has it, that one's bridge is left alone.
      *
+     * @param inherited the queues of a predecessor with the same tuning; empty to create the TAP
+     */
+    public static Tap openTap(DatapathConfig config, List<Integer> inherited) {
+        return new Tap(WeaveBridge.tapName(config.bridge()), config.tuning(), inherited);
+    }
+
+    /**
+     * Opens the rest.
+     *
+     * @param tap opened by {@link #openTap}
      * @param closer is given all that has to be closed
      * @param onLost told, in a line, of what cannot be restored while the daemon runs
      * @throws weave.tools.support.HostException if the host is not as needed
      */
     public static HostSide open(
-            DatapathConfig config, PeerName self, Closer closer, Consumer<String> onLost) {
+            DatapathConfig config, PeerName self, Tap tap, Closer closer, Consumer<String> onLost) {
         String tapName = WeaveBridge.tapName(config.bridge());
         Tuning tuning = config.tuning();
-        Tap tap = closer.add(new Tap(tapName, tuning));
         NodeUplink uplink = NodeUplink.open(config);
         uplink.uplink().ifPresent(closer::add);
         int served = uplink.ofQueues().size();
@@ -141,13 +150,21 @@ public record HostSide(
     }
 
     /** The TAP while it may have to be opened again with another number of queues. */
-    private static final class Tap implements AutoCloseable {
+    public static final class Tap implements AutoCloseable {
         private final String name;
         private List<TapPort> queues = List.of();
 
-        Tap(String name, Tuning tuning) {
+        Tap(String name, Tuning tuning, List<Integer> inherited) {
             this.name = name;
-            open(tuning);
+            if (inherited.isEmpty()) {
+                open(tuning);
+            } else {
+                queues =
+                        inherited.stream()
+                                .map(fd ->
+                                        TapPort.adopt(fd, name, tuning, Limits.FRAME_SLOT_LENGTH))
+                                .toList();
+            }
         }
 
         void reopen(Tuning tuning) {

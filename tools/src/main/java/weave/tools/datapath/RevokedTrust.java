@@ -24,9 +24,10 @@ public final class RevokedTrust {
     /**
      * Call it before the datapath is opened.
      *
+     * @param isTapInherited whether the TAP exists because a predecessor has passed it
      * @throws HostException if the kernel refuses
      */
-    public static void enforce(DatapathConfig config, StateStore store) {
+    public static void enforce(DatapathConfig config, StateStore store, boolean isTapInherited) {
         List<String> now = new ArrayList<>(config.node().trustedSubnets().texts());
         if (config.node().passwords().isTransition()) {
             now.add(TRANSITION);
@@ -36,7 +37,7 @@ public final class RevokedTrust {
                         .map(value -> new String(value, UTF_8).lines().toList())
                         .orElse(List.of());
         // If another daemon has the bridge, this start fails and must leave it alone.
-        if (now.equals(before) || WeaveBridge.isAtWork(config.bridge())) {
+        if (now.equals(before) || (!isTapInherited && WeaveBridge.isAtWork(config.bridge()))) {
             return;
         }
         if (config.node().isEncrypted() && !now.containsAll(before)) {

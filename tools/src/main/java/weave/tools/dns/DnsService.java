@@ -12,6 +12,7 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -24,6 +25,8 @@ import weave.gossip.ipam.Cidr;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
+import weave.tools.daemon.Inheritance;
+import weave.tools.daemon.Inheritance.Resource;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.StartTrouble;
 import weave.tools.daemon.config.NodeConfig;
@@ -53,10 +56,12 @@ public final class DnsService implements Service {
     private final List<String> gateways;
     private final NameRegistry registry;
     private final WorkloadNames workloadNames;
+    private final Inheritance inherited;
 
     /** Empty before it begins, and if its address is taken. */
     private volatile Optional<DnsServer> server = Optional.empty();
 
+    private boolean hasSuccessor;
     private Optional<String> trouble = Optional.empty();
 
     /**
@@ -73,7 +78,9 @@ public final class DnsService implements Service {
             StateStore store,
             Liveness liveness,
             WorkloadRegistry workloads,
-            UnaryOperator<String> hostnameRule) {
+            UnaryOperator<String> hostnameRule,
+            Inheritance inherited) {
+        this.inherited = inherited;
         this.names =
                 new Nameserver(
                         mesh.name(),
@@ -114,15 +121,7 @@ public final class DnsService implements Service {
                         ? UpstreamServers.of(config.resolvConf())
                         : UpstreamServers.of(config.upstream());
         try {
-            server =
-                    Optional.of(
-                            DnsServer.listenWithViews(
-                                    config.address(),
-                                    config.domain(),
-                                    names.index(),
-                                    upstream,
-                                    config.upstreamTimeout(),
-                                    clients::view));
+            server = Optional.of(listen(upstream));
             clients.begin(server.orElseThrow(), this::containerFacingAddresses);
             LOG.log(
                     Level.INFO,
@@ -138,6 +137,40 @@ public final class DnsService implements Service {
                                     + " another --dns-listen-address, or --no-dns");
             LOG.log(Level.WARNING, trouble.get());
         }
+    }
+
+    private DnsServer listen(UpstreamServers upstream) throws IOException {
+        List<Integer> sockets = inherited.take(Resource.DNS);
+        if (sockets.isEmpty()) {
+            return DnsServer.listenWithViews(
+                    config.address(),
+                    config.domain(),
+                    names.index(),
+                    upstream,
+                    config.upstreamTimeout(),
+                    clients::view);
+        }
+        DnsServer adopted =
+                DnsServer.adopt(
+                        new DnsServer.Sockets(sockets.getFirst(), sockets.getLast()),
+                        config.address(),
+                        config.domain(),
+                        names.index(),
+                        upstream,
+                        config.upstreamTimeout(),
+                        clients::view);
+        // Until then the other hosts' names are unknown, and clients would cache NXDOMAIN.
+        inherited.rejoined().thenRun(adopted::resume);
+        return adopted;
+    }
+
+    @Override
+    public void handOver(Inheritance inheritance, Set<Resource> usable) {
+        hasSuccessor = usable.contains(Resource.DNS);
+        server.filter(_ -> hasSuccessor)
+                .map(DnsServer::sockets)
+                .ifPresent(
+                        own -> inheritance.duplicate(Resource.DNS, List.of(own.tcp(), own.udp())));
     }
 
     /**
@@ -260,6 +293,7 @@ public final class DnsService implements Service {
 
     @Override
     public void close() {
+        server.filter(_ -> hasSuccessor).ifPresent(DnsServer::drain);
         clients.close();
         server.ifPresent(DnsServer::close);
     }

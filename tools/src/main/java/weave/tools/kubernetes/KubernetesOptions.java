@@ -61,6 +61,14 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
                             + " serves new connections, and translated ones continue. [true]")
     Boolean translatesServices;
 
+    @Option(
+            names = "--daemon-pod",
+            paramLabel = "<name>",
+            description =
+                    "This daemon's pod in the Kubernetes DaemonSet weave-net. With --handover, the"
+                            + " daemon waits on standby while another pod's daemon runs.")
+    String daemonPod;
+
     /** Empty without {@code --kubernetes}. */
     @Override
     public Optional<KubernetesSettings> settings(NodeConfig node, Environment environment) {
@@ -77,6 +85,9 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
             if (Boolean.TRUE.equals(translatesServices)) {
                 throw new UsageException("--service-translation: requires --kubernetes");
             }
+            if (!Arguments.isEmpty(daemonPod)) {
+                throw new UsageException("--daemon-pod: requires --kubernetes");
+            }
             return Optional.empty();
         }
         return Optional.of(
@@ -85,7 +96,8 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
                         Optional.ofNullable(environment.variable("NODE_NAME")),
                         reclaimAfter(reclaimAfter),
                         hasSafeguards,
-                        !Boolean.FALSE.equals(translatesServices)));
+                        !Boolean.FALSE.equals(translatesServices),
+                        Optional.ofNullable(daemonPod).filter(name -> !name.isBlank())));
     }
 
     /** A shorter time would reclaim the addresses of nodes that are merely rebooting. */

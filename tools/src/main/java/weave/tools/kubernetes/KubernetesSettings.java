@@ -13,10 +13,12 @@ import java.util.Optional;
  *     reclaim only those of deleted nodes
  * @param hasSafeguards whether the cluster's installation record adds flags
  * @param translatesServices whether new connections to ClusterIPs are translated at the port
+ * @param daemonPod the name of the DaemonSet's pod in which this daemon runs
  */
 public record KubernetesSettings(
         Optional<Path> kubeconfig,
         Optional<String> node,
         Duration reclaimAfter,
         boolean hasSafeguards,
-        boolean translatesServices) {}
+        boolean translatesServices,
+        Optional<String> daemonPod) {}

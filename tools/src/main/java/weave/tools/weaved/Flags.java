@@ -3,6 +3,7 @@ package weave.tools.weaved;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -116,6 +117,15 @@ public final class Flags {
             return Task.SHOW_PEER_NAME;
         }
         return options.reset ? Task.RESET : Task.RUN;
+    }
+
+    /** Whether the daemon takes part in handovers. */
+    boolean isHandover() {
+        return options.handover;
+    }
+
+    Optional<Path> healthFile() {
+        return Arguments.path("--health-file", options.healthFile, "a path");
     }
 
     /** Where a rehearsal puts its files. */

@@ -28,7 +28,8 @@ public final class Installation {
     private static final Pattern UNIT_SETTING =
             Pattern.compile(
                     "(?m)^\\h*(EnvironmentFile\\h*=\\h*\\S|Environment\\h*=.*WEAVE_PASSWORD"
-                            + "|ExecStart\\h*=\\h*(?!\\S*weaved @/etc/weave/weaved.conf\\h*$)\\S)");
+                            + "|ExecStart\\h*=\\h*(?!\\S*weaved( --handover)?"
+                            + " @/etc/weave/weaved.conf\\h*$)\\S)");
 
     private static final Installation NONE = new Installation(null, null, null);
 

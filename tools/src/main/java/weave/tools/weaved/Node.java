@@ -8,9 +8,11 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -38,6 +40,8 @@ import weave.gossip.mesh.NettyTransport;
 import weave.gossip.store.StateStore;
 import weave.linux.LinuxException;
 import weave.tools.daemon.Closer;
+import weave.tools.daemon.Inheritance;
+import weave.tools.daemon.Inheritance.Resource;
 import weave.tools.daemon.NodeName;
 import weave.tools.daemon.NodeState;
 import weave.tools.daemon.PeerNames;
@@ -100,6 +104,13 @@ public final class Node implements AutoCloseable {
     private final Closer closer = new Closer();
     private final Services services = new Services();
     private final CompletableFuture<Ending> ending = new CompletableFuture<>();
+
+    /** The closer's entries that stay open while a successor starts. */
+    private final Set<AutoCloseable> forwarding = new HashSet<>();
+
+    private final Inheritance inherited;
+    private StateLock lock;
+    private NettyTransport transport;
     private StateStore store;
     private PeerName name;
     private HostSide host;
@@ -113,7 +124,8 @@ public final class Node implements AutoCloseable {
     private Optional<KeyLog> keyLog = Optional.empty();
     private volatile boolean ready;
 
-    private Node(DaemonConfig settings) {
+    private Node(DaemonConfig settings, Inheritance inherited) {
+        this.inherited = inherited;
         this.settings = settings;
         this.config = settings.node();
         this.datapathConfig = settings.datapath();
@@ -127,33 +139,35 @@ public final class Node implements AutoCloseable {
      * @throws IOException if an address or a file cannot be had
      */
     public static Node start(DaemonConfig config) throws IOException {
-        return start(
-                config,
-                node -> {
-                    RevokedTrust.enforce(node.datapathConfig, node.store);
-                    FreeRange.require(config.of(IpamOptions.class), node.config);
-                    return HostSide.open(
-                            node.datapathConfig, node.name, node.closer, node::endForWantOf);
-                });
+        return start(config, new Inheritance());
+    }
+
+    /** Starts one with the descriptors of a predecessor, and takes those that it uses. */
+    static Node start(DaemonConfig config, Inheritance inherited) throws IOException {
+        return start(config, inherited, Node::openHost);
     }
 
     /** Starts one that does not touch the host: {@code port} takes the place of TAP and bridge. */
     public static Node rehearse(DaemonConfig config, TapPort port) throws IOException {
         return start(
                 config,
+                new Inheritance(),
                 node -> HostSide.rehearsed(node.closer.add(port), node.datapathConfig.tuning()));
     }
 
-    private static Node start(DaemonConfig config, Function<Node, HostSide> openHost)
+    private static Node start(
+            DaemonConfig config, Inheritance inherited, Function<Node, HostSide> openHost)
             throws IOException {
-        Node node = new Node(config);
+        Node node = new Node(config, inherited);
         try {
             node.findName();
             node.host = openHost.apply(node);
             node.startDataplane();
             node.makeMesh();
             node.addServices();
-            node.startMesh();
+            if (!inherited.overlaps()) {
+                node.startMesh();
+            }
             node.services.begin();
             node.serveHttp();
             node.connectPeers();
@@ -161,7 +175,7 @@ public final class Node implements AutoCloseable {
             return node;
         } catch (HostException refused) {
             node.closer.giveUp();
-            throw Taken.explained(node.config, refused);
+            throw inherited.overlaps() ? refused : Taken.explained(node.config, refused);
         } catch (IOException | RuntimeException e) {
             node.closer.giveUp();
             throw e;
@@ -186,6 +200,17 @@ public final class Node implements AutoCloseable {
         return dataplane.isTurning(patience);
     }
 
+    /** The means to hand this node over. */
+    NodeHandover handover() {
+        return new NodeHandover(
+                closer, lock, forwarding, store, host, services, loop, transport, mesh);
+    }
+
+    /** Completes with the result of {@link #awaitEnding}. */
+    CompletableFuture<Ending> ending() {
+        return ending;
+    }
+
     /** Waits until the node cannot go on, or shall not; it is then the caller's to close. */
     public Ending awaitEnding() {
         return ending.join();
@@ -193,7 +218,7 @@ public final class Node implements AutoCloseable {
 
     private void findName() throws IOException {
         NodeState.makeFolder(config.databasePrefix());
-        closer.add(StateLock.take(config.databasePrefix(), "choose another --db-prefix"));
+        lock = closer.add(StateLock.take(config.databasePrefix(), "choose another --db-prefix"));
         HostReset.forget(config);
         store = NodeState.open(config.databasePrefix());
         store.damage().ifPresent(damage -> LOG.log(Level.WARNING, damage));
@@ -202,6 +227,18 @@ public final class Node implements AutoCloseable {
         name = found.name();
         NodeState.persist(store, name);
         LOG.log(Level.INFO, "Peer name " + name + " (" + found.origin() + ")");
+    }
+
+    private HostSide openHost() {
+        RevokedTrust.enforce(datapathConfig, store, inherited.overlaps());
+        FreeRange.require(settings.of(IpamOptions.class), config);
+        var tap = forwarding(HostSide.openTap(datapathConfig, inherited.take(Resource.TAP)));
+        return HostSide.open(datapathConfig, name, tap, closer, this::endForWantOf);
+    }
+
+    private <T extends AutoCloseable> T forwarding(T resource) {
+        forwarding.add(resource);
+        return closer.add(resource);
     }
 
     private void startDataplane() {
@@ -217,14 +254,15 @@ public final class Node implements AutoCloseable {
                         host.tuning(),
                         config.timeScale());
         try {
+            var uplinks = host.uplink().ofQueues();
+            KernelDatapath kernel = host.kernel().orElse(null);
             dataplane =
-                    closer.add(
-                            Dataplane.start(
-                                    dataplaneConfig,
-                                    host.tap(),
-                                    host.uplink().ofQueues(),
-                                    routes,
-                                    host.kernel().orElse(null)));
+                    forwarding(
+                            inherited.overlaps()
+                                    ? Dataplane.prepare(
+                                            dataplaneConfig, host.tap(), uplinks, routes, kernel)
+                                    : Dataplane.start(
+                                            dataplaneConfig, host.tap(), uplinks, routes, kernel));
         } catch (UncheckedIOException refused) {
             throw StartTrouble.ofCounters(refused);
         } catch (LinuxException refused) {
@@ -245,7 +283,14 @@ public final class Node implements AutoCloseable {
     private void makeMesh() {
         NegotiatedFrameCiphers ciphers = NodeEncryption.ciphers(datapathConfig);
         keyLog = KeyLog.of(config);
-        loop = closer.add(NettyControlLoop.open());
+        loop = forwarding(NettyControlLoop.open());
+        transport =
+                new NettyTransport(
+                        loop,
+                        () ->
+                                inherited.take(Resource.MESH).stream()
+                                        .mapToInt(fd -> fd)
+                                        .findFirst());
         neighbours = new NeighbourAddresses(config.port());
         NodeShortId shortId = new NodeShortId(store, name);
         SessionListener sessions = keyLog.isPresent() ? keyLog.get() : SessionListener.NONE;
@@ -253,13 +298,13 @@ public final class Node implements AutoCloseable {
                 new MeshRouter(
                         config.mesh(name, shortId.current(), sessions),
                         loop,
-                        host.screening(new NettyTransport(loop)),
+                        host.screening(transport),
                         overlays(ciphers),
                         routes,
                         new SecureRandom());
         passwords.protect(mesh, loop);
         mesh.onShortIdsInvalidated(() -> shortId.change(mesh.shortId()));
-        closer.add(this::stopMesh);
+        forwarding(this::stopMesh);
         host.kernel().ifPresent(_ -> keepUnattendedPeers());
         host.datapath()
                 .ifPresent(datapath -> closer.add(datapath.bypass().follow(this::framesCarried)));
@@ -306,10 +351,25 @@ public final class Node implements AutoCloseable {
         host.uplink().addTo(services, datapathConfig);
         services.require("confinement", host::confinement);
         features = new NodeServices(services, settings, store, host, dataplane, mesh, loop);
-        findings = features.addAll(neighbours, this::isReady);
+        findings = features.addAll(neighbours, this::isReady, inherited);
+    }
+
+    /** Traffic stops from here until the neighbours are connected, so little is left to do. */
+    private void replacePredecessor() {
+        inherited.stopPredecessor();
+        try {
+            dataplane.begin();
+        } catch (LinuxException refused) {
+            throw StartTrouble.ofSockets(config, refused);
+        }
+        startMesh();
     }
 
     private void startMesh() {
+        if (inherited.hasNeighbours()) {
+            loop.execute(() ->
+                    mesh.handovers().succeed().thenRun(() -> inherited.rejoined().complete(null)));
+        }
         try {
             mesh.start();
         } catch (IOException refused) {
@@ -324,9 +384,13 @@ public final class Node implements AutoCloseable {
 
     private void connectPeers() throws IOException {
         List<String> chosen = new StartPeers(store).choose(config.peers(), config.resume());
+        if (inherited.overlaps()) {
+            replacePredecessor();
+        }
         loop.execute(() -> {
             ready = true;
             mesh.begin(chosen);
+            inherited.awaitNeighbours(loop);
         });
     }
 

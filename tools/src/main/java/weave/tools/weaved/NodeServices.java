@@ -18,6 +18,7 @@ import weave.tools.cni.CniOptions;
 import weave.tools.cni.CniService;
 import weave.tools.cni.CniSetupOptions;
 import weave.tools.cni.DnsListener;
+import weave.tools.daemon.Inheritance;
 import weave.tools.daemon.Services;
 import weave.tools.daemon.StateService;
 import weave.tools.daemon.config.NodeConfig;
@@ -138,7 +139,8 @@ final class NodeServices {
      * @param isReady whether the daemon is ready; called on the control loop
      * @return the findings of all services and of the mesh
      */
-    NodeFindings addAll(NeighbourAddresses neighbours, BooleanSupplier isReady) {
+    NodeFindings addAll(
+            NeighbourAddresses neighbours, BooleanSupplier isReady, Inheritance inherited) {
         services.add("state", () -> Optional.of(new StateService(store)));
         IdentityService identity = new IdentityService(node, mesh);
         services.require("identity", () -> Optional.of(identity));
@@ -146,7 +148,7 @@ final class NodeServices {
         AddressPool pool = ipam.map(IpamService::pool).orElse(AddressPool.none());
         Optional<Supplier<IpamStatus>> ring = ipam.map(service -> service::status);
         var findings = new NodeFindings(mesh, loop, services, isReady, neighbours, ring);
-        var dns = services.add("dns", this::dns);
+        var dns = services.add("dns", () -> dns(inherited));
         NameRegistry names = dns.map(DnsService::registry).orElse(NameRegistry.none());
         services.add("directory", this::directory);
         var translation = services.add(ServiceTranslation.NAME, this::translation);
@@ -204,7 +206,7 @@ final class NodeServices {
                 : BridgeInventory.EMPTY;
     }
 
-    private Optional<DnsService> dns() {
+    private Optional<DnsService> dns(Inheritance inherited) {
         return dnsSettings.map(settings ->
                 new DnsService(
                         settings,
@@ -215,7 +217,8 @@ final class NodeServices {
                         store,
                         liveness,
                         workloads,
-                        AutoAttachService.hostnameRule(config.of(ProxyOptions.class), domain)));
+                        AutoAttachService.hostnameRule(config.of(ProxyOptions.class), domain),
+                        inherited));
     }
 
     private Optional<DirectoryService> directory() {

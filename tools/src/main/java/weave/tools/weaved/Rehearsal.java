@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import weave.tools.daemon.config.Environment;
 import weave.tools.support.HostException;
 import weave.tools.support.log.LineLog;
@@ -26,6 +27,9 @@ final class Rehearsal {
     /** For the mesh to form, on a machine that is busy with something else. */
     private static final long PATIENCE_MILLIS = 60_000;
 
+    private static final long WARM_UP_MILLIS = 1000;
+    private static final long WARM_UP_PATIENCE_MILLIS = 10_000;
+
     private Rehearsal() {}
 
     /**
@@ -38,8 +42,29 @@ final class Rehearsal {
             playHost(folder.resolve("host").resolve("weave"), folder.resolve("http"));
         }
         LineLog.configure(System.Logger.Level.WARNING);
-        play(folder.resolve("clear-"), folder.resolve("http"), "");
-        play(folder.resolve("sealed-"), folder.resolve("http"), "rehearsal");
+        play(folder.resolve("clear-"), folder.resolve("http"), "", PATIENCE_MILLIS, ACT_MILLIS);
+        play(
+                folder.resolve("sealed-"),
+                folder.resolve("http"),
+                "rehearsal",
+                PATIENCE_MILLIS,
+                ACT_MILLIS);
+    }
+
+    /**
+     * Loads and compiles a successor's code before it takes over. Only loopback addresses and
+     * {@code folder} are used, with a random password.
+     *
+     * @throws IOException if no frame came through
+     */
+    static void warmUp(Path folder) throws IOException {
+        String password = UUID.randomUUID().toString();
+        play(
+                folder.resolve("w"),
+                folder.resolve("http"),
+                password,
+                WARM_UP_PATIENCE_MILLIS,
+                WARM_UP_MILLIS);
     }
 
     /** One daemon has a bridge and what the kernel offers it, and a neighbour that has neither. */
@@ -56,7 +81,9 @@ final class Rehearsal {
         }
     }
 
-    private static void play(Path prefix, Path http, String password) throws IOException {
+    private static void play(
+            Path prefix, Path http, String password, long patienceMillis, long millis)
+            throws IOException {
         int port = freePort();
         try (RehearsedContainer left = RehearsedContainer.open(0);
                 RehearsedContainer right = RehearsedContainer.open(1);
@@ -64,11 +91,11 @@ final class Rehearsal {
                         Node.rehearse(
                                 config(0, prefix, port, http.toString(), password), left.port());
                 Node _ = Node.rehearse(config(1, prefix, port, "", password), right.port())) {
-            talkUntil(left, right, PATIENCE_MILLIS, true);
+            talkUntil(left, right, patienceMillis, true);
             if (!haveMet(left, right)) {
                 throw new IOException("rehearsal: no frame came through");
             }
-            talkUntil(left, right, ACT_MILLIS, false);
+            talkUntil(left, right, millis, false);
         }
     }
 

@@ -54,6 +54,24 @@ final class ServiceManager {
                 isWatched ? Duration.ofNanos(Long.parseLong(micros) * 1000) : Duration.ZERO);
     }
 
+    /** The environment by which a successor finds this manager. */
+    Map<String, String> variables() {
+        return socket == null
+                ? Map.of()
+                : Map.of(
+                        "NOTIFY_SOCKET",
+                        socket,
+                        "WATCHDOG_USEC",
+                        Long.toString(watchdog.toNanos() / 1000));
+    }
+
+    /** Makes another process the service's main process, so that this one may exit. */
+    void tellSuccessor(int pid) {
+        if (socket != null && pid != 0) {
+            tell("MAINPID=" + pid);
+        }
+    }
+
     private static String ownId() {
         return Long.toString(ProcessHandle.current().pid());
     }

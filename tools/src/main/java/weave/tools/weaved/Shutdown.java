@@ -8,6 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import weave.tools.daemon.Inheritance;
 
 /**
  * The end: on SIGTERM or SIGINT, or when told over HTTP, the node is closed in order, and the exit
@@ -46,12 +47,12 @@ final class Shutdown {
      *
      * @param greeting writes the first lines of the log; from then on the end is logged too
      */
-    Node start(DaemonConfig config, Runnable greeting) throws IOException {
+    Node start(DaemonConfig config, Inheritance inherited, Runnable greeting) throws IOException {
         CompletableFuture<Node> started = new CompletableFuture<>();
         start = started;
         try {
             greeting.run();
-            Node node = Node.start(config);
+            Node node = Node.start(config, inherited);
             started.complete(node);
             return node;
         } catch (IOException | RuntimeException e) {
@@ -72,10 +73,14 @@ final class Shutdown {
         if (ending.isDone()) {
             return false;
         }
-        // A signal must not close it a second time, concurrently.
-        start = null;
+        disown();
         node.close();
         return true;
+    }
+
+    /** The caller closes the node: a signal must not do so a second time, concurrently. */
+    void disown() {
+        start = null;
     }
 
     /**

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -66,7 +67,7 @@ final class Taken {
         return taken;
     }
 
-    private static boolean isStateTaken(String prefix) {
+    static boolean isStateTaken(String prefix) {
         if (Files.notExists(Path.of(prefix + StateLock.FILE))) {
             return false;
         }
@@ -75,6 +76,17 @@ final class Taken {
             return false;
         } catch (HostException | IOException e) {
             return true;
+        }
+    }
+
+    /** Binds without listening, so that it does not disturb a daemon that is starting. */
+    static boolean isMeshListening(NodeConfig config) {
+        try (Socket socket = new Socket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(config.host(), config.port()));
+            return false;
+        } catch (IOException refused) {
+            return isInUse(refused);
         }
     }
 

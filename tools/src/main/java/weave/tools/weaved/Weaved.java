@@ -5,9 +5,11 @@ import java.io.PrintStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
+import weave.tools.daemon.Inheritance;
 import weave.tools.daemon.NodeName;
 import weave.tools.daemon.NodeState;
 import weave.tools.daemon.config.Environment;
@@ -15,6 +17,7 @@ import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
 import weave.tools.kubernetes.ClusterSafeguards;
 import weave.tools.kubernetes.KubernetesOptions;
+import weave.tools.kubernetes.Rollout;
 import weave.tools.support.HostException;
 import weave.tools.support.Version;
 import weave.tools.support.log.LineLog;
@@ -24,6 +27,9 @@ public final class Weaved {
     static final int OK = 0;
     static final int FAILED = 1;
     static final int WRONG_USAGE = 2;
+
+    private static final String RESTARTING =
+            "Restarting with the safeguards that the cluster has recorded";
 
     private final Environment environment;
     private final PrintStream out;
@@ -86,18 +92,32 @@ public final class Weaved {
     }
 
     private int start(DaemonConfig given, Flags givenFlags, String[] arguments) {
+        HealthFile health = new HealthFile(givenFlags.healthFile());
         LineLog.configure(given.node().logLevel());
         Logger log = System.getLogger("weaved");
         try {
             Optional<ClusterSafeguards> safeguards =
                     given.of(KubernetesOptions.class)
                             .flatMap(cluster -> ClusterSafeguards.of(cluster, given.node()));
+            if (givenFlags.isHandover()) {
+                Succession succession =
+                        new Succession(
+                                shutdown,
+                                ServiceManager.of(environment.variables()),
+                                health,
+                                given.of(KubernetesOptions.class).flatMap(Rollout::of));
+                return runWithHandover(log, succession, safeguards, givenFlags, arguments);
+            }
             if (safeguards.isEmpty()) {
-                Node node = shutdown.start(given, () -> greet(log, given.node(), givenFlags));
-                announce(node::isAlive);
+                Node node =
+                        shutdown.start(
+                                given,
+                                new Inheritance(),
+                                () -> greet(log, given.node(), givenFlags));
+                announce(health, node::isAlive);
                 return shutdown.await(node, given);
             }
-            return runSafeguarded(log, safeguards.get(), arguments);
+            return runSafeguarded(log, health, safeguards.get(), arguments);
         } catch (HostException | IOException e) {
             log.log(Level.ERROR, e.getMessage());
         } catch (RuntimeException | InterruptedException e) {
@@ -107,29 +127,60 @@ public final class Weaved {
     }
 
     /** Runs the node with the cluster's safeguards, and restarts it if they were provisional. */
-    private int runSafeguarded(Logger log, ClusterSafeguards safeguards, String[] arguments)
+    private int runSafeguarded(
+            Logger log, HealthFile health, ClusterSafeguards safeguards, String[] arguments)
             throws IOException, InterruptedException {
         AtomicReference<Node> running = new AtomicReference<>();
         while (true) {
             ClusterSafeguards.Choice choice = safeguards.choose();
-            // The last of a repeated flag counts, so the operator's override the cluster's.
-            Flags flags =
-                    Flags.parse(
-                            Stream.concat(choice.flags().stream(), Stream.of(arguments))
-                                    .toArray(String[]::new));
+            Flags flags = safeguarded(choice, arguments);
             DaemonConfig config = flags.config(environment);
-            Node node = shutdown.start(config, () -> greet(log, config.node(), flags));
+            Node node =
+                    shutdown.start(
+                            config, new Inheritance(), () -> greet(log, config.node(), flags));
             if (running.getAndSet(node) == null) {
-                announce(patience -> running.get().isAlive(patience));
+                announce(health, patience -> running.get().isAlive(patience));
             }
             if (!shutdown.closeIf(choice.outdated(), node)) {
                 return shutdown.await(node, config);
             }
-            log.log(Level.INFO, "Restarting with the safeguards that the cluster has recorded");
+            log.log(Level.INFO, RESTARTING);
         }
     }
 
-    private void announce(ServiceManager.Life life) {
+    private int runWithHandover(
+            Logger log,
+            Succession succession,
+            Optional<ClusterSafeguards> safeguards,
+            Flags given,
+            String[] arguments)
+            throws IOException, InterruptedException {
+        while (true) {
+            ClusterSafeguards.Choice choice =
+                    safeguards.isEmpty() ? null : safeguards.get().choose();
+            Flags flags = choice == null ? given : safeguarded(choice, arguments);
+            DaemonConfig config = flags.config(environment);
+            Optional<Integer> status =
+                    succession.run(
+                            config,
+                            choice == null ? new CompletableFuture<>() : choice.outdated(),
+                            () -> greet(log, config.node(), flags));
+            if (status.isPresent()) {
+                return status.get();
+            }
+            log.log(Level.INFO, RESTARTING);
+        }
+    }
+
+    /** The last of a repeated flag counts, so the operator's override the cluster's. */
+    private static Flags safeguarded(ClusterSafeguards.Choice choice, String[] arguments) {
+        return Flags.parse(
+                Stream.concat(choice.flags().stream(), Stream.of(arguments))
+                        .toArray(String[]::new));
+    }
+
+    private void announce(HealthFile health, ServiceManager.Life life) {
+        health.follow(life);
         ServiceManager.of(environment.variables()).tellReady(life);
         Thrift.begin();
     }

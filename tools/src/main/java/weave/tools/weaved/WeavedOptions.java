@@ -272,6 +272,22 @@ final class WeavedOptions {
     boolean resume;
 
     @Option(
+            names = "--handover",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description =
+                    "Take over from a running daemon that has this flag, and hand over to the"
+                            + " next.")
+    boolean handover;
+
+    @Option(
+            names = "--health-file",
+            paramLabel = "<file>",
+            description = "Rewrite this file every 5 s while the daemon is healthy, for probes.")
+    String healthFile;
+
+    @Option(
             names = "--docker-api",
             paramLabel = "<address>",
             description =

@@ -160,6 +160,30 @@ final class Host implements AutoCloseable {
 
     /** Starts the daemon and does not wait for anything. */
     void launch(String... flags) {
+        daemon = process(flags);
+    }
+
+    /** Starts a second daemon beside the running one, under the host's name. */
+    Process startSuccessor(String... flags) {
+        List<String> all = new ArrayList<>(List.of("--name=" + peerName));
+        all.addAll(List.of(flags));
+        return process(all.toArray(String[]::new));
+    }
+
+    /** Replaces the daemon by a handover; returns when the old one has exited. */
+    void handOver(String... flags) {
+        Process successor = startSuccessor(flags);
+        Await.until(
+                () -> nickname + " hands over; its log: " + String.join("\n", log()),
+                SOON,
+                () -> !daemon.isAlive() || !successor.isAlive());
+        if (!successor.isAlive() || daemon.exitValue() != 0) {
+            throw new AssertionError("the handover failed: " + String.join("\n", log()));
+        }
+        daemon = successor;
+    }
+
+    private Process process(String... flags) {
         List<String> command = new ArrayList<>(List.of("env"));
         command.addAll(environment);
         command.addAll(program);
@@ -172,7 +196,7 @@ final class Host implements AutoCloseable {
         command.addAll(RUN_FLAGS);
         command.addAll(labFlags);
         command.addAll(List.of(flags));
-        daemon = namespace.start(log, withOwnRun(command));
+        return namespace.start(log, withOwnRun(command));
     }
 
     /** Asks the daemon to end, as a service manager does, and waits until it has. */

@@ -46,7 +46,7 @@ class PolicyRestartIT {
         List<Container> servers = List.of(lab.attached(one), lab.attached(two));
         List<Container> strangers = List.of(lab.attached(one), lab.attached(two));
         List<Container> victims = List.of(lab.attached(one), lab.attached(two));
-        allowOnly(client, one, two);
+        allowOnly(api, client, one, two);
 
         List<InetAddress> targets = new ArrayList<>();
         for (Container victim : victims) {
@@ -78,7 +78,7 @@ class PolicyRestartIT {
     }
 
     /** Has everybody hear nobody else. */
-    private void allowOnly(Container client, Host... hosts) {
+    static void allowOnly(ClusterApi api, Container client, Host... hosts) {
         String spec =
                 """
                 {"podSelector": {}, "ingress": [{"from": [{"ipBlock": {"cidr": "%s/32"}}]}]}
@@ -93,7 +93,7 @@ class PolicyRestartIT {
         }
     }
 
-    private static List<Flood.Heard> heard(List<Container> all) throws Exception {
+    static List<Flood.Heard> heard(List<Container> all) throws Exception {
         List<Flood.Heard> heard = new ArrayList<>();
         for (Container each : all) {
             heard.add(Flood.heard(each.namespace()));

@@ -1,6 +1,7 @@
 package weave.tools.packaged;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -62,6 +63,23 @@ class PackageIT {
         assertNotEquals(before, machine.run(MAIN), "still the old daemon");
         String pings = machine.run("cat /tmp/ping");
         assertTrue(pings.contains(" 0% packet loss"), pings);
+        String journal = machine.run("journalctl --sync; journalctl -u weaved");
+        assertTrue(journal.contains("Handing over to a new daemon"), journal);
+
+        String upgraded = machine.run(MAIN);
+        machine.run(
+                """
+                cp /etc/weave/weaved.conf /tmp/flags
+                echo --no-such-flag >/etc/weave/weaved.conf
+                if systemctl reload weaved; then exit 1; fi
+                cp /tmp/flags /etc/weave/weaved.conf
+                systemctl is-active weaved
+                """);
+        assertEquals(upgraded, machine.run(MAIN), "a failed reload has ended the daemon");
+        machine.run("systemctl reload weaved; systemctl is-active weaved; weave status");
+        assertNotEquals(upgraded, machine.run(MAIN), "still the daemon before the reload");
+        journal = machine.run("journalctl --sync; journalctl -u weaved");
+        assertFalse(journal.contains("Got notification message"), journal);
 
         machine.run(
                 "weave setup-cni; weave setup-cni --bin-dir='/srv/my plugins'"

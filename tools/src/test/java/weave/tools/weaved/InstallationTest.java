@@ -61,6 +61,7 @@ class InstallationTest {
         "EnvironmentFile=/etc/default/weaved, true",
         "ExecStart=/usr/bin/weaved @/etc/weave/weaved.conf --policy=/etc/p, true",
         "ExecStart=/usr/bin/weaved @/etc/weave/weaved.conf, false",
+        "ExecStart=/usr/bin/weaved --handover @/etc/weave/weaved.conf, false",
         "ExecStart=, false",
         " #EnvironmentFile=/etc/default/weaved, false",
         "ProtectHome=no, false"

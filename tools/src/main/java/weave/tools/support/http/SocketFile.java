@@ -27,7 +27,7 @@ import weave.tools.support.FileTrouble;
  */
 public record SocketFile(Path path, Object key) {
     /** A socket that listens, by its file descriptor. */
-    record Listening(SocketFile file, int descriptor) {}
+    public record Listening(SocketFile file, int descriptor) {}
 
     /** The file that is at this path now. */
     public static SocketFile at(Path path) throws IOException {
@@ -39,7 +39,7 @@ public record SocketFile(Path path, Object key) {
      *
      * @throws IOException if it is somebody else's, or impossible; the message is one line
      */
-    static Listening listen(Path path, Access access) throws IOException {
+    public static Listening listen(Path path, Access access) throws IOException {
         try {
             makeRoom(path, access);
             return open(path, access);
