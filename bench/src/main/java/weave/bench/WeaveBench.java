@@ -45,6 +45,7 @@ import weave.linux.bpf.VerifierException;
             GoalsCommand.class,
             ChartCommand.class,
             FailoverCommand.class,
+            UpgradeCommand.class,
             MacsCommand.class,
             XdpCommand.class,
             DnsCommand.class,

@@ -117,6 +117,7 @@ class WeaveBenchTest {
                 "e2e --weaved /bin/true --host-profile docker",
                 "failover --weaved /nowhere/weaved",
                 "failover --weaved /bin/true --rounds 0",
+                "upgrade --weaved /bin/true --rounds 0",
                 "macs --addresses 0",
                 "macs --addresses 65537",
                 "macs --rounds 0",

@@ -2,7 +2,9 @@ package weave.bench.carrier;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import weave.bench.lab.BenchException;
 import weave.bench.lab.Lab;
 import weave.bench.lab.Namespace;
@@ -20,6 +22,7 @@ public final class Weaved implements Carrier {
     private final List<String> flags;
     private final String overlay;
     private final boolean isAttaching;
+    private final Map<Side, Process> daemons = new EnumMap<>(Side.class);
 
     /** One of the hosts; {@code null} before {@link #up}. */
     private Namespace firstHost;
@@ -90,7 +93,41 @@ public final class Weaved implements Carrier {
         return Ends.containers(lab);
     }
 
+    /**
+     * Replaces one host's daemon by a handover, and waits until the old one has exited. The flags
+     * must include {@code --handover}.
+     */
+    public void handOver(Lab lab, Side side) {
+        Process previous = daemons.get(side);
+        // The two daemons meet in the first one's /run.
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "nsenter",
+                                "--mount=/proc/" + previous.pid() + "/ns/mnt",
+                                "--wd=.",
+                                "--"));
+        command.addAll(command(lab, side));
+        Process next = lab.host(side).start(lab.file(side, LOG), command.toArray(String[]::new));
+        Patience.until(
+                Patience.SOON,
+                () -> name + ": did not hand over: " + lab.lastLine(side, LOG),
+                () -> {
+                    if (!next.isAlive()) {
+                        throw new BenchException(
+                                name + ": the new daemon ended: " + lab.lastLine(side, LOG));
+                    }
+                    return !previous.isAlive();
+                });
+        daemons.put(side, next);
+    }
+
     private Process start(Lab lab, Side side) {
+        daemons.put(side, lab.host(side).startWithOwnRun(lab.file(side, LOG), command(lab, side)));
+        return daemons.get(side);
+    }
+
+    private List<String> command(Lab lab, Side side) {
         List<String> command =
                 new ArrayList<>(
                         List.of(
@@ -102,7 +139,7 @@ public final class Weaved implements Carrier {
                                 "--db-prefix=" + lab.file(side, "state"),
                                 "--http-addr=127.0.0.1:" + WeavedStatus.HTTP_PORT));
         command.addAll(flags);
-        return lab.host(side).startWithOwnRun(lab.file(side, LOG), command);
+        return command;
     }
 
     private void plug(Lab lab, Side side, Process daemon) {
