@@ -26,7 +26,7 @@ soak_long() {
 }
 
 soak_timing() {
-    local tags='soak&alone&!guest&!policy&!chart'
+    local tags='soak&alone&!guest&!policy&!chart&!released'
     run_tests -Pprivileged surefire:test "$WITH_SOAK" "-Dgroups=$tags" -Dsurefire.reportNameSuffix=timing \
         && serial_tests "$WITH_SOAK" "-Dalone.tests=$tags" -Dsurefire.reportNameSuffix=timing
 }
@@ -46,8 +46,20 @@ soak_sid() {
 
 soak_released() {
     mkdir "$work/released" && git -C "$top" archive "$RELEASED" | tar -x -C "$work/released" || return
-    (cd "$work/released" && patiently "building $RELEASED" mvn -B -q -DskipTests package) || return
-    WEAVED_RELEASED=$work/released/tools/target/dist parallel_tests "$WITH_SOAK" -Dgroups=released
+    (cd "$work/released" && patiently "building $RELEASED" mvn -B -q -DskipTests -Ppackage package) || return
+    WEAVED_RELEASED=$work/released/tools/target/dist parallel_tests "$WITH_SOAK" '-Dgroups=released&!alone' \
+        && released_image "$work/released/tools/target/package" "$work/released-image" \
+        && WEAVED_RELEASED_IMAGE=$work/released-image serial_tests "$WITH_SOAK" '-Dalone.tests=released&alone' \
+            -Dsurefire.reportNameSuffix=released
+}
+
+# released_image PACKAGES FOLDER: leaves image.tar and weave.yaml in FOLDER. The package gets another
+# version, because the image's tag must differ from that of this checkout.
+released_image() {
+    mkdir "$2" && dpkg-deb -R "$1"/weaved_*.deb "$2/root" \
+        && sed -i 's/^Version: .*/&.released/' "$2/root/DEBIAN/control" \
+        && dpkg-deb -Zgzip -z1 -b "$2/root" "$2/weaved.deb" >/dev/null \
+        && "$top/tools/image" --package "$2/weaved.deb" && mv "$2"/weaved-*-image-*.tar "$2/image.tar"
 }
 
 soak_kernels() {

@@ -4,7 +4,7 @@
 spec:
   minReadySeconds: 0
   updateStrategy:
-    rollingUpdate: {maxUnavailable: 100%}
+    rollingUpdate: {maxSurge: 0, maxUnavailable: 100%}
   template:
     spec:
       containers:

@@ -101,6 +101,12 @@ metadata:
   labels: {name: weave-net}
 spec:
   minReadySeconds: 5
+  # With maxSurge, the new pod starts beside the old one and takes over. Declare no ports: they would prevent it.
+  updateStrategy:
+    rollingUpdate:
+      maxSurge: 1
+      maxUnavailable: 0
+    type: RollingUpdate
   selector:
     matchLabels: {name: weave-net}
   template:
@@ -125,22 +131,27 @@ spec:
         - {name: EXPECT_NPC, value: "1"}
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+        - name: WEAVE_POD_NAME
+          valueFrom: {fieldRef: {fieldPath: metadata.name}}
         # For older images, so that a rollback stays encrypted. This one reads the volume "passwords".
         - name: WEAVE_PASSWORD
           valueFrom: {secretKeyRef: {name: weave-passwd, key: weave-passwd, optional: true}}
         securityContext:
           # For a list of capabilities instead, see "Privileges" in docs/operating/helm.md.
           privileged: true
-        # The probes check only this daemon: a node's network must survive the API server and other nodes.
+        # The probes check only this pod: a node's network must survive the API server and other nodes.
         startupProbe:
-          httpGet: {host: 127.0.0.1, path: /status, port: 6784}
-          periodSeconds: 1
-          failureThreshold: 120
+          exec: {command: [/usr/lib/weaved/libexec/kubernetes-probe]}
+          timeoutSeconds: 5
+          periodSeconds: 2
+          failureThreshold: 90
         readinessProbe:
-          httpGet: {host: 127.0.0.1, path: /status, port: 6784}
+          # Removes the handler of Weave Net's probe, also where kubectl apply has not created it.
+          httpGet: null
+          exec: {command: [/usr/lib/weaved/libexec/kubernetes-probe]}
           timeoutSeconds: 5
         livenessProbe:
-          httpGet: {host: 127.0.0.1, path: /status, port: 6784}
+          exec: {command: [/usr/lib/weaved/libexec/kubernetes-probe]}
           timeoutSeconds: 10
           periodSeconds: 20
           failureThreshold: 6

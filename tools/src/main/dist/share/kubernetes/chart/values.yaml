@@ -28,6 +28,12 @@ resources:
   requests: {cpu: 50m, memory: 192Mi}
   limits: {memory: 1Gi}
 
+# A node needs room for a second pod during its update, or the scheduler evicts other pods. With maxSurge: 0
+# and maxUnavailable: 1 the old pod stops first, and there is no handover.
+updateStrategy:
+  type: RollingUpdate
+  rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
+
 nodeSelector: {}
 tolerations:
 - operator: Exists

@@ -120,8 +120,7 @@ class ChartIT {
         assertEquals("a", pod.at("/spec/nodeSelector/pool").asText());
         assertEquals("0", variable(pod, "EXPECT_NPC"));
         assertEquals("UTC", variable(pod, "TZ"));
-        JsonNode probe = pod.at(CONTAINER + "/livenessProbe/httpGet");
-        assertEquals("127.0.0.1:7784", probe.path("host").asText() + ":" + probe.path("port"));
+        assertEquals(":7784", variable(pod, "WEAVE_HTTP_ADDR"));
         JsonNode volumes = pod.at("/spec/volumes");
         assertEquals("/srv/bin", named(volumes, "programs").at("/hostPath/path").asText());
         assertEquals("/srv/conf", named(volumes, "configuration").at("/hostPath/path").asText());

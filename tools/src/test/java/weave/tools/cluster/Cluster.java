@@ -103,6 +103,16 @@ final class Cluster implements AutoCloseable {
         return run("", "node", Integer.toString(node), "sh", "-c", commands).orFail();
     }
 
+    /** Imports an image archive on every node. */
+    void load(Path archive) {
+        run("", "load", archive.toString()).orFail();
+    }
+
+    /** The manifest with which the cluster was installed. */
+    Path manifest() {
+        return folder.resolve("images/weave.yaml");
+    }
+
     void useProxyMode(String mode) {
         run("", "proxy-mode", mode).orFail();
     }

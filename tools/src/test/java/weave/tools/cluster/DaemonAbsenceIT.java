@@ -1,10 +1,7 @@
 package weave.tools.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,17 +11,14 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import weave.testkit.Await;
 import weave.testkit.Soak;
-import weave.tools.cluster.ConnectionChurn.Route;
-import weave.tools.hosts.SteadyStream;
 
-/** Pods keep their connections and their policies while daemons are absent or replaced. */
+/** Pods keep their connections and their policies while daemons are absent. */
 @InCluster
 @Tag("policy")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DaemonAbsenceIT {
     private static final String SYSTEM = "-n kube-system ";
     private static final int PER_SECOND = 50;
-    private static final int BLOCKS = 20;
 
     /** The DaemonSet tolerates every taint, so only its affinity can keep it off a node. */
     private static final String AVOID_NODE_1 =
@@ -37,55 +31,19 @@ class DaemonAbsenceIT {
 
     private Cluster cluster;
     private Daemons daemons;
-    private Workspace space;
-    private Endpoint db;
-    private Endpoint web;
-    private Endpoint stranger;
-    private List<Route> routes;
+    private PolicedPods pods;
 
     @BeforeAll
     void deploy(Cluster shared) {
         cluster = shared;
         daemons = new Daemons(cluster);
-        space = new Workspace(cluster, "absence");
-        space.createPod("db", 1, "");
-        space.createPod("web", 2, "");
-        space.createPod("stranger", 3, "");
-        String dbService = space.createService("db", "db", "Cluster").address();
-        String webService = space.createService("web", "web", "Cluster").address();
-        db = space.pod("db");
-        web = space.pod("web");
-        stranger = space.pod("stranger");
-        routes =
-                List.of(
-                        new Route(web, db.address(), db),
-                        new Route(web, dbService, db),
-                        new Route(db, web.address(), web),
-                        new Route(db, webService, web),
-                        new Route(db, stranger.address(), stranger),
-                        new Route(stranger, webService, web),
-                        new Route(web, stranger.address(), stranger));
-        space.apply(
-                """
-                apiVersion: networking.k8s.io/v1
-                kind: NetworkPolicy
-                metadata: {name: db}
-                spec:
-                  podSelector: {matchLabels: {app: db}}
-                  ingress: [{from: [{podSelector: {matchLabels: {app: web}}}]}]
-                """);
-        stranger.awaitTcp(db.address(), Endpoint.TCP_PORT, Endpoint.NO_RESPONSE);
-        for (Route route : routes) {
-            route.client()
-                    .awaitTcp(route.address(), Endpoint.TCP_PORT, route.server().name() + " .*");
-        }
+        pods = new PolicedPods(cluster, "absence");
     }
 
     @AfterAll
     void remove() throws IOException {
-        try (Daemons _ = daemons;
-                Workspace _ = space) {
-            space.kubectl("delete services --all");
+        try (Daemons _ = daemons) {
+            pods.close();
         }
     }
 
@@ -101,26 +59,15 @@ class DaemonAbsenceIT {
         underTraffic(churn -> removeDaemonFor(Duration.ofMinutes(10), churn));
     }
 
-    @Soak
-    @Test
-    void shouldFailNoConnectionWhenTheDaemonSetIsRolled() throws Exception {
-        underTraffic(_ -> {
-            cluster.kubectl(SYSTEM + "rollout restart daemonset/weave-net");
-            cluster.kubectl(SYSTEM + "rollout status daemonset/weave-net --timeout=240s");
-        });
-    }
-
     private void underTraffic(Consumer<ConnectionChurn> disturbance) throws Exception {
-        awaitFastDatapath();
-        try (SteadyStream stream =
-                        SteadyStream.between(web.namespace(), db.namespace(), db.address());
-                ConnectionChurn churn = new ConnectionChurn(routes)) {
-            disturbance.accept(churn);
-            awaitFastDatapath();
-            churn.awaitMore(PER_SECOND);
-            stream.awaitMore(BLOCKS, Endpoint.SOON);
-        }
-        assertEquals(Endpoint.NO_RESPONSE, stranger.tcp(db.address(), Endpoint.TCP_PORT));
+        daemons.awaitCarriedBy("fastdp");
+        pods.underStream(() -> {
+            try (ConnectionChurn churn = pods.churn()) {
+                disturbance.accept(churn);
+                daemons.awaitCarriedBy("fastdp");
+                churn.awaitMore(PER_SECOND);
+            }
+        });
     }
 
     private void removeDaemonFor(Duration absence, ConnectionChurn churn) {
@@ -134,7 +81,7 @@ class DaemonAbsenceIT {
                     Endpoint.SOON,
                     () -> daemons.get("node2", "/status").contains("its kernel still forwards"));
             churn.awaitMore(Math.toIntExact(absence.toSeconds() * PER_SECOND));
-            assertEquals(Endpoint.NO_RESPONSE, stranger.tcp(db.address(), Endpoint.TCP_PORT));
+            pods.assertPolicyHolds();
         } finally {
             String restore =
                     """
@@ -143,20 +90,5 @@ class DaemonAbsenceIT {
                             .formatted(strategy);
             cluster.kubectl(SYSTEM + "patch daemonset weave-net -p " + restore);
         }
-    }
-
-    private void awaitFastDatapath() {
-        daemons.awaitReports(
-                "the kernel forwards to both other nodes",
-                report ->
-                        report.path("Ready").asBoolean()
-                                && report.at("/Router/Connections")
-                                                .valueStream()
-                                                .filter(one ->
-                                                        one.path("Info")
-                                                                .asText()
-                                                                .contains("fastdp"))
-                                                .count()
-                                        == Cluster.NODES.size() - 1);
     }
 }

@@ -64,6 +64,36 @@ final class Daemons implements AutoCloseable {
         }
     }
 
+    /** Waits until every node reaches all others by this overlay. */
+    void awaitCarriedBy(String overlay) {
+        awaitReports(
+                overlay + " carries the traffic to all other nodes",
+                report ->
+                        isConnected(report)
+                                && report.at("/Router/Connections")
+                                                .valueStream()
+                                                .filter(one ->
+                                                        one.path("Info").asText().contains(overlay))
+                                                .count()
+                                        == nodes.size() - 1);
+    }
+
+    /** Waits until the controller has replaced every pod. */
+    void awaitRollout() {
+        cluster.kubectl("-n kube-system rollout status daemonset/weave-net --timeout=300s");
+    }
+
+    /** The logs of the DaemonSet's pods, each line after its pod's name. */
+    String logs() {
+        return cluster.tryKubectl(
+                        "-n kube-system logs -l name=weave-net --tail=-1 --prefix --ignore-errors")
+                .stdout();
+    }
+
+    void awaitLog(String text) {
+        Await.until(() -> text + " in:\n" + logs(), Endpoint.SOON, () -> logs().contains(text));
+    }
+
     /** Restarts all daemons at once if the setting changes, and waits until they are connected. */
     void useTranslation(boolean isOn) {
         if (isOn != isTranslating) {

@@ -1,6 +1,7 @@
 package weave.tools.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -22,6 +23,7 @@ import weave.tools.chart.Chart;
 @Tag("chart")
 @Tag("oldest")
 class ManifestUpgradeIT {
+    private static final Path MANIFEST = Chart.SHARE.resolve("weave.yaml");
     private static final String RELEASED =
             "6a4af6f9:tools/src/main/dist/share/kubernetes/weave.yaml";
 
@@ -44,6 +46,7 @@ class ManifestUpgradeIT {
                     image: "old:1"
                     command: [launch]
                     env: [{name: HOSTNAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
+                    readinessProbe: {httpGet: {host: 127.0.0.1, path: /status, port: 6784}}
                     securityContext: {privileged: true}
                     volumeMounts: [{name: weavedb, mountPath: /weavedb}]
                   - {name: weave-npc, image: "old:1"}
@@ -62,8 +65,18 @@ class ManifestUpgradeIT {
         assertReplaces(cluster, "over-release", Chart.run("git", "show", RELEASED).orFail());
     }
 
+    @Test
+    void shouldReplaceTheProbeWhenWeaveNetWasNotAppliedByKubectl(Cluster cluster)
+            throws IOException {
+        try (Workspace space = new Workspace(cluster, "over-created")) {
+            space.kubectl("create -f " + Files.writeString(folder.resolve("old.yaml"), WEAVE_NET));
+            String result = apply(space, Files.readString(MANIFEST), "--validate=true");
+            assertFalse(result.contains("httpGet"), result);
+        }
+    }
+
     private void assertReplaces(Cluster cluster, String hint, String old) throws IOException {
-        String current = Files.readString(Chart.SHARE.resolve("weave.yaml"));
+        String current = Files.readString(MANIFEST);
         try (Workspace space = new Workspace(cluster, hint)) {
             String fresh = apply(space, current, "--validate=true");
             space.kubectl("delete daemonset/weave-net");

@@ -28,6 +28,7 @@ class PodLauncherTest {
         script("libexec/kubernetes", Files.readString(Path.of("src/main/dist/libexec/kubernetes")));
         script("bin/weaved", "#!/bin/sh\necho \"$* variable=<${WEAVE_PASSWORD-unset}>\"\n");
         script("bin/weave", "#!/bin/sh\n");
+        script("libexec/kubernetes-probe", "#!/bin/sh\n");
         script("bin/modprobe", "#!/bin/sh\n");
     }
 
@@ -44,7 +45,9 @@ class PodLauncherTest {
     }
 
     private String run(Map<String, String> variables) throws Exception {
-        String commands = "mount --bind $0/etc /etc && exec $0/libexec/kubernetes";
+        String commands =
+                "mount -t tmpfs none /dev/shm && mount --bind $0/etc /etc"
+                        + " && exec $0/libexec/kubernetes";
         ProcessBuilder builder =
                 new ProcessBuilder(
                         "unshare", "--mount", "--net", "sh", "-c", commands, folder.toString());
@@ -72,6 +75,13 @@ class PodLauncherTest {
     void shouldPassTheTranslationSwitchWhenItIsSet() throws Exception {
         assertFalse(run(Map.of()).contains("--service-translation"));
         assertTrue(run(Map.of("SERVICE_TRANSLATION", "0")).contains(" --service-translation=0 "));
+    }
+
+    @Test
+    void shouldHandOverOnlyWhenTheManifestNamesThePod() throws Exception {
+        assertFalse(run(Map.of()).contains("--handover"));
+        String output = run(Map.of("WEAVE_POD_NAME", "weave-net-x"));
+        assertTrue(output.contains(" --handover --daemon-pod=weave-net-x"), output);
     }
 
     @Test

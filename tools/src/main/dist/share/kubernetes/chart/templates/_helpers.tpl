@@ -1,10 +1,3 @@
-{{/* The target of the probes: /status on the daemon's HTTP address. */}}
-{{- define "weaved.probe" -}}
-{{- $address := splitList ":" (.Values.env.WEAVE_HTTP_ADDR | default "127.0.0.1:6784") -}}
-{{- $host := has (first $address) (list "" "0.0.0.0") | ternary "127.0.0.1" (first $address) -}}
-{host: {{ $host }}, path: /status, port: {{ last $address }}}
-{{- end }}
-
 {{/* Not empty if the API has the field appArmorProfile. Older versions take an annotation. */}}
 {{- define "weaved.hasAppArmorField" -}}
 {{- if semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version }}true{{ end -}}

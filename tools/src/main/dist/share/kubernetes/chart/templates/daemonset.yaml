@@ -6,6 +6,8 @@ metadata:
   labels: {name: weave-net}
 spec:
   minReadySeconds: 5
+  # With maxSurge, the new pod starts beside the old one and takes over. Declare no ports: they would prevent it.
+  updateStrategy: {{- toYaml .Values.updateStrategy | nindent 4 }}
   selector:
     matchLabels: {name: weave-net}
   template:
@@ -43,6 +45,8 @@ spec:
         {{- end }}
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+        - name: WEAVE_POD_NAME
+          valueFrom: {fieldRef: {fieldPath: metadata.name}}
         # For older images, so that a rollback stays encrypted. This one reads the volume "passwords".
         - name: WEAVE_PASSWORD
           valueFrom: {secretKeyRef: {name: weave-passwd, key: weave-passwd, optional: true}}
@@ -56,16 +60,19 @@ spec:
           {{- else }}
           {{- include "weaved.capabilities" . | nindent 10 }}
           {{- end }}
-        # The probes check only this daemon: a node's network must survive the API server and other nodes.
+        # The probes check only this pod: a node's network must survive the API server and other nodes.
         startupProbe:
-          httpGet: {{ include "weaved.probe" . }}
-          periodSeconds: 1
-          failureThreshold: 120
+          exec: {command: [/usr/lib/weaved/libexec/kubernetes-probe]}
+          timeoutSeconds: 5
+          periodSeconds: 2
+          failureThreshold: 90
         readinessProbe:
-          httpGet: {{ include "weaved.probe" . }}
+          # Removes the handler of Weave Net's probe, also where kubectl apply has not created it.
+          httpGet: null
+          exec: {command: [/usr/lib/weaved/libexec/kubernetes-probe]}
           timeoutSeconds: 5
         livenessProbe:
-          httpGet: {{ include "weaved.probe" . }}
+          exec: {command: [/usr/lib/weaved/libexec/kubernetes-probe]}
           timeoutSeconds: 10
           periodSeconds: 20
           failureThreshold: 6

@@ -1,0 +1,76 @@
+package weave.tools.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import weave.testkit.Soak;
+
+/**
+ * The manual's rollback to the released DaemonSet, and the upgrade from it. {@code
+ * $WEAVED_RELEASED_IMAGE} is a folder with the release's image and its manifest.
+ */
+@InCluster
+@Soak
+@Tag("released")
+@Timeout(1500)
+class ReleasedRolloutIT {
+    private static final String SYSTEM = "-n kube-system ";
+    private static final String SET = SYSTEM + "set env daemonset/weave-net ";
+
+    @Test
+    void shouldKeepConnectionsAndPoliciesWhenRolledBackAndUpgraded(Cluster cluster)
+            throws Exception {
+        String folder = System.getenv("WEAVED_RELEASED_IMAGE");
+        assertNotNull(folder, "run tools/check --soak released");
+        cluster.load(Path.of(folder, "image.tar"));
+        try (Daemons daemons = new Daemons(cluster);
+                PolicedPods pods = new PolicedPods(cluster, "released")) {
+            pods.underStream(() -> {
+                cluster.kubectl(SET + "SERVICE_TRANSLATION=0");
+                daemons.awaitRollout();
+                cluster.kubectl("apply -f " + Path.of(folder, "weave.yaml"));
+                daemons.awaitRollout();
+                daemons.awaitCarriedBy("fastdp");
+                assertFalse(daemons.report("node1").has("ServiceTranslation"));
+            });
+            pods.assertNewPodWorks("rolled-back");
+
+            pods.underStream(() -> {
+                cluster.kubectl("apply -f " + cluster.manifest());
+                daemons.awaitRollout();
+                daemons.awaitReports("the new version", report -> report.has("ServiceTranslation"));
+                daemons.awaitCarriedBy("fastdp");
+                daemons.awaitLog("On standby");
+            });
+            pods.assertNewPodWorks("upgraded");
+
+            verifyBrokenUpgradeStops(cluster, daemons, Path.of(folder, "weave.yaml"));
+        }
+    }
+
+    /** The new daemon gets as far as standby, but its metrics port is the kubelet's. */
+    private void verifyBrokenUpgradeStops(Cluster cluster, Daemons daemons, Path released)
+            throws IOException {
+        cluster.kubectl("apply -f " + released);
+        daemons.awaitRollout();
+        String variable = "- {name: WEAVE_METRICS_ADDR, value: \"0.0.0.0:10250\"}\n        ";
+        String broken =
+                Files.readString(cluster.manifest())
+                        .replace("- name: NODE_NAME", variable + "- name: NODE_NAME");
+        cluster.apply("kube-system", broken);
+        daemons.awaitLog("not replacing the running daemon: this version fails on node");
+
+        cluster.kubectl("apply -f " + cluster.manifest());
+        cluster.kubectl(SET + "SERVICE_TRANSLATION-");
+        daemons.awaitRollout();
+        daemons.awaitReports(
+                "translation", report -> report.at("/ServiceTranslation/Active").asBoolean());
+        daemons.awaitCarriedBy("fastdp");
+    }
+}
