@@ -14,6 +14,9 @@ final class Standby {
     private static final Logger LOG = System.getLogger("weaved");
     private static final Duration POLL = Duration.ofMillis(100);
 
+    /** At the first check, the previous node's new daemon may not have had the time to fail. */
+    private static final int CHECKS = 2;
+
     private final NodeConfig config;
     private final HealthFile health;
 
@@ -35,18 +38,18 @@ final class Standby {
      */
     void await(Supplier<Optional<String>> obstacle) throws InterruptedException {
         Optional<String> logged = Optional.empty();
-        boolean isReady = false;
+        int passed = 0;
         long due = System.nanoTime();
         while (isOtherDaemonRunning()) {
             if (System.nanoTime() - due >= 0) {
-                Optional<String> reason = isReady ? Optional.empty() : obstacle.get();
-                if (reason.isEmpty()) {
-                    if (!isReady) {
-                        LOG.log(Level.INFO, "On standby until the other daemon has exited");
-                    }
-                    isReady = true;
+                Optional<String> reason = passed >= CHECKS ? Optional.empty() : obstacle.get();
+                passed = reason.isEmpty() ? passed + 1 : 0;
+                if (passed == CHECKS) {
+                    LOG.log(Level.INFO, "On standby until the other daemon has exited");
+                }
+                if (passed >= CHECKS) {
                     health.report(HealthFile.State.STANDBY);
-                } else if (!reason.equals(logged)) {
+                } else if (reason.isPresent() && !reason.equals(logged)) {
                     LOG.log(Level.WARNING, "not replacing the running daemon: " + reason.get());
                 }
                 logged = reason;

@@ -108,11 +108,6 @@ final class Cluster implements AutoCloseable {
         run("", "load", archive.toString()).orFail();
     }
 
-    /** The manifest with which the cluster was installed. */
-    Path manifest() {
-        return folder.resolve("images/weave.yaml");
-    }
-
     void useProxyMode(String mode) {
         run("", "proxy-mode", mode).orFail();
     }

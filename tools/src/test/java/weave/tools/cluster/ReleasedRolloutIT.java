@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import weave.testkit.Soak;
+import weave.tools.chart.Chart;
 
 /**
  * The manual's rollback to the released DaemonSet, and the upgrade from it. {@code
@@ -29,6 +30,7 @@ class ReleasedRolloutIT {
         String folder = System.getenv("WEAVED_RELEASED_IMAGE");
         assertNotNull(folder, "run tools/check --soak released");
         cluster.load(Path.of(folder, "image.tar"));
+        String current = currentManifest(cluster);
         try (Daemons daemons = new Daemons(cluster);
                 PolicedPods pods = new PolicedPods(cluster, "released")) {
             pods.underStream(() -> {
@@ -42,7 +44,7 @@ class ReleasedRolloutIT {
             pods.assertNewPodWorks("rolled-back");
 
             pods.underStream(() -> {
-                cluster.kubectl("apply -f " + cluster.manifest());
+                cluster.apply("kube-system", current);
                 daemons.awaitRollout();
                 daemons.awaitReports("the new version", report -> report.has("ServiceTranslation"));
                 daemons.awaitCarriedBy("fastdp");
@@ -50,23 +52,28 @@ class ReleasedRolloutIT {
             });
             pods.assertNewPodWorks("upgraded");
 
-            verifyBrokenUpgradeStops(cluster, daemons, Path.of(folder, "weave.yaml"));
+            verifyBrokenUpgradeStops(cluster, daemons, Path.of(folder, "weave.yaml"), current);
         }
     }
 
+    private static String currentManifest(Cluster cluster) throws IOException {
+        String field = "jsonpath={.spec.template.spec.containers[0].image}";
+        String image = cluster.kubectl(SYSTEM + "get daemonset/weave-net -o " + field);
+        return Files.readString(Chart.SHARE.resolve("weave.yaml"))
+                .replaceFirst("image: .*", "image: " + image);
+    }
+
     /** The new daemon gets as far as standby, but its metrics port is the kubelet's. */
-    private void verifyBrokenUpgradeStops(Cluster cluster, Daemons daemons, Path released)
-            throws IOException {
+    private void verifyBrokenUpgradeStops(
+            Cluster cluster, Daemons daemons, Path released, String current) {
         cluster.kubectl("apply -f " + released);
         daemons.awaitRollout();
         String variable = "- {name: WEAVE_METRICS_ADDR, value: \"0.0.0.0:10250\"}\n        ";
-        String broken =
-                Files.readString(cluster.manifest())
-                        .replace("- name: NODE_NAME", variable + "- name: NODE_NAME");
+        String broken = current.replace("- name: NODE_NAME", variable + "- name: NODE_NAME");
         cluster.apply("kube-system", broken);
         daemons.awaitLog("not replacing the running daemon: this version fails on node");
 
-        cluster.kubectl("apply -f " + cluster.manifest());
+        cluster.apply("kube-system", current);
         cluster.kubectl(SET + "SERVICE_TRANSLATION-");
         daemons.awaitRollout();
         daemons.awaitReports(
