@@ -36,6 +36,8 @@ module weave.bench {
             com.fasterxml.jackson.databind;
     opens weave.bench.scenario to
             com.fasterxml.jackson.databind;
+    opens weave.bench.upgrade to
+            com.fasterxml.jackson.databind;
     opens weave.bench.xdp to
             com.fasterxml.jackson.databind;
 }

@@ -35,7 +35,7 @@ final class UpgradeCommand implements Runnable {
     private static final Table TABLE =
             new Table()
                     .text("datapath", 18)
-                    .text("ms", 18)
+                    .text("figure", 18)
                     .figure("median", 8, 0)
                     .figure("best", 8, 0)
                     .figure("worst", 8, 0)
@@ -98,7 +98,10 @@ final class UpgradeCommand implements Runnable {
                             figure.spread().count()));
         }
         text.println();
-        text.println("longest gap between responses: during a handover, and (-baseline) before it");
+        text.println(
+                "-gap, -baseline: longest time without a response during and before a handover, in"
+                        + " ms");
+        text.println("-lost: echoes without a response");
         text.println(outcome.version());
         text.flush();
     }

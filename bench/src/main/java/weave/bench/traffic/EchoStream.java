@@ -30,9 +30,10 @@ public final class EchoStream implements AutoCloseable {
     private volatile long sent;
     private volatile long answered;
 
-    // Both are guarded by this object's lock.
+    // These are guarded by this object's lock.
     private long lastNanos = System.nanoTime();
     private long gapNanos;
+    private long received;
 
     /** Begins to send. */
     public EchoStream(Ends ends) {
@@ -59,6 +60,11 @@ public final class EchoStream implements AutoCloseable {
     /** The number of the last datagram that came back. May be called on any thread. */
     public long answered() {
         return answered;
+    }
+
+    /** How many datagrams before the last response have had none. */
+    public synchronized long lost() {
+        return answered - received;
     }
 
     /** Begins to measure anew. A gap that has begun already counts from its beginning. */
@@ -106,6 +112,7 @@ public final class EchoStream implements AutoCloseable {
         gapNanos = Math.max(gapNanos, now - lastNanos);
         lastNanos = now;
         answered = number;
+        received++;
     }
 
     private Void echo() {

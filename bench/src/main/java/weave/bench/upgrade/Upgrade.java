@@ -30,7 +30,8 @@ public final class Upgrade {
      * The results.
      *
      * @param figures for each datapath, the longest time without a response in milliseconds: during
-     *     a handover ("upgrade-gap"), and before it ("upgrade-baseline")
+     *     a handover ("upgrade-gap"), and before it ("upgrade-baseline"); and the echoes lost in a
+     *     handover ("upgrade-lost")
      */
     public record Outcome(int rounds, List<Figure> figures, String version) {}
 
@@ -70,6 +71,7 @@ public final class Upgrade {
             Weaved carrier, String overlay, int rounds, Consumer<String> progress) {
         List<Double> gaps = new ArrayList<>();
         List<Double> baselines = new ArrayList<>();
+        List<Double> losses = new ArrayList<>();
         try (Lab lab = Lab.open("upgrade", UNDERLAY_MTU)) {
             Ends ends = carrier.up(lab);
             ends.awaitReply(carrier.name(), Patience.SOON);
@@ -81,11 +83,13 @@ public final class Upgrade {
                     awaitResponses(stream);
                     baselines.add(stream.longestGapNanos() / NANOS_PER_MILLI);
                     stream.mark();
+                    long lostBefore = stream.lost();
                     carrier.handOver(lab, Side.values()[round % Side.values().length]);
                     awaitResponses(stream);
                     WeavedStatus.awaitCarriedBy(overlay, lab);
                     awaitResponses(stream);
                     gaps.add(stream.longestGapNanos() / NANOS_PER_MILLI);
+                    losses.add((double) (stream.lost() - lostBefore));
                     progress.accept(
                             String.format(
                                     "%s: round %d of %d: gap of %.0f ms",
@@ -94,8 +98,9 @@ public final class Upgrade {
             }
         }
         return List.of(
-                figure(carrier, "upgrade-gap", gaps),
-                figure(carrier, "upgrade-baseline", baselines));
+                figure(carrier, "upgrade-gap", "ms", gaps),
+                figure(carrier, "upgrade-baseline", "ms", baselines),
+                figure(carrier, "upgrade-lost", "echoes", losses));
     }
 
     private static void awaitResponses(EchoStream stream) {
@@ -103,8 +108,8 @@ public final class Upgrade {
         Patience.until(Patience.SOON, () -> "no responses", () -> stream.answered() >= wanted);
     }
 
-    private static Figure figure(Weaved carrier, String metric, List<Double> values) {
+    private static Figure figure(Weaved carrier, String metric, String unit, List<Double> values) {
         double[] all = values.stream().mapToDouble(Double::doubleValue).toArray();
-        return new Figure(carrier.name(), metric, "ms", Metric.LOWER, Spread.of(all), values);
+        return new Figure(carrier.name(), metric, unit, Metric.LOWER, Spread.of(all), values);
     }
 }

@@ -121,6 +121,14 @@ class WeaveBenchIT {
     }
 
     @Test
+    void shouldLoseEchoesOnlyOnSleeveWhenDaemonsHandOver() throws Exception {
+        bench.start("upgrade", "--small");
+        JsonNode figures = bench.report().get("results").get("figures");
+        assertTrue(BenchRun.median(figures, "sleeve-encrypted", "upgrade-lost") > 0, bench::output);
+        assertEquals(0, BenchRun.median(figures, "vxlan", "upgrade-lost"), bench::output);
+    }
+
+    @Test
     void shouldLookNamesUpBesideDnsmasq() throws Exception {
         bench.start("dns", "--small");
         JsonNode ratio = bench.results().get("ratios").get(0);
