@@ -17,14 +17,18 @@ public final class BuiltPackage {
 
     /** Finds it; without one the test is skipped. */
     public static Path find() throws IOException {
-        List<Path> built = Files.isDirectory(FOLDER) ? packages() : List.of();
+        return find(FOLDER);
+    }
+
+    static Path find(Path folder) throws IOException {
+        List<Path> built = Files.isDirectory(folder) ? packages(folder) : List.of();
         assumeTrue(!built.isEmpty(), "no package: build it with -Ppackage");
         assertEquals(1, built.size(), () -> "which one? " + built);
         return built.getFirst();
     }
 
-    private static List<Path> packages() throws IOException {
-        try (Stream<Path> files = Files.list(FOLDER)) {
+    private static List<Path> packages(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
             return files.filter(file -> file.toString().endsWith(".deb")).toList();
         }
     }
