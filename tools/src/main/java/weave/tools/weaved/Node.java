@@ -159,6 +159,8 @@ public final class Node implements AutoCloseable {
             DaemonConfig config, Inheritance inherited, Function<Node, HostSide> openHost)
             throws IOException {
         Node node = new Node(config, inherited);
+        // A predecessor keeps its descriptors open, so they would count as conflicts.
+        boolean isSuccessor = inherited.overlaps() || !inherited.peek(Resource.MESH).isEmpty();
         try {
             node.findName();
             node.host = openHost.apply(node);
@@ -175,7 +177,7 @@ public final class Node implements AutoCloseable {
             return node;
         } catch (HostException refused) {
             node.closer.giveUp();
-            throw inherited.overlaps() ? refused : Taken.explained(node.config, refused);
+            throw isSuccessor ? refused : Taken.explained(node.config, refused);
         } catch (IOException | RuntimeException e) {
             node.closer.giveUp();
             throw e;

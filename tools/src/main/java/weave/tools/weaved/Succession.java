@@ -5,6 +5,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -117,7 +118,7 @@ final class Succession {
                 || (rollout.isPresent()
                         && new Standby(config.node(), health).isOtherDaemonRunning())) {
             LOG.log(Level.INFO, "Warming up to take over from the running daemon");
-            warmUp(Files.createDirectories(path.getParent()), config.node());
+            warmUp(Path.of(path + ".warm-up"), config.node());
             if (SocketFile.isInUse(path)) {
                 return takeOver(path, config);
             }
@@ -184,21 +185,33 @@ final class Succession {
         }
     }
 
-    private static void warmUp(Path parent, NodeConfig config) {
+    /** The folder may remain from a daemon that was stopped during its warm-up. */
+    private static void warmUp(Path folder, NodeConfig config) {
         LineLog.configure(Level.OFF);
         try {
-            Path folder = Files.createTempDirectory(parent, "warm-up");
+            deleteTree(folder);
+            Files.createDirectories(folder.getParent());
+            Files.createDirectory(
+                    folder,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
             try {
                 Rehearsal.warmUp(folder);
             } finally {
                 LineLog.configure(config.logLevel());
-                try (Stream<Path> files = Files.walk(folder)) {
-                    files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-                }
+                deleteTree(folder);
             }
         } catch (IOException | RuntimeException e) {
             LineLog.configure(config.logLevel());
             LOG.log(Level.WARNING, "cannot warm up, so traffic pauses longer: " + e.getMessage());
+        }
+    }
+
+    private static void deleteTree(Path folder) throws IOException {
+        if (Files.exists(folder)) {
+            try (Stream<Path> files = Files.walk(folder)) {
+                files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+            }
         }
     }
 
@@ -246,6 +259,7 @@ final class Succession {
             try {
                 successor.offer(inheritance, manager.variables());
                 successor.awaitStart(node::close);
+                LOG.log(Level.INFO, "The new daemon has taken over");
                 manager.tellSuccessor(successor.pid());
                 return Optional.empty();
             } catch (IOException e) {
