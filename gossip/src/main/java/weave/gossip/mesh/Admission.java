@@ -25,6 +25,12 @@ final class Admission {
     /** The number of challenges sent within {@link MeshTimes#challengeTimeout()}. */
     private static final int CHALLENGES_MAX = 25;
 
+    /**
+     * Further challenges, at short intervals, for an announced successor. The first is lost if a
+     * neighbour relays it to the predecessor, whose connections are just closing.
+     */
+    private static final int EARLY_CHALLENGES_MAX = 20;
+
     /** The memory charged for a held message in addition to its payload. */
     private static final int MESSAGE_OVERHEAD = 64;
 
@@ -54,6 +60,7 @@ final class Admission {
     private Cancellable timer = () -> {};
     private long heldBytes;
     private int unanswered;
+    private int earlyChallenges;
     private boolean admitSent;
     private boolean admitReceived;
 
@@ -207,15 +214,20 @@ final class Admission {
 
     /** Counts challenges instead of time, so that a stall of this host does not end the wait. */
     private void challenge() {
+        boolean isEarly =
+                parts.handovers().awaits(remote.name()) && earlyChallenges++ < EARLY_CHALLENGES_MAX;
         if (!parts.identity().mayHaveRival(remote, verifies)) {
             verified();
-        } else if (unanswered++ == CHALLENGES_MAX) {
+        } else if (!isEarly && unanswered++ == CHALLENGES_MAX) {
             parts.identity()
                     .rivalConnection(remote)
                     .ifPresent(silent -> silent.close("no response, and the peer has restarted"));
             verified();
         } else {
-            long interval = parts.times().challengeTimeout() / CHALLENGES_MAX;
+            long interval =
+                    isEarly
+                            ? parts.times().expeditedRetry()
+                            : parts.times().challengeTimeout() / CHALLENGES_MAX;
             timer = parts.loop().schedule(interval, this::challenge);
             long waited = NANOSECONDS.toMillis(parts.loop().nanoTime() - startNanos);
             parts.identity()

@@ -99,6 +99,11 @@ public final class Handovers {
         return CloseCause.HANDOVER;
     }
 
+    /** Whether this neighbour has recently handed over. */
+    boolean awaits(PeerName name) {
+        return awaited.containsKey(name);
+    }
+
     void added(MeshConnection connection) {
         if (expedite(connection)) {
             repeatHeartbeat(connection, HEARTBEATS_MAX);
@@ -112,7 +117,7 @@ public final class Handovers {
 
     /** The record stays held: this connection may yet lose against one dialled the other way. */
     private boolean expedite(MeshConnection connection) {
-        boolean isHandover = isSuccessor || awaited.containsKey(connection.remoteName());
+        boolean isHandover = isSuccessor || awaits(connection.remoteName());
         if (isHandover) {
             topology.expedite(times.expeditedDelay(), times.expeditedPeriod());
         }
@@ -122,7 +127,7 @@ public final class Handovers {
     /** The first heartbeat is lost if it arrives before the other end has added the connection. */
     private void repeatHeartbeat(MeshConnection connection, int remaining) {
         loop.schedule(
-                times.expeditedHeartbeat(),
+                times.expeditedRetry(),
                 () -> {
                     if (remaining > 0 && !connection.isClosed() && !connection.isEstablished()) {
                         connection.repeatHeartbeat();

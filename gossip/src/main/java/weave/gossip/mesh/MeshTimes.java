@@ -129,8 +129,8 @@ record MeshTimes(int timeScale) {
         return scaled(MILLISECONDS.toNanos(2));
     }
 
-    /** The interval of the first overlay heartbeats on a successor's connection. */
-    long expeditedHeartbeat() {
+    /** The interval of the first challenges and overlay heartbeats on a successor's connection. */
+    long expeditedRetry() {
         return scaled(MILLISECONDS.toNanos(10));
     }
 

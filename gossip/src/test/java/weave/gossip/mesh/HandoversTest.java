@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,12 @@ class HandoversTest {
             assertTrue(
                     other.forwardsTo(successor, successor) && successor.forwardsTo(other, other));
         }
+    }
+
+    /** Connection ids are random, and decide which of two crossing connections stays. */
+    @RepeatedTest(20)
+    void shouldForwardAgainPromptlyWhenAChallengeIsRelayedToThePredecessor() {
+        shouldForwardAgainPromptlyWhenTheSuccessorStarts(4, true);
     }
 
     @Test
