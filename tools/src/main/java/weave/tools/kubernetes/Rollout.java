@@ -1,7 +1,6 @@
 package weave.tools.kubernetes;
 
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -73,17 +72,9 @@ public final class Rollout {
     /** Holds one pod's JSON at a time. */
     static List<DaemonPod> read(JsonParser in) throws IOException {
         List<DaemonPod> pods = new ArrayList<>();
+        JsonFields.ValueReader pod = () -> pods.add(podOf(JSON.readTree(in)));
         in.nextToken();
-        while (in.nextToken() == JsonToken.FIELD_NAME) {
-            boolean isItems = in.currentName().equals("items");
-            if (in.nextToken() == JsonToken.START_ARRAY && isItems) {
-                while (in.nextToken() == JsonToken.START_OBJECT) {
-                    pods.add(podOf(JSON.readTree(in)));
-                }
-            } else {
-                in.skipChildren();
-            }
-        }
+        JsonFields.inField(in, "items", () -> JsonFields.forEachElement(in, pod));
         return pods;
     }
 
