@@ -1,5 +1,7 @@
 package weave.core.conductor;
 
+import weave.core.fastdp.ProbeListener;
+
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +50,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     /** What encrypts the frames; {@code null} if they go in clear. */
     private EspTunnel tunnel;
 
+    /** {@code null} unless both ends have probes. */
+    private ProbeListener probes;
+
     /**
      * @param path already has the address to begin with
      * @param pace of the heartbeats that both sides know
@@ -75,6 +80,11 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     /** Sets the tunnel that encrypts the frames. To be called before anything else. */
     void encryptBy(EspTunnel chosen) {
         tunnel = chosen;
+    }
+
+    /** Has the carrier probe the neighbour. To be called before {@link #confirm}. */
+    void probeWith(ProbeListener listener) {
+        probes = listener;
     }
 
     /** What encrypts the frames; {@code null} if they go in clear. May be called on any thread. */
@@ -130,7 +140,14 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
      */
     private void begin(long nowNanos) {
         carrier.neighbour(path.remotePeer(), path.remoteAddress(), path.sourceIp(), tunnel != null);
+        if (probes != null) {
+            carrier.probe(path.remotePeer(), probes);
+        }
         link.confirm(nowNanos);
+    }
+
+    void probesLost(boolean areLost, long nowNanos) {
+        link.probesLost(areLost, nowNanos);
     }
 
     void control(int tag, long nowNanos) {

@@ -1,5 +1,7 @@
 package weave.core.conductor;
 
+import weave.core.fastdp.ProbeListener;
+
 import weave.core.overlay.OverlayTraffic;
 
 /**
@@ -37,6 +39,14 @@ public interface FastCarrier {
     default void standBy(long peer) {
         carry(peer, false);
     }
+
+    /** Whether it sends and responds to probes. */
+    default boolean hasProbes() {
+        return false;
+    }
+
+    /** Probes a neighbour on the path of container frames, until {@link #forget}. */
+    default void probe(long peer, ProbeListener listener) {}
 
     /** Tells that the connection to a neighbour is gone. */
     void forget(long peer);

@@ -1,5 +1,7 @@
 package weave.core.conductor;
 
+import weave.core.fastdp.ProbeListener;
+
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
@@ -107,6 +109,16 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     @Override
     public void standBy(long peer) {
         tell(() -> kernel.standBy(peer));
+    }
+
+    @Override
+    public boolean hasProbes() {
+        return kernel.hasProbes();
+    }
+
+    @Override
+    public void probe(long peer, ProbeListener listener) {
+        tell(() -> kernel.probe(peer, listener));
     }
 
     @Override

@@ -37,6 +37,7 @@ public final class FastDatapathOverlay implements Overlay {
     private static final String QUIET = "quiet-heartbeats";
     private static final String RENEWING = "renewed-keys";
     private static final String IN_USER_SPACE = "user-space";
+    private static final String PROBES = "path-probes";
     private static final int ETHERNET_HEADER_LENGTH = 14;
 
     private final CallState state = new CallState();
@@ -101,6 +102,9 @@ public final class FastDatapathOverlay implements Overlay {
         if (carrier.isUserSpace()) {
             extensions.add(IN_USER_SPACE);
         }
+        if (carrier.hasProbes()) {
+            extensions.add(PROBES);
+        }
         return Map.of(EXTENSIONS, String.join(" ", extensions));
     }
 
@@ -126,6 +130,13 @@ public final class FastDatapathOverlay implements Overlay {
                         messenger);
         if (request.sessionKey() != null) {
             conducted.encryptBy(tunnel(request, path, messenger, conducted));
+        }
+        if (carrier.hasProbes() && offers(request, PROBES)) {
+            CallState ringer = new CallState();
+            conducted.probeWith(
+                    areLost ->
+                            conductor.command(
+                                    ringer, () -> conducted.probesLost(areLost, System.nanoTime())));
         }
         ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);
         return new FastOverlayConnection(commands, conducted, carrier, mtu);

@@ -107,6 +107,9 @@ public final class FastLink {
     /** Whether the neighbour says that our heartbeats are missing there. */
     private boolean missedThere;
 
+    /** Whether the probes that travel like container frames get no response. */
+    private boolean probesLost;
+
     private boolean unhealthy;
 
     /**
@@ -199,6 +202,14 @@ public final class FastLink {
             actions.sendControl(FastControl.HEARTBEAT_RECEIVED);
         }
         judge(nowNanos);
+    }
+
+    /** Takes the verdict of the probes. While they are lost, the link is unhealthy. */
+    public void probesLost(boolean areLost, long nowNanos) {
+        if (!stopped) {
+            probesLost = areLost;
+            judge(nowNanos);
+        }
     }
 
     /** Ends the link: no action follows. */
@@ -322,7 +333,7 @@ public final class FastLink {
     }
 
     private void judge(long nowNanos) {
-        boolean bad = isMissed() || missedThere;
+        boolean bad = isMissed() || missedThere || probesLost;
         if (bad == unhealthy) {
             return;
         }
@@ -347,6 +358,9 @@ public final class FastLink {
     private String trouble() {
         if (silence != null) {
             return silence;
+        }
+        if (!fullMissed && !missedThere) {
+            return "heartbeats arrive, but probes on the path of container frames are lost";
         }
         return fullMissed
                 ? "no heartbeat of " + fullLength + " bytes received"

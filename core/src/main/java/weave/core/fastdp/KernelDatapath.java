@@ -88,6 +88,14 @@ public interface KernelDatapath extends AutoCloseable {
      */
     default void onUnattended(Consumer<List<UnattendedPeer>> listener) {}
 
+    /** Whether it sends and responds to probes. May be called on any thread. */
+    default boolean hasProbes() {
+        return false;
+    }
+
+    /** Probes a neighbour on the path of container frames, until {@link #forget}. */
+    default void probe(long peer, ProbeListener listener) {}
+
     /** Tells neighbours, once this process has ended, that no successor is expected. */
     default void retire() {}
 

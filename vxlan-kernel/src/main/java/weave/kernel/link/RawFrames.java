@@ -1,5 +1,7 @@
 package weave.kernel.link;
 
+import weave.linux.socket.SocketConstants;
+
 import static weave.linux.socket.SocketConstants.AF_PACKET;
 import static weave.linux.socket.SocketConstants.SOCK_CLOEXEC;
 import static weave.linux.socket.SocketConstants.SOCK_RAW;
@@ -25,11 +27,23 @@ public final class RawFrames {
      * @throws LinuxException if the kernel refuses
      */
     public static void send(String operation, int linkIndex, int protocol, byte[] bytes) {
-        CallState state = new CallState();
+        try (FileDescriptor socket = open(operation)) {
+            send(socket, operation, linkIndex, protocol, bytes);
+        }
+    }
+
+    /** Opens a socket for repeated use; closing one blocks for an RCU grace period. */
+    public static FileDescriptor open(String operation) {
         // Protocol 0, because this socket only sends.
-        int socket = Sockets.socket(state, AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
-        try (FileDescriptor file = new FileDescriptor(operation, socket);
-                Arena arena = Arena.ofConfined()) {
+        int socket = Sockets.socket(new CallState(), AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
+        return new FileDescriptor(operation, socket);
+    }
+
+    /** Sends a frame through a socket from {@link #open}, without blocking. */
+    public static void send(
+            FileDescriptor file, String operation, int linkIndex, int protocol, byte[] bytes) {
+        CallState state = new CallState();
+        try (Arena arena = Arena.ofConfined()) {
             MemorySegment to = arena.allocate(SockaddrLl.LAYOUT);
             SockaddrLl.set(to, 0, protocol, linkIndex);
             MemorySegment frame = arena.allocate(bytes.length);
@@ -41,7 +55,7 @@ public final class RawFrames {
                             file.number(),
                             frame.address(),
                             bytes.length,
-                            0,
+                            SocketConstants.MSG_DONTWAIT,
                             to.address(),
                             (int) SockaddrLl.SIZE));
         }

@@ -29,10 +29,11 @@ import weave.linux.bpf.BpfMapDescription;
  *   flood       [0]           see {@link FloodList}
  *   host        [0]           | peer name (8) | state in probe responses (4) | password (4) |
  *   probes      [short id]    | token (4) | state (4) | peer name (8) | of the last response
+ *   trial       [0]           a neighbour's entry, for the probe that tries its other path
  * </pre>
  *
  * A MAC address as a key is its six bytes, followed by two zero bytes. Each processor counts
- * traffic for itself. The last three maps are not adopted: each process creates its own.
+ * traffic for itself. The last four maps are not adopted: each process creates its own.
  */
 final class DatapathMaps implements AutoCloseable {
     static final int SELF = 0;
@@ -96,6 +97,9 @@ final class DatapathMaps implements AutoCloseable {
 
     /** Flag at {@link #PEER_KNOWN}: user space has no route, so the kernel floods and learns. */
     static final int KERNEL_ONLY = 2;
+
+    /** Flag at {@link #PEER_KNOWN}: the {@link SteeringProgram} leaves this peer's frames alone. */
+    static final int NOT_STEERED = 4;
 
     static final int HOST_NAME = 0;
     static final int HOST_STATE = 8;
@@ -242,6 +246,10 @@ final class DatapathMaps implements AutoCloseable {
         return byName.get("probes");
     }
 
+    BpfMap trial() {
+        return byName.get("trial");
+    }
+
     @Override
     public void close() {
         byName.values().forEach(BpfMap::close);
@@ -271,6 +279,7 @@ final class DatapathMaps implements AutoCloseable {
                 List.of(
                         new Spec("flood", BPF_MAP_TYPE_ARRAY, Integer.BYTES, FloodList.LENGTH, 1),
                         new Spec("host", BPF_MAP_TYPE_ARRAY, Integer.BYTES, HOST_LENGTH, 1),
+                        new Spec("trial", BPF_MAP_TYPE_ARRAY, Integer.BYTES, NEIGHBOUR_LENGTH, 1),
                         new Spec("probes", BPF_MAP_TYPE_ARRAY, Integer.BYTES, PROBE_LENGTH, PEERS));
 
         static Optional<Spec> of(BpfMapDescription map) {

@@ -23,32 +23,11 @@ final class PeerEntries implements AutoCloseable {
     private static final int NOBODY = 0;
     private static final long NO_ROUTE = ForwardingSnapshot.NONE;
 
-    /** A neighbour that is connected, or was until lately. */
-    private static final class Neighbour {
-        final int index;
-        int ip;
-        int localIp;
-        int device;
-        int mark;
-        DirectWay way = DirectWay.NONE;
-        int carries;
-        boolean forgotten;
-
-        /** Whether it was forgotten so lately that no other way to it is believed in. */
-        boolean awaited;
-
-        int timesForgotten;
-
-        Neighbour(int index) {
-            this.index = index;
-        }
-    }
-
     private final Arena arena = Arena.ofShared();
     private final MemorySegment key = arena.allocate(JAVA_INT);
     private final MemorySegment value = arena.allocate(DatapathMaps.NEIGHBOUR_LENGTH, Long.BYTES);
     private final DatapathMaps maps;
-    private final Map<Long, Neighbour> neighbours = new HashMap<>();
+    private final Map<Long, NeighbourEntry> neighbours = new HashMap<>();
     private final BitSet freeIndexes = new BitSet(DatapathMaps.NEIGHBOURS);
 
     /**
@@ -134,7 +113,7 @@ final class PeerEntries implements AutoCloseable {
      * @param mark the packet mark for frames to it; 0 for none
      */
     void neighbour(long peer, int ip, int localIp, int device, int mark) {
-        Neighbour neighbour = neighbours.computeIfAbsent(peer, _ -> new Neighbour(freeIndex()));
+        NeighbourEntry neighbour = neighbours.computeIfAbsent(peer, _ -> new NeighbourEntry(freeIndex(ip)));
         if (neighbour.ip != ip) {
             neighbour.way = DirectWay.NONE;
         }
@@ -153,11 +132,40 @@ final class PeerEntries implements AutoCloseable {
      * a mark.
      */
     void way(long peer, DirectWay way) {
-        Neighbour neighbour = neighbours.get(peer);
+        NeighbourEntry neighbour = neighbours.get(peer);
         if (neighbour != null && !neighbour.way.equals(way)) {
             neighbour.way = way;
             write(neighbour);
         }
+    }
+
+    /** Whether frames to and from a neighbour avoid the bypass. */
+    boolean isPlain(long peer) {
+        return neighbours.containsKey(peer) && programmed.isPlain(neighbours.get(peer).index);
+    }
+
+    void usePlainPath(long peer, boolean isPlain) {
+        programmed.setPlain(neighbours.get(peer).index, isPlain);
+        write(neighbours.get(peer));
+        program();
+    }
+
+    /** Writes the entry by which the next trial probe leaves. */
+    void prepareTrial(long peer, boolean isPlain) {
+        key.set(JAVA_INT, 0, 0);
+        neighbours.get(peer).encode(value, isPlain);
+        maps.trial().update(key, value);
+    }
+
+    /** A neighbour's short id, if the programs would send a probe with it directly there. */
+    int probeIdOf(long peer) {
+        NeighbourEntry neighbour = neighbours.get(peer);
+        boolean isReached =
+                neighbour != null
+                        && neighbour.carries != 0
+                        && snapshot.nextHop(peer) == peer
+                        && shortIdOf(snapshot.self()) != ForwardingSnapshot.NO_SHORT_ID;
+        return isReached ? shortIdOf(peer) : ForwardingSnapshot.NO_SHORT_ID;
     }
 
     void carry(long peer, boolean carries) {
@@ -169,7 +177,7 @@ final class PeerEntries implements AutoCloseable {
     }
 
     private void setCarries(long peer, int carries) {
-        Neighbour neighbour = neighbours.get(peer);
+        NeighbourEntry neighbour = neighbours.get(peer);
         if (neighbour != null && neighbour.carries != carries) {
             neighbour.carries = carries;
             write(neighbour);
@@ -178,7 +186,7 @@ final class PeerEntries implements AutoCloseable {
 
     /** Has neighbours use another VXLAN device, as theirs has been made anew. */
     void moveDevice(int from, int to) {
-        for (Neighbour neighbour : neighbours.values()) {
+        for (NeighbourEntry neighbour : neighbours.values()) {
             if (neighbour.device == from) {
                 neighbour.device = to;
                 write(neighbour);
@@ -192,7 +200,7 @@ final class PeerEntries implements AutoCloseable {
      * @return how often this neighbour has been forgotten
      */
     int forget(long peer) {
-        Neighbour neighbour = neighbours.get(peer);
+        NeighbourEntry neighbour = neighbours.get(peer);
         if (neighbour == null) {
             return 0;
         }
@@ -210,7 +218,7 @@ final class PeerEntries implements AutoCloseable {
      * @param times the result of {@link #forget}
      */
     void detour(long peer, int times) {
-        Neighbour neighbour = neighbours.get(peer);
+        NeighbourEntry neighbour = neighbours.get(peer);
         if (neighbour != null && neighbour.timesForgotten == times) {
             neighbour.awaited = false;
             program();
@@ -224,7 +232,7 @@ final class PeerEntries implements AutoCloseable {
      * @return false if the neighbour is unattended, so that this is to be tried again later
      */
     boolean drop(long peer, int times) {
-        Neighbour neighbour = neighbours.get(peer);
+        NeighbourEntry neighbour = neighbours.get(peer);
         if (neighbour == null || neighbour.timesForgotten != times) {
             return true;
         }
@@ -237,9 +245,10 @@ final class PeerEntries implements AutoCloseable {
 
     /** Stops sending to a forgotten neighbour before its time; not to one that is back. */
     void drop(long peer) {
-        Neighbour neighbour = neighbours.get(peer);
+        NeighbourEntry neighbour = neighbours.get(peer);
         if (neighbour != null && neighbour.forgotten) {
             neighbours.remove(peer);
+            programmed.setPlain(neighbour.index, false);
             neighbour.carries = 0;
             write(neighbour);
             freeIndexes.set(neighbour.index);
@@ -261,7 +270,7 @@ final class PeerEntries implements AutoCloseable {
 
     /** A probe has just passed, so a path that stands by carries, unless sleeve still can. */
     private void activate(int index) {
-        Optional<Neighbour> hop = neighbourAt(index);
+        Optional<NeighbourEntry> hop = neighbourAt(index);
         key.set(JAVA_INT, 0, index);
         maps.neighbours().lookup(key, value);
         if (value.get(JAVA_INT, DatapathMaps.NEIGHBOUR_CARRIES) == DatapathMaps.STANDING_BY
@@ -272,7 +281,7 @@ final class PeerEntries implements AutoCloseable {
         }
     }
 
-    private Optional<Neighbour> neighbourAt(int index) {
+    private Optional<NeighbourEntry> neighbourAt(int index) {
         return neighbours.values().stream().filter(one -> one.index == index).findAny();
     }
 
@@ -287,13 +296,17 @@ final class PeerEntries implements AutoCloseable {
     /** Describes the kernel-only peer with this short id. */
     UnattendedPeer describe(int shortId, long name) {
         int index = programmed.nextHop(shortId);
-        Optional<Neighbour> hop = neighbourAt(index);
+        Optional<NeighbourEntry> hop = neighbourAt(index);
         if (hop.isPresent()) {
             return new UnattendedPeer(name, hop.get().forgotten ? hop.get().ip : 0, false);
         }
+        return new UnattendedPeer(name, addressAt(index), true);
+    }
+
+    private int addressAt(int index) {
         key.set(JAVA_INT, 0, index);
         maps.neighbours().lookup(key, value);
-        return new UnattendedPeer(name, value.get(JAVA_INT, DatapathMaps.NEIGHBOUR_IP), true);
+        return value.get(JAVA_INT, DatapathMaps.NEIGHBOUR_IP);
     }
 
     /** Removes the routes that a predecessor has written and that we have not renewed or held. */
@@ -375,9 +388,9 @@ final class PeerEntries implements AutoCloseable {
         long peer = snapshot.principal(shortId);
         boolean known = peer != ForwardingSnapshot.NONE;
         long next = known && peer != snapshot.self() ? snapshot.nextHop(peer) : NO_ROUTE;
-        Neighbour hop = neighbours.get(next);
+        NeighbourEntry hop = neighbours.get(next);
         boolean isLost = hop == null && next == NO_ROUTE && peer != snapshot.self();
-        Neighbour itself = neighbours.get(principals[shortId]);
+        NeighbourEntry itself = neighbours.get(principals[shortId]);
         boolean isAwaited = itself != null && itself.forgotten && (isLost || itself.awaited);
         if (isAwaited) {
             hop = itself;
@@ -404,7 +417,7 @@ final class PeerEntries implements AutoCloseable {
         if (index <= NOBODY) {
             return false;
         }
-        for (Neighbour neighbour : neighbours.values()) {
+        for (NeighbourEntry neighbour : neighbours.values()) {
             if (neighbour.index == index) {
                 return neighbour.forgotten || isLost;
             }
@@ -421,34 +434,22 @@ final class PeerEntries implements AutoCloseable {
         held.set(shortId, isKernelOnly && held.get(shortId));
     }
 
-    private void write(Neighbour neighbour) {
+    private void write(NeighbourEntry neighbour) {
         key.set(JAVA_INT, 0, neighbour.index);
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_IP, neighbour.ip);
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_MARK, neighbour.mark);
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_DEVICE, neighbour.device);
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_CARRIES, neighbour.carries);
-        boolean isDirect = neighbour.mark == 0 && !neighbour.way.equals(DirectWay.NONE);
-        writeWay(isDirect ? neighbour.way : DirectWay.NONE, neighbour.ip);
-        if (!isDirect) {
-            value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_SOURCE, neighbour.localIp);
-        }
+        neighbour.encode(value, programmed.isPlain(neighbour.index));
         maps.neighbours().update(key, value);
     }
 
-    private void writeWay(DirectWay way, int ip) {
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_LINK, way.link());
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_SOURCE, way.source());
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_NEXT_HOP, way.nextHop());
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_PORT, way.udpPort());
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_LENGTH_MAX, way.lengthMax());
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_SUM, way.sum(ip));
-    }
-
-    /** Returns a free index. There are as many as there can be peers, and so always enough. */
-    private int freeIndex() {
+    /**
+     * Returns a free index, of which there are as many as peers. It inherits the plain kernel path
+     * from an earlier entry with this address, so that a restart loses no frames.
+     */
+    private int freeIndex(int ip) {
+        boolean isPlain = programmed.plainHops().anyMatch(index -> addressAt(index) == ip);
         int next = freeIndexes.nextSetBit(lastIndex + 1);
         lastIndex = next < 0 ? freeIndexes.nextSetBit(0) : next;
         freeIndexes.clear(lastIndex);
+        programmed.setPlain(lastIndex, isPlain);
         return lastIndex;
     }
 

@@ -20,6 +20,11 @@ final class PeerMap {
     private final MemorySegment value;
     private final int[] nextHops = new int[DatapathMaps.PEERS];
     private final BitSet kernelOnly = new BitSet();
+
+    /** The indexes of the neighbours on the plain kernel path. */
+    private final BitSet plainHops = new BitSet();
+
+    private final BitSet notSteered = new BitSet();
     private boolean isFloodListStale;
 
     /** Reads a predecessor's entries. Those with a next hop are kernel-only until rewritten. */
@@ -33,6 +38,9 @@ final class PeerMap {
             boolean known = value.get(JAVA_INT, DatapathMaps.PEER_KNOWN) != 0;
             int hop = value.get(JAVA_INT, DatapathMaps.PEER_NEXT_HOP);
             nextHops[shortId] = known ? hop : UNKNOWN;
+            if ((value.get(JAVA_INT, DatapathMaps.PEER_KNOWN) & DatapathMaps.NOT_STEERED) != 0) {
+                plainHops.set(hop);
+            }
             write(shortId, known, hop, hop > 0);
         }
         flush();
@@ -52,16 +60,33 @@ final class PeerMap {
         return (BitSet) kernelOnly.clone();
     }
 
+    boolean isPlain(int hop) {
+        return plainHops.get(hop);
+    }
+
+    IntStream plainHops() {
+        return plainHops.stream();
+    }
+
+    /** Takes effect when the entries of the peers behind this next hop are written again. */
+    void setPlain(int hop, boolean isPlain) {
+        plainHops.set(hop, isPlain);
+    }
+
     /** Writes an entry; the flood list follows with {@link #flush}. */
     void write(int shortId, boolean known, int hop, boolean isKernelOnly) {
         int programmed = known ? hop : UNKNOWN;
-        if (nextHops[shortId] == programmed && kernelOnly.get(shortId) == isKernelOnly) {
+        boolean isPlain = known && hop > 0 && plainHops.get(hop);
+        if (nextHops[shortId] == programmed
+                && kernelOnly.get(shortId) == isKernelOnly
+                && notSteered.get(shortId) == isPlain) {
             return;
         }
         nextHops[shortId] = programmed;
         kernelOnly.set(shortId, isKernelOnly);
+        notSteered.set(shortId, isPlain);
         isFloodListStale = true;
-        int flags = DatapathMaps.KNOWN | (isKernelOnly ? DatapathMaps.KERNEL_ONLY : 0);
+        int flags = DatapathMaps.KNOWN | (isKernelOnly ? DatapathMaps.KERNEL_ONLY : 0) | (isPlain ? DatapathMaps.NOT_STEERED : 0);
         key.set(JAVA_INT, 0, shortId);
         value.set(JAVA_INT, DatapathMaps.PEER_KNOWN, known ? flags : 0);
         value.set(JAVA_INT, DatapathMaps.PEER_NEXT_HOP, known ? hop : 0);

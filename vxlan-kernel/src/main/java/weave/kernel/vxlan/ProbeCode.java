@@ -61,6 +61,11 @@ final class ProbeCode {
         asm.load16(shortId, R10, COPY + ProbeFrame.SHORT_ID).bigEndian16(shortId);
     }
 
+    /** After {@link #recognise}: loads the path that the probe is to take. */
+    static void loadPath(BpfAssembler asm, Register path) {
+        asm.load8(path, R10, COPY + ProbeFrame.PATH);
+    }
+
     /**
      * Responds to a request or records a response, and ends the program. Jumps to {@code other} for
      * a frame that is no probe. Expects the sender's short id in R8, and a label "drop".

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
  * docs/protocol/fastdp.md.
  *
  * <pre>
- *   0        16          20     21      22      24          28             30      32
- *   | 0 (16) | magic (4) | kind | state | 0 (2) | token (4) | short id (2) | 0 (2) | name (8) |
+ *   0        16          20     21      22      24          28             30     31  32
+ *   | 0 (16) | magic (4) | kind | state | 0 (2) | token (4) | short id (2) | path | 0 | name (8) |
  * </pre>
  */
 final class ProbeFrame {
@@ -22,6 +22,9 @@ final class ProbeFrame {
 
     static final int TOKEN = 24;
     static final int SHORT_ID = 28;
+
+    /** The path that the probe takes; the response repeats it. */
+    static final int PATH = 30;
 
     /** The responder's peer name. */
     static final int NAME = 32;
@@ -44,16 +47,30 @@ final class ProbeFrame {
     /** State: an operator has stopped the daemon. */
     static final int STOPPED = 2;
 
+    /** Path: the one that container frames take at present. */
+    static final int CURRENT_PATH = 0;
+
+    /** Path: sent directly and steered, where the hosts allow that. */
+    static final int BYPASS_PATH = 1;
+
+    /** Path: sent by the VXLAN device, and not steered. */
+    static final int PLAIN_PATH = 2;
+
     private static final int LENGTH = 60;
 
     private ProbeFrame() {}
 
     static byte[] request(int shortId, int token) {
+        return request(shortId, token, CURRENT_PATH);
+    }
+
+    static byte[] request(int shortId, int token, int path) {
         return ByteBuffer.allocate(LENGTH)
                 .putInt(MAGIC, MAGIC_VALUE)
                 .put(KIND, (byte) REQUEST)
                 .putInt(TOKEN, token)
                 .putShort(SHORT_ID, (short) shortId)
+                .put(PATH, (byte) path)
                 .array();
     }
 }

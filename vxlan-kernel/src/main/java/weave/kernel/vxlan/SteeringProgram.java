@@ -172,7 +172,9 @@ final class SteeringProgram {
                 .jumpIf(R1, NOT_EQUAL, R7, "next")
                 .jumpIf(R1, EQUAL, R8, "next");
         Snippets.element(asm, maps.peers(), R8, "next");
-        asm.load32(R1, R0, DatapathMaps.PEER_KNOWN).jumpIf(R1, EQUAL, 0, "next");
+        asm.load32(R1, R0, DatapathMaps.PEER_KNOWN)
+                .jumpIf(R1, EQUAL, 0, "next")
+                .jumpIf(R1, ANY_BIT_OF, DatapathMaps.NOT_STEERED, "trial only");
         asm.mov(R7, R9).add(R7, FRAME);
         Snippets.sourceMac(asm, R7, R7);
         Snippets.findMac(asm, maps, R7, "unknown source");
@@ -192,7 +194,11 @@ final class SteeringProgram {
                 .label("unknown source");
         // A probe tests the path of container frames.
         ProbeCode.recognise(asm, FRAME, "next");
-        asm.label("here");
+        ProbeCode.loadPath(asm, R1);
+        asm.jumpIf(R1, EQUAL, ProbeFrame.PLAIN_PATH, "next").jump("here").label("trial only");
+        ProbeCode.recognise(asm, FRAME, "next");
+        ProbeCode.loadPath(asm, R1);
+        asm.jumpIf(R1, NOT_EQUAL, ProbeFrame.BYPASS_PATH, "next").label("here");
     }
 
     /**

@@ -1,5 +1,8 @@
 package weave.kernel.vxlan;
 
+import weave.linux.call.FileDescriptor;
+import weave.core.fastdp.ProbeListener;
+
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -71,6 +74,9 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private final KernelTasks tasks = new KernelTasks();
     private final HostEntry host;
     private final UnattendedWatch unattended;
+    private final PathMonitor paths;
+    private FileDescriptor probeSocket;
+    private int bridgeTap;
 
     private BridgeFollower follower;
 
@@ -99,6 +105,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         host = new HostEntry(maps.host(), config.self());
         PeerProber prober = new PeerProber(maps, config.self(), this::sendProbe);
         unattended = new UnattendedWatch(peers, prober, tasks, refusals);
+        paths = new PathMonitor(maps, peers, tasks, refusals, this::sendProbe);
     }
 
     /** The names of the devices for a UDP port, first of the one that has the port. */
@@ -204,7 +211,8 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     public void start(ScheduledExecutorService own) {
         tasks.start(own);
         // Both devices exist as long as this process, and the TAP is a port of the bridge by now.
-        settings.devices(link(config.upcallTap()).index(), link(config.bridgeTap()).index());
+        bridgeTap = link(config.bridgeTap()).index();
+        settings.devices(link(config.upcallTap()).index(), bridgeTap);
         devices.begin();
         standIn.renew();
         follower =
@@ -221,7 +229,20 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
 
     /** As IPv4, so that the program sends it as it does the containers' packets. */
     private void sendProbe(byte[] frame) {
-        RawFrames.send("send a probe", link(config.bridgeTap()).index(), Ethernet.TYPE_IPV4, frame);
+        if (probeSocket == null) {
+            probeSocket = RawFrames.open("open the socket for probes");
+        }
+        RawFrames.send(probeSocket, "send a probe", bridgeTap, Ethernet.TYPE_IPV4, frame);
+    }
+
+    @Override
+    public boolean hasProbes() {
+        return true;
+    }
+
+    @Override
+    public void probe(long peer, ProbeListener listener) {
+        paths.watch(peer, listener);
     }
 
     @Override
@@ -290,6 +311,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     public void forget(long peer) {
         int times = peers.forget(peer);
         uplinks.forget(peer);
+        paths.forget(peer);
         tasks.runAfter(() -> peers.detour(peer, times), RUMOUR_SECONDS, TimeUnit.SECONDS);
         tasks.runAfter(() -> expire(peer, times), GRACE_SECONDS, TimeUnit.SECONDS);
         unattended.update();
@@ -340,6 +362,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         List<String> names = vxlanDevices().values().stream().map(Link::name).toList();
         List<String> details = new ArrayList<>(uplinks.list());
         details.addAll(controls.list());
+        details.addAll(paths.list());
         List<String> troubles = new ArrayList<>(room.troubles());
         troubles.addAll(refusals.list());
         return new KernelDatapathStatus(name(), names, macs.count(), details, troubles);
@@ -407,6 +430,9 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         tasks.close();
         if (follower != null) {
             follower.close();
+        }
+        if (probeSocket != null) {
+            probeSocket.close();
         }
         bridgePorts.close();
         uplinks.close();

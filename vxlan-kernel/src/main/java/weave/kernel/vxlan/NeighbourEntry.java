@@ -1,0 +1,45 @@
+package weave.kernel.vxlan;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import java.lang.foreign.MemorySegment;
+
+/** A neighbour that is connected, or was until lately, as {@link PeerEntries} keeps it. */
+final class NeighbourEntry {
+    final int index;
+    int ip;
+    int localIp;
+    int device;
+    int mark;
+    DirectWay way = DirectWay.NONE;
+    int carries;
+    boolean forgotten;
+
+    /** Whether it was forgotten so lately that no other route to it is trusted. */
+    boolean awaited;
+
+    int timesForgotten;
+
+    NeighbourEntry(int index) {
+        this.index = index;
+    }
+
+    /**
+     * Writes the value for {@link DatapathMaps#neighbours}.
+     *
+     * @param isPlain whether frames leave by the VXLAN device even if there is a direct way
+     */
+    void encode(MemorySegment value, boolean isPlain) {
+        boolean isDirect = !isPlain && mark == 0 && !way.equals(DirectWay.NONE);
+        DirectWay used = isDirect ? way : DirectWay.NONE;
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_IP, ip);
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_MARK, mark);
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_DEVICE, device);
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_CARRIES, carries);
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_LINK, used.link());
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_SOURCE, isDirect ? used.source() : localIp);
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_NEXT_HOP, used.nextHop());
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_PORT, used.udpPort());
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_LENGTH_MAX, used.lengthMax());
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_SUM, used.sum(ip));
+    }
+}
