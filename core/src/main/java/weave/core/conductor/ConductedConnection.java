@@ -1,5 +1,8 @@
 package weave.core.conductor;
 
+import weave.core.sleeve.link.DeliveryWatch;
+import weave.core.overlay.Reachability;
+
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -21,7 +24,7 @@ import weave.linux.call.CallState;
  * mesh. After construction it is used on the conductor's thread only, but for {@link
  * #isEstablished}.
  */
-final class ConductedConnection implements Conducted, SleeveLinkActions {
+final class ConductedConnection implements Conducted, SleeveLinkActions, DeliveryWatch.Actions {
     private static final Logger LOG = System.getLogger("weaved.sleeve");
 
     /** Five minutes before the hour at which a new key is wanted, in case the timer is late. */
@@ -40,6 +43,11 @@ final class ConductedConnection implements Conducted, SleeveLinkActions {
     private final long keyRenewalNanos;
     private long renewKeyAtNanos = NEVER;
     private int loggedMtu;
+    private long specialsSent;
+
+    /** {@code null} unless the neighbour responds to echoes. */
+    private DeliveryWatch delivery;
+
     private boolean tooBig;
     private boolean stopped;
     private volatile boolean established;
@@ -71,6 +79,11 @@ final class ConductedConnection implements Conducted, SleeveLinkActions {
         link = new SleeveLink(this, connectionUid, remote, tagLength, timeScale);
         boolean renews = cipher != null && cipher.renewsKeys();
         keyRenewalNanos = renews ? KEY_RENEWAL_NANOS / timeScale : NEVER;
+    }
+
+    /** To be called before anything else, for a neighbour that responds to echoes. */
+    void watchDelivery() {
+        delivery = new DeliveryWatch(this);
     }
 
     @Override
@@ -109,6 +122,15 @@ final class ConductedConnection implements Conducted, SleeveLinkActions {
 
     void control(int tag, byte[] payload, long nowNanos) {
         link.control(tag, payload, nowNanos);
+        if (delivery != null) {
+            delivery.control(tag, payload);
+        }
+    }
+
+    void carry(boolean carries, long nowNanos) {
+        if (delivery != null) {
+            delivery.carry(carries, nowNanos);
+        }
     }
 
     void heartbeat(long uid, long from, long nowNanos) {
@@ -121,7 +143,9 @@ final class ConductedConnection implements Conducted, SleeveLinkActions {
     }
 
     void probeArrived(int frameLength) {
-        link.probeReceived(frameLength);
+        if (delivery == null || !delivery.takes(frameLength)) {
+            link.probeReceived(frameLength);
+        }
     }
 
     /**
@@ -145,7 +169,8 @@ final class ConductedConnection implements Conducted, SleeveLinkActions {
 
     @Override
     public long deadlineNanos() {
-        return tooBig ? Long.MIN_VALUE : Math.min(link.nextDeadlineNanos(), renewKeyAtNanos);
+        long own = Math.min(renewKeyAtNanos, delivery == null ? NEVER : delivery.deadlineNanos());
+        return tooBig ? Long.MIN_VALUE : Math.min(link.nextDeadlineNanos(), own);
     }
 
     @Override
@@ -158,6 +183,9 @@ final class ConductedConnection implements Conducted, SleeveLinkActions {
             renewKey(nowNanos);
         }
         link.onTimer(nowNanos);
+        if (delivery != null) {
+            delivery.onTimer(nowNanos);
+        }
     }
 
     private void renewKey(long nowNanos) {
@@ -205,7 +233,28 @@ final class ConductedConnection implements Conducted, SleeveLinkActions {
         sleeve.awaitLongDatagram();
     }
 
+    @Override
+    public void sendSpecial(int frameLength) {
+        special(SleeveLayout.DF, frameLength);
+    }
+
+    @Override
+    public long trafficSent() {
+        return sleeve.counters().datagramsSent() - specialsSent;
+    }
+
+    @Override
+    public long datagramsReceived() {
+        return sleeve.counters().datagramsReceived();
+    }
+
+    @Override
+    public void reachability(Reachability reached) {
+        messenger.reachability(reached);
+    }
+
     private void special(int path, int frameLength) {
+        specialsSent++;
         // If the ring is full, egress is far behind, and the link's timers ask again.
         queue.specials().offer(sleeve.id(), path, frameLength, connectionUid);
         queue.egressDoorbell().ring(state);

@@ -1,5 +1,7 @@
 package weave.core.conductor;
 
+import weave.core.overlay.Reachability;
+
 import java.util.concurrent.Executor;
 import weave.core.overlay.OverlayListener;
 
@@ -33,6 +35,10 @@ final class ControlMessenger {
 
     void recovered() {
         tell(listener::recovered);
+    }
+
+    void reachability(Reachability state) {
+        tell(() -> listener.reachability(state));
     }
 
     void sendControl(int tag, byte[] payload) {

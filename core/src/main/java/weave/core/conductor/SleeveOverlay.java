@@ -32,6 +32,11 @@ public final class SleeveOverlay implements Overlay {
 
     private static final String PARTIAL_CHECKSUM = "partial-checksum";
 
+    /** The feature in which weaved peers announce their extensions of sleeve's protocol. */
+    private static final String EXTENSIONS = "WeavedSleeve";
+
+    private static final String ECHO = "echo";
+
     private final CallState state = new CallState();
     private final PeerName self;
     private final int timeScale;
@@ -77,6 +82,7 @@ public final class SleeveOverlay implements Overlay {
     @Override
     public Map<String, String> features() {
         Map<String, String> features = new HashMap<>(ciphers.features());
+        features.put(EXTENSIONS, ECHO);
         if (offloads) {
             features.put(OFFLOADS, PARTIAL_CHECKSUM);
         }
@@ -98,6 +104,9 @@ public final class SleeveOverlay implements Overlay {
         ControlMessenger messenger = new ControlMessenger(control, listener);
         ConductedConnection conducted =
                 new ConductedConnection(sleeve, request, cipher, timeScale, queue, messenger);
+        if (offers(request, EXTENSIONS, ECHO)) {
+            conducted.watchDelivery();
+        }
         ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);
         return new SleeveOverlayConnection(commands, conducted, cipher);
     }
@@ -122,8 +131,11 @@ public final class SleeveOverlay implements Overlay {
      * feature.
      */
     private boolean leavesChecksums(OverlayRequest request) {
-        String offered = request.features().getOrDefault(OFFLOADS, "");
-        return offloads && List.of(offered.split(" ")).contains(PARTIAL_CHECKSUM);
+        return offloads && offers(request, OFFLOADS, PARTIAL_CHECKSUM);
+    }
+
+    private static boolean offers(OverlayRequest request, String feature, String word) {
+        return List.of(request.features().getOrDefault(feature, "").split(" ")).contains(word);
     }
 
     /** The address that datagrams leave from: that of our end of the TCP connection. */

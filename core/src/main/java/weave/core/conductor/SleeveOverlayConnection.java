@@ -49,6 +49,11 @@ final class SleeveOverlayConnection implements OverlayConnection {
     }
 
     @Override
+    public void carry(boolean carries) {
+        commands.tell(() -> conducted.carry(carries, System.nanoTime()));
+    }
+
+    @Override
     public void stop() {
         commands.stop(conductor -> conductor.stop(conducted));
     }

@@ -14,6 +14,9 @@ public interface OverlayListener {
     /** Frames get through again after {@link #unhealthy}. */
     void recovered();
 
+    /** The overlay that carries the frames has found out whether they arrive. */
+    default void reachability(Reachability state) {}
+
     /** Sends a control message to the peer's overlay of the same name, over the mesh's TCP. */
     void sendControl(int tag, byte[] payload);
 }

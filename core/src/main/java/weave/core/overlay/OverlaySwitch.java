@@ -60,6 +60,7 @@ public final class OverlaySwitch {
     private final List<SwitchedOverlay> members = new ArrayList<>();
 
     private SwitchedOverlay best;
+    private Reachability reachability = Reachability.REACHABLE;
     private boolean established;
     private boolean stopped;
     private boolean confirmed;
@@ -278,6 +279,10 @@ public final class OverlaySwitch {
         if (changed) {
             listener.switched(best.name(), reason());
         }
+        if (reachability != best.reachability()) {
+            reachability = best.reachability();
+            listener.reachability(reachability);
+        }
     }
 
     /** An overlay is established. With the first one, the connection as a whole is. */
@@ -330,6 +335,9 @@ public final class OverlaySwitch {
      * overlay does not get through. What we send arrives if the peer has confirmed it.
      */
     private PathFault fault() {
+        if (reachability != Reachability.REACHABLE) {
+            return PathFault.of(PathFault.Kind.INTERRUPTED);
+        }
         boolean hears = members.stream().anyMatch(SwitchedOverlay::hasHeard);
         boolean isEarly =
                 !confirmed || nanoTime.getAsLong() - confirmedNanos < FIRST_HEARTBEATS_NANOS;
@@ -357,6 +365,7 @@ public final class OverlaySwitch {
                     "no datagrams received from the peer: is inbound UDP blocked on this host?";
             case BLOCKED_BOTH_WAYS ->
                     "no datagrams received in either direction: is UDP blocked between the hosts?";
+            case INTERRUPTED -> "the peer no longer confirms datagrams from this host";
             case NONE, PREFERRED_OVERLAY_SILENT, MTU_TOO_SMALL -> "";
         };
     }

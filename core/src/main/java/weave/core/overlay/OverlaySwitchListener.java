@@ -11,6 +11,9 @@ public interface OverlaySwitchListener {
     /** Another overlay carries the frames from now on; for the log. */
     void switched(String overlay, String reason);
 
+    /** Whether frames arrive by the overlay that carries them has changed. */
+    default void reachability(Reachability state) {}
+
     /** No overlay is left: the connection is useless. Called at most once. */
     void failed(String reason);
 

@@ -22,7 +22,10 @@ public record PathFault(Kind kind, int advisedMtu) {
         /** One overlay works, but the heartbeats of a preferred one do not pass. */
         PREFERRED_OVERLAY_SILENT,
         /** One overlay works, but the packets of a preferred one exceed the path MTU. */
-        MTU_TOO_SMALL
+        MTU_TOO_SMALL,
+
+        /** The path has worked, but the neighbour no longer confirms our datagrams. */
+        INTERRUPTED
     }
 
     /** A fault without an advised MTU. */

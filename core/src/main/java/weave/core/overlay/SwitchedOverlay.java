@@ -19,6 +19,7 @@ final class SwitchedOverlay implements OverlayListener {
     private boolean established;
     private boolean onHold;
     private boolean carrying;
+    private Reachability reachability = Reachability.REACHABLE;
 
     /** Why the overlay is dead or on hold. */
     private String reason = "";
@@ -71,12 +72,18 @@ final class SwitchedOverlay implements OverlayListener {
         return reason;
     }
 
+    Reachability reachability() {
+        return reachability;
+    }
+
     String condition() {
         if (!alive) {
             return "dead: " + reason;
         }
         if (established && !onHold) {
-            return "established";
+            return reachability == Reachability.REACHABLE
+                    ? "established"
+                    : "interrupted: the peer does not confirm our datagrams";
         }
         String tooNarrow = connection.tooNarrow(overlaySwitch.underlayMtu());
         return (onHold ? "on hold: " + reason : "not established yet")
@@ -194,6 +201,14 @@ final class SwitchedOverlay implements OverlayListener {
     public void recovered() {
         if (isHeard()) {
             onHold = false;
+            overlaySwitch.reconsider();
+        }
+    }
+
+    @Override
+    public void reachability(Reachability state) {
+        if (isHeard()) {
+            reachability = state;
             overlaySwitch.reconsider();
         }
     }

@@ -89,16 +89,24 @@ final class LocalPeer {
 
     /** Notes that frames get through over a connection. */
     void established(MeshConnection connection) {
-        boolean ours =
-                neighbours
-                        .find(connection.remoteName())
-                        .filter(present -> present == connection)
-                        .isPresent();
-        if (ours) {
+        if (isCurrent(connection)) {
             peers.connectionEstablished(connection.remoteName());
             connection.log("connection fully established");
             topology.changed(Set.of());
         }
+    }
+
+    /** Takes a connection out of the routes of frames, until it is {@link #established} again. */
+    void interrupted(MeshConnection connection) {
+        if (isCurrent(connection)) {
+            peers.connectionInterrupted(connection.remoteName());
+            connection.log("connection interrupted: frames do not reach the peer");
+            topology.changed(Set.of());
+        }
+    }
+
+    private boolean isCurrent(MeshConnection connection) {
+        return neighbours.find(connection.remoteName()).orElse(null) == connection;
     }
 
     /**

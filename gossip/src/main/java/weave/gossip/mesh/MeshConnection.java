@@ -1,5 +1,7 @@
 package weave.gossip.mesh;
 
+import weave.core.overlay.Reachability;
+
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
@@ -46,6 +48,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     private final Delayed drain;
     private final Deadline deadline;
     private final Introducer introducer;
+    private final LinkInterruption interruption;
 
     private boolean closed;
     private Cancellable heartbeat = () -> {};
@@ -73,6 +76,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         this.drain = new Delayed(parts.loop(), 0, this::writable);
         this.deadline = new Deadline(parts.loop(), () -> close("i/o timeout"));
         this.introducer = new Introducer(parts, wire, outbound ? dial.attempt() : null, deadline);
+        this.interruption = new LinkInterruption(parts.times(), parts.loop(), wire, this::interrupted);
     }
 
     /** Begins the introduction. */
@@ -163,7 +167,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     }
 
     boolean isEstablished() {
-        return overlays != null && overlays.isEstablished();
+        return overlays != null && overlays.isEstablished() && !interruption.isInterrupted();
     }
 
     void repeatHeartbeat() {
@@ -249,6 +253,19 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
             parts.localPeer().established(this);
             parts.handovers().established(this);
         });
+    }
+
+    @Override
+    public void reachability(Reachability state) {
+        guarded(() -> interruption.update(state));
+    }
+
+    private void interrupted(boolean isInterrupted) {
+        if (isInterrupted) {
+            parts.localPeer().interrupted(this);
+        } else {
+            parts.localPeer().established(this);
+        }
     }
 
     @Override
@@ -428,6 +445,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         deadline.cancel();
         heartbeat.cancel();
         drain.cancel();
+        interruption.cancel();
         if (admission != null) {
             admission.closed();
         }

@@ -94,6 +94,11 @@ record MeshTimes(int timeScale) {
         return scaled(SECONDS.toNanos(1));
     }
 
+    /** A silent neighbour whose TCP acknowledgement is no older is stalled, and not cut off. */
+    long stalledNeighbour() {
+        return MILLISECONDS.toNanos(1_500);
+    }
+
     /** How long readiness waits for the first contact, which would expose a clone. */
     long firstContact() {
         return SECONDS.toNanos(1);

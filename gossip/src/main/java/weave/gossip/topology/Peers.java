@@ -133,8 +133,17 @@ public final class Peers {
 
     /** Notes that our connection to {@code remote} carries frames now. Raises our version. */
     public void connectionEstablished(PeerName remote) {
+        setEstablished(remote, true);
+    }
+
+    /** Notes that frames no longer pass our connection to {@code remote}. Raises our version. */
+    public void connectionInterrupted(PeerName remote) {
+        setEstablished(remote, false);
+    }
+
+    private void setEstablished(PeerName remote, boolean isEstablished) {
         ConnectionRecord connection = self.connection(remote).orElseThrow();
-        self.put(new ConnectionRecord(remote, connection.address(), connection.outbound(), true));
+        self.put(new ConnectionRecord(remote, connection.address(), connection.outbound(), isEstablished));
         linksChanged = true;
     }
 

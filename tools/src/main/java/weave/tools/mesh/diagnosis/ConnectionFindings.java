@@ -123,6 +123,7 @@ final class ConnectionFindings {
             case BLOCKED_INBOUND -> blocked(connection, "inbound on this host");
             case BLOCKED_OUTBOUND -> blocked(connection, "inbound on that host");
             case BLOCKED_BOTH_WAYS -> blocked(connection, BOTH_WAYS);
+            case INTERRUPTED -> Optional.of(interrupted(connection));
             case PREFERRED_OVERLAY_SILENT -> silent(connection);
             case MTU_TOO_SMALL ->
                     finding(
@@ -139,6 +140,17 @@ final class ConnectionFindings {
         String remedy =
                 "allow UDP " + port + " and " + (port + VxlanLayout.PORT_OFFSET) + " " + where;
         return finding(Reasons.UDP_BLOCKED, connection, remedy);
+    }
+
+    private Finding interrupted(MeshStatus.Connection connection) {
+        String address = connection.address();
+        return Finding.warn(
+                Reasons.UDP_BLOCKED,
+                address,
+                address + " no longer confirms frames from this host",
+                "check the route to it, that UDP "
+                        + meshPort(connection)
+                        + " is allowed, and that weaved responds there");
     }
 
     private Optional<Finding> silent(MeshStatus.Connection connection) {

@@ -1,0 +1,120 @@
+package weave.tools.hosts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import weave.testkit.Await;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.regex.Pattern;
+import weave.testkit.Privileged;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Faults that heartbeats do not show, or that another host can route around. */
+@Privileged
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PathHealthIT {
+    private static final String PLAIN = "plain kernel path to ";
+
+    @RegisterExtension final Lab lab = Lab.vxlan();
+    private Host one;
+    private Host two;
+    private Host three;
+    private Container left;
+    private Container right;
+
+    @BeforeAll
+    void start() {
+        one = lab.host("one");
+        two = lab.host("two");
+        three = lab.host("three");
+        lab.network(Lab.ETHERNET_MTU, one, two, three);
+        one.start();
+        two.start("--peers=" + one.address());
+        three.start("--peers=" + one.address());
+        left = lab.container(one);
+        right = lab.container(two);
+    }
+
+    @BeforeEach
+    void awaitHealth() {
+        on(two, "iptables -F INPUT");
+        one.awaitCarriedBy("fastdp", two, three);
+        two.awaitCarriedBy("fastdp", three);
+        awaitPlain(false);
+        left.awaitReaches(right, Host.SOON);
+    }
+
+    @Test
+    void shouldUseThePlainKernelPathWhenAFilterDropsSteeredPackets() {
+        on(two, "iptables -A INPUT -p udp --sport 1024:65535 -j ACCEPT");
+        on(two, "iptables -A INPUT -p udp --dport 6784 -j DROP");
+
+        awaitPlain(true);
+        one.awaitCarriedBy("fastdp", two);
+        left.awaitReaches(right, Host.SOON);
+
+        on(two, "iptables -F INPUT");
+        awaitPlain(false);
+        left.awaitReaches(right, Host.SOON);
+    }
+
+    @Test
+    void shouldUseSleeveWhenOnlyHeartbeatsPassTheFastDatapath() {
+        // Heartbeats have 60, 68 or 1426 bytes.
+        on(two, "iptables -A INPUT -p udp --dport 6784 -m length --length 69:1400 -j DROP");
+
+        one.awaitCarriedBy("sleeve", two);
+        left.awaitReaches(right, Host.SOON);
+        String report = one.get("/report");
+        assertTrue(report.contains("probes on the path of container frames are lost"), report);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"all", "udp"})
+    void shouldRelayAndReturnWhenTheDirectPathIsCut(String protocol) {
+        on(two, "iptables -A INPUT -p " + protocol + " -s " + one.address() + " -j DROP");
+
+        one.awaitConnection("pending", Pattern.quote("(two)"), Host.SOON);
+        left.awaitReaches(right, Host.SOON);
+
+        on(two, "iptables -F INPUT");
+        one.awaitCarriedBy("fastdp", two);
+        left.awaitReaches(right, Host.SOON);
+    }
+
+    @Test
+    void shouldKeepTheConnectionWhenTheNeighbourIsOnlyStalled() {
+        long before = interruptions();
+        two.pause();
+        try {
+            Await.until(
+                    () -> "the echoes are missed: " + one.get("/status/connections"),
+                    Host.SOON,
+                    () -> one.get("/status/connections").contains("no longer confirms"));
+            assertTrue(one.connectedTo(two));
+        } finally {
+            two.resume();
+        }
+        one.awaitCarriedBy("fastdp", two);
+        assertEquals(before, interruptions());
+    }
+
+    private long interruptions() {
+        return one.log().stream().filter(line -> line.contains("connection interrupted")).count();
+    }
+
+    private void awaitPlain(boolean isPlain) {
+        Await.until(
+                () -> "plain path " + isPlain + ": " + two.get("/status/dataplane"),
+                Host.SOON,
+                () -> two.get("/status/dataplane").contains(PLAIN + one.peerName()) == isPlain);
+    }
+
+    private static void on(Host host, String command) {
+        host.namespace().run(command.split(" ", -1)).orFail();
+    }
+}
