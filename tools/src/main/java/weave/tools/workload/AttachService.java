@@ -155,7 +155,7 @@ public final class AttachService implements Service {
     }
 
     private Optional<Finding> missingRules() {
-        String remedy = "install or repair iptables; the daemon retries every 5 s";
+        String remedy = "install or repair iptables or nft; the daemon retries every 5 s";
         return firewall.trouble()
                 .map(why -> Finding.warn("FirewallRulesMissing", "iptables", why, remedy));
     }

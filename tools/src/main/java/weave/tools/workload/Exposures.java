@@ -118,7 +118,7 @@ public final class Exposures {
             if (masquerade && !Firewall.isAvailable()) {
                 throw new AttachException(
                         Kind.FAILED,
-                        "iptables is not installed: install it, or expose with"
+                        "neither iptables nor nft is installed: install one, or expose with"
                                 + " --without-masquerade");
             }
             if (!requests.isEmpty()) {

@@ -240,6 +240,7 @@ public final class BridgeFilters implements WatchedFilters {
     private static Optional<BaseChain> decidingIn(int family) {
         return BaseChain.of(family).stream()
                 .filter(chain -> chain.decides() && BRIDGED.contains(chain.hook()))
+                .filter(chain -> !NftTable.owns(chain))
                 .findFirst();
     }
 

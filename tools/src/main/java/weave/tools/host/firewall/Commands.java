@@ -56,8 +56,14 @@ public final class Commands {
                         command.getFirst() + " timed out after " + timeout.toSeconds() + " s");
             }
             if (process.exitValue() != 0) {
+                String text = errors.join();
+                // nft follows its message with the input and a line of carets.
+                String reason =
+                        command.contains(Nftables.PROGRAM)
+                                ? text.lines().findFirst().orElse("")
+                                : text;
                 throw new FirewallException(
-                        String.join(" ", command) + ": " + lastLine(errors.join(), process));
+                        String.join(" ", command) + ": " + lastLine(reason, process));
             }
             return output;
         } catch (IOException e) {

@@ -15,6 +15,7 @@ import weave.kernel.link.Addresses;
 import weave.kernel.link.Link;
 import weave.kernel.link.LinkAddress;
 import weave.kernel.link.Links;
+import weave.kernel.netfilter.RulesetMark;
 import weave.linux.LinuxException;
 import weave.tools.host.WeaveBridge;
 import weave.tools.host.firewall.HostRules.DockerBridge;
@@ -22,7 +23,8 @@ import weave.tools.host.firewall.HostRules.ExposedNetwork;
 
 /**
  * Keeps the host's rules as they shall be. Whoever else changes the packet filter is noticed by its
- * mark; only then are the rules read, and mended where they differ.
+ * mark; only then are the rules read, and mended where they differ. A host without iptables
+ * gets them in an nftables table.
  */
 public final class Firewall {
     /** About as long as the time between two calls of {@link #look}. */
@@ -41,10 +43,14 @@ public final class Firewall {
     private Supplier<List<String>> callees = List::of;
     private List<String> unmasqueraded = List.of();
     private volatile Iptables iptables;
+    private volatile boolean usesNftables;
     private long mark;
 
     /** Whether to look at the rules whatever the mark says. */
     private boolean isStale = true;
+
+    /** Whether a table from before iptables was installed may be left. */
+    private boolean mayHaveNftTable = true;
 
     private volatile String lastTrouble = "";
 
@@ -73,11 +79,14 @@ public final class Firewall {
 
     /** Whether rules can be made here at all. */
     public static boolean isAvailable() {
-        return Commands.exist("iptables");
+        return Commands.exist("iptables") || Nftables.isInstalled();
     }
 
     /** The programs that rules are made with; empty if none were found yet. Any thread may ask. */
     public String description() {
+        if (usesNftables) {
+            return Nftables.NAME;
+        }
         Iptables used = iptables;
         return used == null ? "" : used.toString();
     }
@@ -111,7 +120,7 @@ public final class Firewall {
         try {
             if (isStale || !callees.get().equals(unmasqueraded)) {
                 restore();
-            } else if (iptables.mark() != mark && !budget.isExhausted()) {
+            } else if (currentMark() != mark && !budget.isExhausted()) {
                 budget.spend(this::restore);
             }
             lastTrouble = "";
@@ -122,9 +131,13 @@ public final class Firewall {
             // Said once, not every few seconds.
             if (!e.getMessage().equals(lastTrouble)) {
                 lastTrouble = e.getMessage();
-                LOG.log(Level.WARNING, "iptables: " + lastTrouble);
+                LOG.log(Level.WARNING, (usesNftables ? "nftables: " : "iptables: ") + lastTrouble);
             }
         }
+    }
+
+    private long currentMark() {
+        return usesNftables ? RulesetMark.ofNftables() : iptables.mark();
     }
 
     /** Why the rules could not be set at the last look. Any thread may ask. */
@@ -141,10 +154,11 @@ public final class Firewall {
      */
     public synchronized List<String> remove() {
         Optional<Iptables> present = programs.get();
+        isStale = true;
+        Nftables.remove(new NftTable(NftTable.Kind.HOST, bridge));
         if (present.isEmpty()) {
             return List.of();
         }
-        isStale = true;
         new PublishedPorts(bridge).clear();
         List<WantedTable> unwanted = new ArrayList<>();
         boolean isShared = false;
@@ -168,13 +182,39 @@ public final class Firewall {
      */
     public synchronized void restore() {
         Optional<Iptables> present = programs.get();
-        if (present.isEmpty()) {
+        if (present.isPresent()) {
+            restoreWith(present.get());
+        } else if (Nftables.isInstalled()) {
+            restoreWithNftables();
+        } else {
             throw new FirewallException(
-                    "iptables is not installed: containers reach external networks only if the"
-                            + " host's own rules allow it");
+                    Nftables.NEITHER_INSTALLED
+                            + ": containers reach external networks only if the host's own rules"
+                            + " allow it");
         }
-        boolean isFirst = iptables == null;
-        iptables = present.get();
+    }
+
+    private void restoreWithNftables() {
+        boolean isFirst = !usesNftables;
+        usesNftables = true;
+        mayHaveNftTable = true;
+        isStale = true;
+        unmasqueraded = callees.get();
+        mark = currentMark();
+        NftTable table = rules().nftTable();
+        boolean isWritten = Nftables.establish(table);
+        if (isFirst) {
+            LOG.log(Level.INFO, "Firewall rules are managed with " + Nftables.NAME);
+        } else if (isWritten) {
+            LOG.log(Level.INFO, "nftables: rules set in table " + table);
+        }
+        isStale = false;
+    }
+
+    private void restoreWith(Iptables present) {
+        boolean isFirst = iptables == null || usesNftables;
+        iptables = present;
+        usesNftables = false;
         // What fails from here on is tried again at the next look.
         isStale = true;
         unmasqueraded = callees.get();
@@ -200,6 +240,10 @@ public final class Firewall {
         }
         if (failure != null) {
             throw failure;
+        }
+        if (mayHaveNftTable) {
+            Nftables.remove(new NftTable(NftTable.Kind.HOST, bridge));
+            mayHaveNftTable = false;
         }
         // Who flushes them now would leave what the mark was asked of.
         isStale = !mended.isEmpty();

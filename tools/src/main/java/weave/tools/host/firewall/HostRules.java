@@ -68,6 +68,47 @@ public record HostRules(
         return List.of(filter(), nat(), mangle());
     }
 
+    /**
+     * The same for a host without iptables. It has no accepting rules: in nftables they would not
+     * override a drop in another table.
+     */
+    NftTable nftTable() {
+        List<String> input = new ArrayList<>();
+        List<String> forward = new ArrayList<>();
+        if (docker != null) {
+            String from = "iifname " + NftTable.quote(docker.name);
+            String toHost = from + " ip daddr " + docker.address;
+            input.add(toHost + " tcp dport " + overlayPort + " drop");
+            input.add(toHost + " udp dport " + overlayPort + " drop");
+            input.add(toHost + " udp dport " + (overlayPort + 1) + " drop");
+            forward.add(from + " oifname " + NftTable.quote(bridge) + " drop");
+        }
+        if (controlPort != 0) {
+            input.add(
+                    "iifname != \"lo\" ip daddr 127.0.0.1 tcp dport "
+                            + controlPort
+                            + " ct state & (established | related) == 0 drop");
+        }
+        return new NftTable(NftTable.Kind.HOST, bridge)
+                .chain("input", "filter hook input priority 0", input)
+                .chain("forward", "filter hook forward priority 0", forward)
+                .chain("postrouting", "nat hook postrouting priority 100", nftMasquerading());
+    }
+
+    private List<String> nftMasquerading() {
+        List<String> rules = new ArrayList<>();
+        unmasqueraded.forEach(cidr -> rules.add("ip daddr " + cidr + " return"));
+        for (ExposedNetwork network : exposed) {
+            if (network.masqueraded) {
+                String cidr = network.cidr;
+                rules.add("ip saddr " + cidr + " ip daddr " + MULTICAST + " return");
+                rules.add("ip saddr != " + cidr + " ip daddr " + cidr + " masquerade");
+                rules.add("ip saddr " + cidr + " ip daddr != " + cidr + " masquerade");
+            }
+        }
+        return rules;
+    }
+
     /** The bridges whose rules are in the filter table, be they of this daemon or not. */
     static Set<String> bridges(SavedRules filter) {
         return bridges(filter.rules("FORWARD"));

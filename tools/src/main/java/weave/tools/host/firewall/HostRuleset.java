@@ -143,7 +143,7 @@ final class HostRuleset implements AutoCloseable {
     private void addNftables() {
         Map<List<String>, Table> tables = new LinkedHashMap<>();
         for (BaseChain base : BaseChain.of(family())) {
-            if (!base.decides()) {
+            if (!base.decides() || NftTable.owns(base)) {
                 continue;
             }
             boolean isIptables =

@@ -1,0 +1,75 @@
+package weave.tools.host.firewall;
+
+import java.util.List;
+import weave.kernel.link.Namespace;
+
+/**
+ * Writes weaved's own tables with the program nft, on hosts that have no iptables. Methods act on
+ * the calling thread's network namespace unless they are given one, and throw {@link
+ * FirewallException} or {@link weave.linux.LinuxException} if they fail.
+ */
+final class Nftables {
+    static final String NAME = "nftables";
+    static final String PROGRAM = "nft";
+    static final String NEITHER_INSTALLED = "neither iptables nor nft is installed";
+
+    private Nftables() {}
+
+    static boolean isInstalled() {
+        return Commands.exist(PROGRAM);
+    }
+
+    /**
+     * Replaces the table in one transaction, unless it is already as wanted.
+     *
+     * @return whether it was written
+     */
+    static boolean establish(NftTable table) {
+        if (isAsWanted(table)) {
+            return false;
+        }
+        Commands.run(List.of(PROGRAM, "-f", "-"), deletion(table) + table.definition());
+        return true;
+    }
+
+    private static boolean isAsWanted(NftTable table) {
+        try {
+            return table.matches(list(table));
+        } catch (FirewallException _) {
+            // Deleted meanwhile. Any other cause fails the write too.
+            return false;
+        }
+    }
+
+    /** The table of this name as nft prints it; empty if there is none. */
+    static String list(NftTable table) {
+        return table.exists() ? Commands.run(List.of(PROGRAM, "list table " + table), "") : "";
+    }
+
+    /** Deletes the table of this name. Needs nft only if there is one. */
+    static void remove(NftTable table) {
+        if (table.exists()) {
+            Commands.run(List.of(PROGRAM, "-f", "-"), deletion(table));
+        }
+    }
+
+    /** Replaces the table in another namespace, in one transaction. */
+    static void replaceIn(Namespace namespace, NftTable table) {
+        runIn(namespace, deletion(table) + table.definition());
+    }
+
+    /** Deletes the table of this name in another namespace, if there is one. */
+    static void removeIn(Namespace namespace, NftTable table) {
+        runIn(namespace, deletion(table));
+    }
+
+    private static void runIn(Namespace namespace, String script) {
+        Commands.run(
+                List.of("nsenter", "--net=" + namespace.path(), "--", PROGRAM, "-f", "-"), script);
+    }
+
+    /** Adding it first lets the deletion succeed where there was none. */
+    private static String deletion(NftTable table) {
+        return "add table " + table + "\ndelete table " + table + "\n";
+    }
+}
