@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import weave.gossip.mesh.Transport;
 import weave.gossip.mesh.Wire;
+import weave.linux.LinuxException;
 import weave.tools.daemon.Closer;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
@@ -54,7 +55,7 @@ public final class ConfinementService implements Service {
         List<String> left;
         try {
             left = ContainerPeerFirewall.remove(bridge);
-        } catch (FirewallException refused) {
+        } catch (FirewallException | LinuxException refused) {
             left = List.of(refused.getMessage());
         }
         return left.stream().map(line -> "iptables: " + line).toList();
@@ -104,7 +105,7 @@ public final class ConfinementService implements Service {
                 FLAG,
                 "no new mesh connections: cannot install the rules that refuse containers: "
                         + failure,
-                "install iptables and ip6tables with their mangle tables, or set "
+                "install iptables and ip6tables with their mangle tables, or nft alone, or set "
                         + FLAG
                         + "=false");
     }

@@ -21,7 +21,7 @@ public record EspRulesService(EspFirewall firewall) implements Service {
                                 "iptables",
                                 "unencrypted VXLAN from peers' addresses may be accepted: "
                                         + trouble,
-                                "repair iptables, or restart with --datapath=sleeve"))
+                                "repair iptables or nft, or restart with --datapath=sleeve"))
                 .toList();
     }
 }

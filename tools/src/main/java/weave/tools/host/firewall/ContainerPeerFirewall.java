@@ -35,6 +35,10 @@ public final class ContainerPeerFirewall implements AutoCloseable {
 
     private List<Iptables> programs = List.of();
     private long mark;
+
+    /** Whether a table from before iptables was installed may be left. */
+    private boolean mayHaveNftTable = true;
+
     private volatile Optional<String> failure = Optional.empty();
 
     private ContainerPeerFirewall(ContainerBridges bridges, int port) {
@@ -78,19 +82,11 @@ public final class ContainerPeerFirewall implements AutoCloseable {
             if (programs.isEmpty() || failure.isPresent()) {
                 programs = programs();
             }
-            if (programs.isEmpty()) {
-                throw new FirewallException("iptables is not installed");
-            }
-            WantedTable table =
-                    new ContainerPeerRules(bridges.bridge(), bridges.names(), port).table();
-            boolean isWritten = false;
-            for (Iptables program : programs) {
-                isWritten |= program.establish(table);
-            }
-            if (isWritten) {
+            if (establish(new ContainerPeerRules(bridges.bridge(), bridges.names(), port))) {
                 // iptables-legacy has the old mark again if these rules are flushed at once.
                 mark = ~mark;
-                LOG.log(Level.INFO, "iptables: containers are blocked from the mesh's ports");
+                String backend = programs.isEmpty() ? Nftables.NAME : "iptables";
+                LOG.log(Level.INFO, backend + ": containers are blocked from the mesh's ports");
             }
             failure = Optional.empty();
         } catch (RuntimeException refused) {
@@ -100,6 +96,26 @@ public final class ContainerPeerFirewall implements AutoCloseable {
             }
             failure = reason;
         }
+    }
+
+    /** Returns whether rules were written. */
+    private boolean establish(ContainerPeerRules rules) {
+        if (programs.isEmpty()) {
+            if (!Nftables.isInstalled()) {
+                throw new FirewallException(Nftables.NEITHER_INSTALLED);
+            }
+            mayHaveNftTable = true;
+            return Nftables.establish(rules.nftTable());
+        }
+        boolean isWritten = false;
+        for (Iptables program : programs) {
+            isWritten |= program.establish(rules.table());
+        }
+        if (mayHaveNftTable) {
+            Nftables.remove(new NftTable(NftTable.Kind.PEERS, rules.bridge()));
+            mayHaveNftTable = false;
+        }
+        return isWritten;
     }
 
     /** iptables, and ip6tables if the kernel has IPv6; empty if iptables is not installed. */
@@ -116,6 +132,7 @@ public final class ContainerPeerFirewall implements AutoCloseable {
      * @throws FirewallException if the rules cannot be read or changed
      */
     public static List<String> remove(String bridge) {
+        Nftables.remove(new NftTable(NftTable.Kind.PEERS, bridge));
         ContainerPeerRules rules = new ContainerPeerRules(bridge, List.of(), 0);
         WantedTable table = rules.table();
         List<Iptables> programs = programs();

@@ -47,8 +47,7 @@ record ContainerPeerRules(String bridge, Collection<String> containerBridges, in
     WantedTable table() {
         List<String> rules = new ArrayList<>();
         containerBridges.forEach(name -> rules.add("-o " + name + " -j RETURN"));
-        int vxlanPort = port + VxlanLayout.PORT_OFFSET;
-        String udpPorts = vxlanPort > PORT_MAX ? Integer.toString(port) : port + ":" + vxlanPort;
+        String udpPorts = udpPorts(":");
         for (String name : containerBridges) {
             rules.add("-i " + name + " -p tcp -m tcp --dport " + port + " -j DROP");
             rules.add("-i " + name + " -p udp -m udp --dport " + udpPorts + " -j DROP");
@@ -58,6 +57,25 @@ record ContainerPeerRules(String bridge, Collection<String> containerBridges, in
         first.put("FORWARD", List.of(jump()));
         Sharing sharing = new Sharing(_ -> false, this::allowedAbove, false);
         return new WantedTable(TABLE, true, Map.of(chain(), rules), first, Map.of(), sharing);
+    }
+
+    /** The same for a host without iptables, in one table for IPv4 and IPv6. */
+    NftTable nftTable() {
+        List<String> rules = new ArrayList<>();
+        containerBridges.forEach(name -> rules.add("oifname " + NftTable.quote(name) + " return"));
+        for (String name : containerBridges) {
+            String from = "iifname " + NftTable.quote(name);
+            rules.add(from + " tcp dport " + port + " drop");
+            rules.add(from + " udp dport " + udpPorts("-") + " drop");
+        }
+        return new NftTable(NftTable.Kind.PEERS, bridge)
+                .chain("input", "filter hook input priority -150", rules)
+                .chain("forward", "filter hook forward priority -150", rules);
+    }
+
+    private String udpPorts(String separator) {
+        int vxlanPort = port + VxlanLayout.PORT_OFFSET;
+        return vxlanPort > PORT_MAX ? Integer.toString(port) : port + separator + vxlanPort;
     }
 
     private String jump() {

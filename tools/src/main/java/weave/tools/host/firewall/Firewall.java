@@ -156,10 +156,10 @@ public final class Firewall {
         Optional<Iptables> present = programs.get();
         isStale = true;
         Nftables.remove(new NftTable(NftTable.Kind.HOST, bridge));
+        new PublishedPorts(bridge).clear();
         if (present.isEmpty()) {
             return List.of();
         }
-        new PublishedPorts(bridge).clear();
         List<WantedTable> unwanted = new ArrayList<>();
         boolean isShared = false;
         for (String other : HostRules.bridges(present.get().save("filter"))) {

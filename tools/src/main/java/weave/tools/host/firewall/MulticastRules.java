@@ -33,11 +33,15 @@ public final class MulticastRules {
     public static void apply(Namespace container, String link, Collection<String> subnets) {
         try {
             Optional<Iptables> iptables = Iptables.of(container);
+            if (iptables.isEmpty() && Nftables.isInstalled() && Commands.exist("nsenter")) {
+                applyWithNftables(container, link, subnets);
+                return;
+            }
             if (iptables.isEmpty()) {
                 LOG.log(
                         Level.WARNING,
-                        "cannot block multicast from other subnets to {0}: iptables or nsenter is"
-                                + " not installed",
+                        "cannot block multicast from other subnets to {0}: that needs nsenter, and"
+                                + " iptables or nft",
                         container);
                 return;
             }
@@ -51,6 +55,20 @@ public final class MulticastRules {
                             + ": "
                             + e.getMessage());
         }
+    }
+
+    private static void applyWithNftables(
+            Namespace container, String link, Collection<String> subnets) {
+        NftTable table = new NftTable(NftTable.Kind.MULTICAST, link);
+        if (subnets.isEmpty()) {
+            Nftables.removeIn(container, table);
+            return;
+        }
+        String multicast = "iifname " + NftTable.quote(link) + " ip daddr 224.0.0.0/4";
+        List<String> rules = new ArrayList<>();
+        subnets.forEach(subnet -> rules.add(multicast + " ip saddr " + subnet + " accept"));
+        rules.add(multicast + " drop");
+        Nftables.replaceIn(container, table.chain("input", "filter hook input priority 0", rules));
     }
 
     /** Accepting rules go to the top, the dropping one to the end. */

@@ -37,6 +37,7 @@ final class NftTable {
         HOST,
         ESP,
         PEERS,
+        PORTS,
         MULTICAST;
 
         String prefix() {
@@ -63,7 +64,11 @@ final class NftTable {
                                 .replaceAll(c -> "/%x/".formatted(c.group().codePointAt(0)));
     }
 
-    /** Whether the chain is in a table of any weaved, which removes others' rules from it. */
+    /**
+     * Whether the chain is in a table of any weaved that leaves traffic between containers and
+     * unencrypted VXLAN alone. Rules that others add there are removed again. Published ports
+     * depend on conntrack, so their table is analysed like any other.
+     */
     static boolean owns(BaseChain chain) {
         return Stream.of(Kind.HOST, Kind.ESP, Kind.PEERS)
                 .anyMatch(kind ->

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import weave.kernel.link.Links;
+import weave.kernel.netfilter.RulesetMark;
 import weave.linux.LinuxException;
 import weave.tools.host.InterfaceSettings;
 import weave.tools.support.FileTrouble;
@@ -40,11 +42,14 @@ public final class PublishedPorts {
 
     private final String bridge;
     private final Path file;
+    private final Supplier<Optional<Iptables>> programs;
 
     /** Like the lines of the file: the name of a container's port, a chain, and a rule. */
     private List<String> entries = List.of();
 
+    /** Null if nft is used. */
     private Iptables iptables;
+
     private long mark;
 
     /** Whether the kernel's rules may differ from the entries. */
@@ -68,7 +73,12 @@ public final class PublishedPorts {
 
     /** Loads what an earlier daemon of this bridge has published. */
     public PublishedPorts(String bridge) {
+        this(bridge, Iptables::ofHost);
+    }
+
+    PublishedPorts(String bridge, Supplier<Optional<Iptables>> programs) {
         this.bridge = bridge;
+        this.programs = programs;
         this.file = Path.of("/run/weave/published-ports-" + bridge);
         if (Files.exists(file)) {
             isStale = true;
@@ -132,7 +142,7 @@ public final class PublishedPorts {
                             .filter(Links::isThere)
                             .toList();
             retain(entries.stream().filter(entry -> present.contains(portOf(entry))).toList());
-            if (isStale || iptables.mark() != mark) {
+            if (isStale || currentMark() != mark) {
                 apply();
             } else {
                 // A recreated bridge has lost the setting.
@@ -167,21 +177,21 @@ public final class PublishedPorts {
 
     private void apply() {
         isStale = true;
-        Optional<Iptables> installed = Iptables.ofHost();
-        if (installed.isEmpty() && !entries.isEmpty()) {
-            throw new FirewallException("iptables is not installed");
+        Optional<Iptables> installed = programs.get();
+        if (installed.isEmpty() && !entries.isEmpty() && !Nftables.isInstalled()) {
+            throw new FirewallException(Nftables.NEITHER_INSTALLED);
         }
         iptables = installed.orElse(null);
         try {
             if (entries.isEmpty()) {
-                installed.ifPresent(this::uninstall);
+                uninstall();
                 Files.deleteIfExists(file);
             } else {
                 Path next = file.resolveSibling(file.getFileName() + ".new");
                 Files.move(Files.write(next, entries), file, StandardCopyOption.ATOMIC_MOVE);
                 // Read first, so that a concurrent change is noticed next time.
-                mark = iptables.mark();
-                tables().forEach(iptables::establish);
+                mark = currentMark();
+                install();
                 setRouteLocalnet(true);
             }
         } catch (IOException e) {
@@ -191,9 +201,25 @@ public final class PublishedPorts {
         failure = "";
     }
 
-    private void uninstall(Iptables programs) {
+    private long currentMark() {
+        return iptables == null ? RulesetMark.ofNftables() : iptables.mark();
+    }
+
+    private void install() {
+        if (iptables == null) {
+            Nftables.establish(NftPortRules.table(bridge, rules(DNAT), rules(MASQUERADE)));
+        } else {
+            tables().forEach(iptables::establish);
+            Nftables.remove(new NftTable(NftTable.Kind.PORTS, bridge));
+        }
+    }
+
+    private void uninstall() {
         setRouteLocalnet(false);
-        tables().forEach(programs::remove);
+        Nftables.remove(new NftTable(NftTable.Kind.PORTS, bridge));
+        if (iptables != null) {
+            tables().forEach(iptables::remove);
+        }
     }
 
     private void setRouteLocalnet(boolean isOn) {

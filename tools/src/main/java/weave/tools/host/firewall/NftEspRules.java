@@ -1,0 +1,50 @@
+package weave.tools.host.firewall;
+
+import static weave.tools.host.firewall.EspRuleSet.text;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import weave.core.fastdp.EspKernel;
+import weave.kernel.xfrm.EspRules.Flow;
+
+/**
+ * The rules of {@link EspRuleSet} for a host without iptables. The chains have the priorities of
+ * iptables' mangle and filter tables, so a predecessor's rules of either kind work with them.
+ */
+final class NftEspRules {
+    private static final String MARK_IN = "mark-in";
+    private static final String MARK_OUT = "mark-out";
+    private static final String DROP_IN = "drop-in";
+    private static final String MARKING = " meta mark set meta mark | " + EspKernel.MARK;
+    private static final String MARKED = "meta mark & %1$s == %1$s".formatted(EspKernel.MARK);
+    private static final String UNMARKED = "meta mark & " + EspKernel.MARK + " == 0";
+
+    private NftEspRules() {}
+
+    /**
+     * @param left the listing of a predecessor's table, whose rules stay; may be empty
+     */
+    static NftTable table(String bridge, Collection<Flow> flows, String left) {
+        List<String> markIn = new ArrayList<>(NftTable.rulesIn(left, MARK_IN));
+        List<String> markOut = new ArrayList<>(NftTable.rulesIn(left, MARK_OUT));
+        List<String> dropIn = new ArrayList<>(NftTable.rulesIn(left, DROP_IN));
+        for (Flow flow : flows) {
+            String remote = text(flow.remoteIp());
+            String esp = "ip saddr " + remote + " ip daddr " + text(flow.localIp()) + " esp spi ";
+            for (int spi : flow.inboundSpis()) {
+                markIn.add(esp + Integer.toUnsignedString(spi) + MARKING);
+            }
+            String vxlan = remote + " udp dport " + flow.udpPort();
+            markOut.add("ip daddr " + vxlan + MARKING);
+            dropIn.add("ip saddr " + vxlan + " " + UNMARKED + " drop");
+        }
+        String inClear = "ip protocol != 50 " + MARKED + " rt ipsec missing drop";
+        return new NftTable(NftTable.Kind.ESP, bridge)
+                .chain(MARK_IN, "filter hook input priority -150", markIn)
+                // A route chain repeats the IPsec policy lookup when the mark changes.
+                .chain(MARK_OUT, "route hook output priority -150", markOut)
+                .chain(DROP_IN, "filter hook input priority 0", dropIn)
+                .chain("drop-out", "filter hook output priority 0", List.of(inClear));
+    }
+}
