@@ -28,6 +28,7 @@ class FeatureDependenciesTest {
     private static final Map<String, Set<String>> FEATURES =
             Map.of(
                     "ipam", Set.of("mesh", "workload"),
+                    "discovery", Set.of("ipam"),
                     "dns", Set.of("workload"),
                     "docker", Set.of("workload"),
                     "cni", Set.of("workload"),

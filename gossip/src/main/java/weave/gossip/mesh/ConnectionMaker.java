@@ -111,6 +111,12 @@ final class ConnectionMaker {
         soon.request();
     }
 
+    /** Replaces the listed peers. A list may be incomplete, so a peer that it omits may return. */
+    void list(Collection<DirectPeer> listed) {
+        directPeers.list(listed);
+        soon.request();
+    }
+
     /**
      * Removes direct peers.
      *
@@ -307,6 +313,7 @@ final class ConnectionMaker {
         aWhile.cancel();
         retry.cancel();
         targets.clear();
+        directPeers.list(List.of());
         directPeers.clear();
     }
 

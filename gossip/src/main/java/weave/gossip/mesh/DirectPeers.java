@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.collections.LongHashSet;
 import weave.core.peer.PeerName;
 import weave.gossip.topology.Connections;
@@ -25,6 +26,10 @@ final class DirectPeers {
     private static final Logger LOG = System.getLogger(MeshRouter.LOGGER);
 
     private final Map<String, DirectPeer> peers = new LinkedHashMap<>();
+
+    /** Those that a peer source lists. They are kept apart, so that neither removes the other. */
+    private final Map<String, DirectPeer> listed = new LinkedHashMap<>();
+
     private final ControlLoop loop;
     private final MeshTimes times;
     private final HostNames names;
@@ -61,15 +66,24 @@ final class DirectPeers {
         peers.put(peer.given(), peer);
     }
 
+    /** Replaces the listed peers. Those that stay keep what is known about them. */
+    void list(Collection<DirectPeer> all) {
+        listed.keySet().retainAll(all.stream().map(DirectPeer::given).collect(Collectors.toSet()));
+        all.forEach(peer -> listed.putIfAbsent(peer.given(), peer));
+    }
+
     /**
      * Removes peers, our own host among them if it was given.
      *
      * @return the given texts that meant none
      */
     List<String> forget(Collection<String> given) {
-        return given.stream()
-                .filter(text -> !peers.values().removeIf(peer -> peer.isMeant(text, port)))
-                .toList();
+        return given.stream().filter(text -> !remove(text)).toList();
+    }
+
+    private boolean remove(String text) {
+        boolean wasListed = listed.values().removeIf(peer -> peer.isMeant(text, port));
+        return peers.values().removeIf(peer -> peer.isMeant(text, port)) || wasListed;
     }
 
     /** Everyone as given, our own host among them if it was: the next start may be another's. */
@@ -77,9 +91,13 @@ final class DirectPeers {
         return List.copyOf(peers.keySet());
     }
 
-    /** Those that are not this host itself. */
+    /** The given and the listed peers that are not this host itself. */
     List<DirectPeer> others() {
-        return peers.values().stream().filter(peer -> !peer.isOurselves()).toList();
+        Stream<DirectPeer> onlyListed =
+                listed.values().stream().filter(peer -> !peers.containsKey(peer.given()));
+        return Stream.concat(peers.values().stream(), onlyListed)
+                .filter(peer -> !peer.isOurselves())
+                .toList();
     }
 
     /** Notes that a connection has come about, to whomever it leads. */
@@ -211,7 +229,7 @@ final class DirectPeers {
         boolean wasLost = peer.address() == null;
         boolean isNews = !answer.trouble().equals(peer.trouble());
         peer.answered(answer, loop.nanoTime());
-        if (peers.get(peer.given()) != peer) {
+        if (peers.get(peer.given()) != peer && listed.get(peer.given()) != peer) {
             return;
         }
         String after = peer.target(port);

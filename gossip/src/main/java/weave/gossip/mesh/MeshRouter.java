@@ -55,6 +55,7 @@ public final class MeshRouter implements Mesh {
     private final Set<MeshConnection> live = new HashSet<>();
     private Consumer<List<String>> directPeersListener = given -> {};
     private Cancellable periodicGossip = () -> {};
+    private List<String> listed = List.of();
     private Keyring keyring;
     private int port;
     private boolean begun;
@@ -185,6 +186,15 @@ public final class MeshRouter implements Mesh {
         addDirect(resolver.named(), false);
         begun = true;
         begunNanos = loop.nanoTime();
+        list(listed);
+    }
+
+    /** Replaces the direct peers that peer sources list. These are not {@link #given}. */
+    public void list(Collection<String> all) {
+        listed = List.copyOf(all);
+        if (begun && !stopped) {
+            connectionMaker.list(PeerSyntax.peers(listed));
+        }
     }
 
     @Override

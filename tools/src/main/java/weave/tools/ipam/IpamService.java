@@ -47,6 +47,7 @@ public final class IpamService implements Service {
     private final Liveness liveness;
     private final UnaryOperator<String> names;
     private final boolean isKubernetesNode;
+    private final BooleanSupplier haveSourcesAnswered;
     private final Ipam ipam;
     private final InventoryWatch watch;
 
@@ -56,6 +57,7 @@ public final class IpamService implements Service {
      * @param found the addresses that are on the bridge and behind its ports
      * @param hasAdoptedBridge whether the bridge existed before this start
      * @param names replaces container ids in a text by the containers' names
+     * @param haveSourcesAnswered whether the mesh has a list from every peer source
      */
     public IpamService(
             IpamSettings settings,
@@ -67,13 +69,15 @@ public final class IpamService implements Service {
             Liveness liveness,
             BridgeInventory found,
             boolean hasAdoptedBridge,
-            UnaryOperator<String> names) {
+            UnaryOperator<String> names,
+            BooleanSupplier haveSourcesAnswered) {
         this.mesh = mesh;
         this.loop = loop;
         this.store = store;
         this.identity = identity;
         this.liveness = liveness;
         this.names = names;
+        this.haveSourcesAnswered = haveSourcesAnswered;
         this.isKubernetesNode = node.isKubernetesNode();
         IpamConfig config = settings.config(mesh.name(), node.nickname());
         HostInventory inventory =
@@ -193,7 +197,7 @@ public final class IpamService implements Service {
      * divide the addresses with nobody, as would each of them.
      */
     private boolean isClusterKnown() {
-        return !isKubernetesNode || ClusterPeers.areKnown(store);
+        return isKubernetesNode ? ClusterPeers.areKnown(store) : haveSourcesAnswered.getAsBoolean();
     }
 
     /** The mesh as those who agree on addresses see it. */

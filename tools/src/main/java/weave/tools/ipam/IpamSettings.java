@@ -15,6 +15,11 @@ public record IpamSettings(
         Cidr range, boolean chosen, Cidr defaultSubnet, IpamInit init, boolean showsCallers) {
     public static final String RANGE_DEFAULT = "10.32.0.0/12";
 
+    /** Whether the first quorum depends on the number of direct peers. */
+    public boolean derivesQuorum() {
+        return init.mode() == IpamInit.Mode.CONSENSUS && init.count() == 0;
+    }
+
     public IpamConfig config(PeerName name, String nickname) {
         return new IpamConfig(name, nickname, range, defaultSubnet, init);
     }

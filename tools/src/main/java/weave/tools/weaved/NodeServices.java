@@ -25,6 +25,8 @@ import weave.tools.daemon.config.NodeConfig;
 import weave.tools.datapath.EndpointService;
 import weave.tools.datapath.HostSide;
 import weave.tools.datapath.NodeDatapath;
+import weave.tools.discovery.DiscoveryOptions;
+import weave.tools.discovery.DiscoveryService;
 import weave.tools.dns.DnsConfig;
 import weave.tools.dns.DnsOptions;
 import weave.tools.dns.DnsService;
@@ -144,7 +146,8 @@ final class NodeServices {
         services.add("state", () -> Optional.of(new StateService(store)));
         IdentityService identity = new IdentityService(node, mesh);
         services.require("identity", () -> Optional.of(identity));
-        var ipam = services.add("ipam", () -> ipam(identity));
+        var discovery = services.require(DiscoveryService.NAME, this::discovery);
+        var ipam = services.add("ipam", () -> ipam(identity, discovery));
         AddressPool pool = ipam.map(IpamService::pool).orElse(AddressPool.none());
         Optional<Supplier<IpamStatus>> ring = ipam.map(service -> service::status);
         var findings = new NodeFindings(mesh, loop, services, isReady, neighbours, ring);
@@ -185,7 +188,13 @@ final class NodeServices {
         return CniService.namesByMac(workloads);
     }
 
-    private Optional<IpamService> ipam(IdentityService identity) {
+    private Optional<DiscoveryService> discovery() {
+        return config.of(DiscoveryOptions.class)
+                .map(settings -> new DiscoveryService(settings, mesh::list, loop, store));
+    }
+
+    private Optional<IpamService> ipam(
+            IdentityService identity, Optional<DiscoveryService> discovery) {
         return ipamSettings.map(settings ->
                 new IpamService(
                         settings,
@@ -197,7 +206,8 @@ final class NodeServices {
                         liveness,
                         inventory(),
                         host.hasAdoptedBridge(),
-                        CniService.displayNames(workloads)));
+                        CniService.displayNames(workloads),
+                        () -> discovery.map(DiscoveryService::haveAllAnswered).orElse(true)));
     }
 
     private BridgeInventory inventory() {

@@ -16,6 +16,7 @@ import weave.tools.daemon.config.PasswordOptions;
 import weave.tools.daemon.config.UsageException;
 import weave.tools.datapath.DatapathOptions;
 import weave.tools.datapath.TuningOptions;
+import weave.tools.discovery.DiscoveryOptions;
 import weave.tools.dns.DnsOptions;
 import weave.tools.docker.autoattach.AutoAttachOptions;
 import weave.tools.docker.plugin.PluginOptions;
@@ -244,6 +245,8 @@ final class WeavedOptions {
     @Mixin CniSetupOptions cniSetup = new CniSetupOptions();
 
     @Mixin IpamOptions ipam = new IpamOptions();
+
+    @Mixin DiscoveryOptions discovery = new DiscoveryOptions(ipam);
 
     @Mixin DnsOptions dns = new DnsOptions();
 

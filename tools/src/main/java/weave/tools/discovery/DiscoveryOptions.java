@@ -1,0 +1,129 @@
+package weave.tools.discovery;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import weave.gossip.dns.server.UpstreamServers;
+import weave.gossip.mesh.PeerSyntax;
+import weave.tools.daemon.config.Arguments;
+import weave.tools.daemon.config.Durations;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.FlagGroup;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.config.UsageException;
+import weave.tools.ipam.IpamOptions;
+import weave.tools.ipam.IpamSettings;
+
+/** The flags about peer sources, as they were given; {@code null} if not. */
+public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySettings>> {
+    private static final String INTERVAL = "--peers-interval";
+    private static final Duration INTERVAL_DEFAULT = Duration.ofSeconds(30);
+    private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
+    private static final Duration INTERVAL_MAX = Duration.ofHours(1);
+
+    private final IpamOptions ipam;
+
+    @Option(
+            names = AddressSource.FLAG,
+            paramLabel = "<name>[:<port>]",
+            description = "Connect to the peers at all IPv4 addresses of this DNS name.")
+    String dns;
+
+    @Option(
+            names = SrvSource.FLAG,
+            paramLabel = "<name>",
+            description = "Connect to the peers in the SRV records of this DNS name.")
+    String srv;
+
+    @Option(
+            names = FileSource.FLAG,
+            paramLabel = "<file>",
+            description = "Connect to the peers that this file lists.")
+    String file;
+
+    @Option(
+            names = CommandSource.FLAG,
+            paramLabel = "<file>",
+            description = "Connect to the peers that this program prints.")
+    String command;
+
+    @Option(
+            names = INTERVAL,
+            paramLabel = "<time>",
+            description = "Interval at which these peer sources are polled. [30s]")
+    String interval;
+
+    public DiscoveryOptions(IpamOptions ipam) {
+        this.ipam = ipam;
+    }
+
+    /** Empty without a source. */
+    @Override
+    public Optional<DiscoverySettings> settings(NodeConfig node, Environment environment) {
+        List<PeerSource> sources = sources();
+        if (sources.isEmpty()) {
+            refuseWithoutSource(INTERVAL, interval);
+            return Optional.empty();
+        }
+        String flag = sources.getFirst().flag();
+        if (node.isKubernetesNode()) {
+            throw new UsageException(flag + ": cannot be combined with --kubernetes");
+        }
+        Optional<IpamSettings> addresses = ipam.settings(node, environment);
+        // Two hosts that each see only themselves would each be a majority, and make two rings.
+        if (addresses.filter(IpamSettings::derivesQuorum).isPresent()) {
+            throw new UsageException(
+                    flag
+                            + ": requires --ipalloc-init=consensus=<count>, seed=<name>,... or"
+                            + " observer, because a list of peers may be incomplete");
+        }
+        return Optional.of(new DiscoverySettings(sources, interval()));
+    }
+
+    private static void refuseWithoutSource(String flag, String given) {
+        if (!Arguments.isEmpty(given)) {
+            throw new UsageException(
+                    flag + ": requires --peers-dns, --peers-srv, --peers-file or --peers-command");
+        }
+    }
+
+    private List<PeerSource> sources() {
+        List<PeerSource> sources = new ArrayList<>();
+        if (!Arguments.isEmpty(dns)) {
+            if (!PeerSyntax.isValid(dns)) {
+                throw Arguments.wrong(AddressSource.FLAG, dns, "one name[:port]");
+            }
+            sources.add(new AddressSource(dns.strip()));
+        }
+        if (!Arguments.isEmpty(srv)) {
+            if (!PeerSyntax.isValid(srv) || srv.contains(":")) {
+                throw Arguments.wrong(SrvSource.FLAG, srv, "one name, without a port");
+            }
+            String name = srv.strip().toLowerCase(Locale.ROOT);
+            sources.add(new SrvSource(name, UpstreamServers.RESOLV_CONF));
+        }
+        path(FileSource.FLAG, file).map(FileSource::new).ifPresent(sources::add);
+        path(CommandSource.FLAG, command)
+                .map(program -> new CommandSource(program, CommandSource.TIMEOUT))
+                .ifPresent(sources::add);
+        return sources;
+    }
+
+    private static Optional<Path> path(String flag, String given) {
+        return Arguments.path(flag, given, "a path").map(Path::toAbsolutePath);
+    }
+
+    private Duration interval() {
+        if (Arguments.isEmpty(interval)) {
+            return INTERVAL_DEFAULT;
+        }
+        return Durations.parse(interval)
+                .filter(time -> time.compareTo(INTERVAL_MIN) >= 0)
+                .filter(time -> time.compareTo(INTERVAL_MAX) <= 0)
+                .orElseThrow(() -> Arguments.wrong(INTERVAL, interval, "a duration from 1s to 1h"));
+    }
+}
