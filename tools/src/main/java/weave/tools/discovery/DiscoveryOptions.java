@@ -21,9 +21,16 @@ import weave.tools.ipam.IpamSettings;
 /** The flags about peer sources, as they were given; {@code null} if not. */
 public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySettings>> {
     private static final String INTERVAL = "--peers-interval";
+    private static final String RECLAIM = "--peers-reclaim-after";
     private static final Duration INTERVAL_DEFAULT = Duration.ofSeconds(30);
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofHours(1);
+
+    /** A shorter time would reclaim the addresses of hosts that are merely rebooting. */
+    private static final Duration RECLAIM_MIN = Duration.ofMinutes(10);
+
+    /** No single answer may decide that a host is gone. */
+    private static final int RECLAIM_POLLS_MIN = 4;
 
     private final IpamOptions ipam;
 
@@ -57,6 +64,14 @@ public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySetti
             description = "Interval at which these peer sources are polled. [30s]")
     String interval;
 
+    @Option(
+            names = RECLAIM,
+            paramLabel = "<time>",
+            description =
+                    "Reclaim the IP address ranges of a host that has been unreachable, and in no"
+                            + " peer source, for this long. [never]")
+    String reclaimAfter;
+
     public DiscoveryOptions(IpamOptions ipam) {
         this.ipam = ipam;
     }
@@ -67,6 +82,7 @@ public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySetti
         List<PeerSource> sources = sources();
         if (sources.isEmpty()) {
             refuseWithoutSource(INTERVAL, interval);
+            refuseWithoutSource(RECLAIM, reclaimAfter);
             return Optional.empty();
         }
         String flag = sources.getFirst().flag();
@@ -81,7 +97,24 @@ public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySetti
                             + ": requires --ipalloc-init=consensus=<count>, seed=<name>,... or"
                             + " observer, because a list of peers may be incomplete");
         }
-        return Optional.of(new DiscoverySettings(sources, interval()));
+        if (addresses.isEmpty() && !Arguments.isEmpty(reclaimAfter)) {
+            throw new UsageException(RECLAIM + ": requires --ipalloc-range");
+        }
+        return Optional.of(new DiscoverySettings(sources, interval(), reclaimAfter(node)));
+    }
+
+    private Optional<Duration> reclaimAfter(NodeConfig node) {
+        if (Arguments.isEmpty(reclaimAfter)) {
+            return Optional.empty();
+        }
+        String accepted = "a duration of at least 10m and four times " + INTERVAL + ", like 1h";
+        Duration least = RECLAIM_MIN.dividedBy(node.timeScale());
+        Duration polls = interval().multipliedBy(RECLAIM_POLLS_MIN);
+        return Optional.of(
+                Durations.parse(reclaimAfter)
+                        .filter(time -> time.compareTo(least) >= 0)
+                        .filter(time -> time.compareTo(polls) >= 0)
+                        .orElseThrow(() -> Arguments.wrong(RECLAIM, reclaimAfter, accepted)));
     }
 
     private static void refuseWithoutSource(String flag, String given) {

@@ -18,7 +18,7 @@ public final class DiscoveryService implements Service {
 
     private static final Duration CLOSE_WAIT = Duration.ofMillis(200);
 
-    private final Duration interval;
+    private final DiscoverySettings settings;
     private final Consumer<List<String>> mesh;
     private final Executor loop;
     private final List<PolledSource> sources;
@@ -35,7 +35,7 @@ public final class DiscoveryService implements Service {
             Consumer<List<String>> mesh,
             Executor loop,
             StateStore store) {
-        this.interval = settings.interval();
+        this.settings = settings;
         this.mesh = mesh;
         this.loop = loop;
         this.sources = settings.sources().stream().map(s -> new PolledSource(s, store)).toList();
@@ -60,7 +60,18 @@ public final class DiscoveryService implements Service {
         return haveAllAnswered;
     }
 
+    DiscoverySettings settings() {
+        return settings;
+    }
+
+    /** Whether every list comes from a recent poll that succeeded. On the control loop. */
+    boolean isCurrent() {
+        Duration age = settings.interval().plus(CommandSource.TIMEOUT);
+        return haveAllAnswered && sources.stream().allMatch(one -> one.hasAnsweredWithin(age));
+    }
+
     private void follow(PolledSource source) {
+        Duration interval = settings.interval();
         Duration retry = Collections.min(List.of(interval, FIRST_RETRY));
         try {
             while (true) {

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import weave.gossip.store.StateStore;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.support.FileTrouble;
@@ -29,6 +31,9 @@ final class PolledSource {
 
     private volatile List<String> peers;
     private volatile String failure = "";
+
+    /** When the last poll ended; empty if it failed, or there was none. */
+    private volatile OptionalLong answeredNanos = OptionalLong.empty();
 
     PolledSource(PeerSource source, StateStore store) {
         this.source = source;
@@ -74,6 +79,12 @@ final class PolledSource {
             store.putOrDefer(key, (label + "\n" + String.join("\n", answer)).getBytes(UTF_8));
         }
         failure = "";
+        answeredNanos = OptionalLong.of(System.nanoTime());
+    }
+
+    /** Whether the last poll succeeded, no longer ago than this. */
+    boolean hasAnsweredWithin(Duration age) {
+        return answeredNanos.stream().anyMatch(at -> System.nanoTime() - at <= age.toNanos());
     }
 
     private void fail(String reason) {
@@ -82,6 +93,7 @@ final class PolledSource {
             LOG.log(Level.WARNING, message + "; retrying");
         }
         failure = message;
+        answeredNanos = OptionalLong.empty();
     }
 
     Optional<Finding> finding() {

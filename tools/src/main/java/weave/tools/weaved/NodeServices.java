@@ -27,6 +27,7 @@ import weave.tools.datapath.HostSide;
 import weave.tools.datapath.NodeDatapath;
 import weave.tools.discovery.DiscoveryOptions;
 import weave.tools.discovery.DiscoveryService;
+import weave.tools.discovery.ReclaimService;
 import weave.tools.dns.DnsConfig;
 import weave.tools.dns.DnsOptions;
 import weave.tools.dns.DnsService;
@@ -148,6 +149,7 @@ final class NodeServices {
         services.require("identity", () -> Optional.of(identity));
         var discovery = services.require(DiscoveryService.NAME, this::discovery);
         var ipam = services.add("ipam", () -> ipam(identity, discovery));
+        services.add(ReclaimService.NAME, () -> ipam.flatMap(own -> reclaim(discovery, own)));
         AddressPool pool = ipam.map(IpamService::pool).orElse(AddressPool.none());
         Optional<Supplier<IpamStatus>> ring = ipam.map(service -> service::status);
         var findings = new NodeFindings(mesh, loop, services, isReady, neighbours, ring);
@@ -208,6 +210,11 @@ final class NodeServices {
                         host.hasAdoptedBridge(),
                         CniService.displayNames(workloads),
                         () -> discovery.map(DiscoveryService::haveAllAnswered).orElse(true)));
+    }
+
+    private Optional<ReclaimService> reclaim(
+            Optional<DiscoveryService> discovery, IpamService ipam) {
+        return discovery.flatMap(sources -> ReclaimService.of(sources, ipam, mesh, loop));
     }
 
     private BridgeInventory inventory() {

@@ -38,6 +38,10 @@ class DiscoveryOptionsTest {
         "--peers-file=/x --observer --kubernetes, cannot be combined",
         "--peers-dns=a..test --observer, want one name",
         "--peers-srv=a.test:53 --observer, want one name",
+        "--peers-reclaim-after=1h, requires --peers-dns",
+        "--peers-file=/x --observer --peers-reclaim-after=9m, at least 10m",
+        "--peers-file=/x --observer --peers-reclaim-after=1h --peers-interval=1h, four times",
+        "--peers-file=/x --ipalloc-range= --peers-reclaim-after=1h, requires --ipalloc-range",
         "--peers-interval=5s, requires --peers-dns",
         "--peers-file=/x --observer --peers-interval=0, want a duration"
     })
