@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Peers from DNS, a file and a command. */
 @Privileged
@@ -51,6 +52,7 @@ class PeerSourcesIT {
     }
 
     @Test
+    @Soak
     void shouldKeepGivenAndListedPeersApartWhenEitherChanges() throws IOException {
         Host one = lab.host("one");
         lab.cable(one, lab.host("two"));
