@@ -1,6 +1,6 @@
 package weave.tools.host.firewall;
 
-import weave.kernel.xfrm.EspRules.Flow;
+
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
