@@ -1317,6 +1317,8 @@ local function has_records(buffer, start, whole)
     return at == whole or at > there and at <= whole
 end
 
+local ECHO_NAMES = { [23] = "echo request", [24] = "echo reply" }
+
 local function add_special(tree, range, length)
     if length == HEARTBEAT_LENGTH and range:len() == length then
         tree:add(s.special, range, "heartbeat")
@@ -1326,6 +1328,10 @@ local function add_special(tree, range, length)
     if length == TEST_LENGTH then
         tree:add(s.special, range, "fragmentation test")
         return "fragmentation test"
+    end
+    if ECHO_NAMES[length] then
+        tree:add(s.special, range, ECHO_NAMES[length])
+        return ECHO_NAMES[length]
     end
     tree:add(s.special, range, "MTU probe")
     tree:add(s.mtu, range(0, 0), length - ETHERNET_LENGTH):set_generated()

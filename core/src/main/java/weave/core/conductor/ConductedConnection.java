@@ -1,8 +1,5 @@
 package weave.core.conductor;
 
-import weave.core.sleeve.link.DeliveryWatch;
-import weave.core.overlay.Reachability;
-
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -11,8 +8,10 @@ import weave.core.engine.EngineQueue;
 import weave.core.engine.SleeveConnection;
 import weave.core.overlay.FrameCipher;
 import weave.core.overlay.OverlayRequest;
+import weave.core.overlay.Reachability;
 import weave.core.sleeve.SleeveLayout;
 import weave.core.sleeve.SpecialFrame;
+import weave.core.sleeve.link.DeliveryWatch;
 import weave.core.sleeve.link.SleeveLink;
 import weave.core.sleeve.link.SleeveLinkActions;
 import weave.core.udp.UdpAddress;

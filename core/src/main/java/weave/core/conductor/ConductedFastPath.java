@@ -1,7 +1,5 @@
 package weave.core.conductor;
 
-import weave.core.fastdp.ProbeListener;
-
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +9,7 @@ import weave.core.engine.FastPath;
 import weave.core.fastdp.FastLink;
 import weave.core.fastdp.FastLinkActions;
 import weave.core.fastdp.FastPace;
+import weave.core.fastdp.ProbeListener;
 import weave.core.overlay.OverlayRequest;
 import weave.core.sleeve.link.Deadline;
 import weave.core.udp.UdpAddress;

@@ -1,9 +1,8 @@
 package weave.core.conductor;
 
-import weave.core.overlay.Reachability;
-
 import java.util.concurrent.Executor;
 import weave.core.overlay.OverlayListener;
+import weave.core.overlay.Reachability;
 
 /**
  * Has the control thread tell an overlay's listener what the conductor has found out. What arrives

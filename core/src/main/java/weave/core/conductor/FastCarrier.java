@@ -1,7 +1,6 @@
 package weave.core.conductor;
 
 import weave.core.fastdp.ProbeListener;
-
 import weave.core.overlay.OverlayTraffic;
 
 /**

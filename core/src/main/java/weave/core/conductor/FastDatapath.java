@@ -1,7 +1,5 @@
 package weave.core.conductor;
 
-import weave.core.fastdp.ProbeListener;
-
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
@@ -16,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import weave.core.control.ForwardingTable;
 import weave.core.fastdp.KernelDatapath;
+import weave.core.fastdp.ProbeListener;
 import weave.core.fastdp.UnattendedPeer;
 import weave.core.overlay.OverlayTraffic;
 import weave.core.peer.PeerName;

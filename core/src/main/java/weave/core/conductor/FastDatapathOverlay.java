@@ -133,10 +133,9 @@ public final class FastDatapathOverlay implements Overlay {
         }
         if (carrier.hasProbes() && offers(request, PROBES)) {
             CallState ringer = new CallState();
-            conducted.probeWith(
-                    areLost ->
-                            conductor.command(
-                                    ringer, () -> conducted.probesLost(areLost, System.nanoTime())));
+            conducted.probeWith(areLost ->
+                    conductor.command(
+                            ringer, () -> conducted.probesLost(areLost, System.nanoTime())));
         }
         ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);
         return new FastOverlayConnection(commands, conducted, carrier, mtu);

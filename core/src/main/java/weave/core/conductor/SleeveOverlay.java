@@ -18,6 +18,7 @@ import weave.core.overlay.OverlayConnection;
 import weave.core.overlay.OverlayException;
 import weave.core.overlay.OverlayListener;
 import weave.core.overlay.OverlayRequest;
+import weave.core.overlay.OverlaySwitch;
 import weave.core.peer.PeerName;
 import weave.core.udp.UdpAddress;
 import weave.linux.call.CallState;
@@ -104,7 +105,8 @@ public final class SleeveOverlay implements Overlay {
         ControlMessenger messenger = new ControlMessenger(control, listener);
         ConductedConnection conducted =
                 new ConductedConnection(sleeve, request, cipher, timeScale, queue, messenger);
-        if (offers(request, EXTENSIONS, ECHO)) {
+        // Without the list of overlays, the tags of the count messages would be those of gossip.
+        if (offers(request, EXTENSIONS, ECHO) && offers(request, OverlaySwitch.FEATURE, name())) {
             conducted.watchDelivery();
         }
         ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);

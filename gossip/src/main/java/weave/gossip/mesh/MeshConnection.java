@@ -1,7 +1,5 @@
 package weave.gossip.mesh;
 
-import weave.core.overlay.Reachability;
-
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
@@ -15,6 +13,7 @@ import weave.core.overlay.OverlayRequest;
 import weave.core.overlay.OverlayStatus;
 import weave.core.overlay.OverlaySwitch;
 import weave.core.overlay.OverlaySwitchListener;
+import weave.core.overlay.Reachability;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipData;
 import weave.gossip.channel.GossipException;
@@ -76,7 +75,8 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         this.drain = new Delayed(parts.loop(), 0, this::writable);
         this.deadline = new Deadline(parts.loop(), () -> close("i/o timeout"));
         this.introducer = new Introducer(parts, wire, outbound ? dial.attempt() : null, deadline);
-        this.interruption = new LinkInterruption(parts.times(), parts.loop(), wire, this::interrupted);
+        this.interruption =
+                new LinkInterruption(parts.times(), parts.loop(), wire, this::interrupted);
     }
 
     /** Begins the introduction. */

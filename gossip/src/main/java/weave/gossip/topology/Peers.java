@@ -143,7 +143,9 @@ public final class Peers {
 
     private void setEstablished(PeerName remote, boolean isEstablished) {
         ConnectionRecord connection = self.connection(remote).orElseThrow();
-        self.put(new ConnectionRecord(remote, connection.address(), connection.outbound(), isEstablished));
+        self.put(
+                new ConnectionRecord(
+                        remote, connection.address(), connection.outbound(), isEstablished));
         linksChanged = true;
     }
 

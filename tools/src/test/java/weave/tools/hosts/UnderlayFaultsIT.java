@@ -1,21 +1,21 @@
 package weave.tools.hosts;
 
-import java.util.concurrent.atomic.AtomicLong;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import weave.testkit.Alone;
-import java.util.ArrayList;
-import weave.testkit.Await;
-import java.util.Collections;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.regex.Pattern;
-import weave.testkit.Privileged;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import weave.testkit.Alone;
+import weave.testkit.Await;
+import weave.testkit.Privileged;
 import weave.testkit.Seed;
 import weave.testkit.Soak;
-import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Checks container traffic and status under seeded faults of the hosts and their network. */
 @Privileged
@@ -73,7 +73,8 @@ class UnderlayFaultsIT {
             int there = (here + 1 + random.nextInt(hosts.size() - 1)) % hosts.size();
             awaitHealth();
             Duration took = inject(fault, here, there);
-            String line = fault + " on " + here + " against " + there + ": " + took.toMillis() + " ms";
+            String line =
+                    fault + " on " + here + " against " + there + ": " + took.toMillis() + " ms";
             System.out.println(line);
             if (took.compareTo(limit) > 0) {
                 slow.add(line);

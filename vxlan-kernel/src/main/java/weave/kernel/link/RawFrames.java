@@ -1,7 +1,5 @@
 package weave.kernel.link;
 
-import weave.linux.socket.SocketConstants;
-
 import static weave.linux.socket.SocketConstants.AF_PACKET;
 import static weave.linux.socket.SocketConstants.SOCK_CLOEXEC;
 import static weave.linux.socket.SocketConstants.SOCK_RAW;
@@ -14,6 +12,7 @@ import weave.linux.call.Datagrams;
 import weave.linux.call.FileDescriptor;
 import weave.linux.call.Sockets;
 import weave.linux.socket.SockaddrLl;
+import weave.linux.socket.SocketConstants;
 
 /** Sends single Ethernet frames through a packet socket. */
 public final class RawFrames {

@@ -1,6 +1,7 @@
 package weave.kernel.vxlan;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+
 import java.lang.foreign.MemorySegment;
 
 /** A neighbour that is connected, or was until lately, as {@link PeerEntries} keeps it. */

@@ -52,7 +52,8 @@ final class OutboundProgram {
         ProbeCode.loadTarget(asm, R8);
         Snippets.findNextHop(asm, maps, R8, "drop");
         ProbeCode.loadPath(asm, R1);
-        asm.jumpIf(R1, EQUAL, ProbeFrame.CURRENT_PATH, "addressed").loadMapValue(R9, maps.trial(), 0);
+        asm.jumpIf(R1, EQUAL, ProbeFrame.CURRENT_PATH, "addressed")
+                .loadMapValue(R9, maps.trial(), 0);
         send(asm.label("addressed"), maps, keyLength);
         // A probe that could not be sent is not for user space.
         ProbeCode.recognise(asm, 0, "done");

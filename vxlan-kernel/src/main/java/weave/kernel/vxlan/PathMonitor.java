@@ -148,7 +148,8 @@ final class PathMonitor {
             peers.usePlainPath(target.peer, isPlain);
             describe();
             String name = PeerName.format(target.peer);
-            String line = isPlain ? plainLine(target.peer) : "the bypass to " + name + " works again";
+            String line =
+                    isPlain ? plainLine(target.peer) : "the bypass to " + name + " works again";
             LOG.log(Level.INFO, "fast datapath: " + line);
         }
     }

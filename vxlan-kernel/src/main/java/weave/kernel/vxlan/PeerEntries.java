@@ -113,7 +113,8 @@ final class PeerEntries implements AutoCloseable {
      * @param mark the packet mark for frames to it; 0 for none
      */
     void neighbour(long peer, int ip, int localIp, int device, int mark) {
-        NeighbourEntry neighbour = neighbours.computeIfAbsent(peer, _ -> new NeighbourEntry(freeIndex(ip)));
+        NeighbourEntry neighbour =
+                neighbours.computeIfAbsent(peer, _ -> new NeighbourEntry(freeIndex(ip)));
         if (neighbour.ip != ip) {
             neighbour.way = DirectWay.NONE;
         }

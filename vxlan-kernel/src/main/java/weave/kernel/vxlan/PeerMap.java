@@ -86,7 +86,10 @@ final class PeerMap {
         kernelOnly.set(shortId, isKernelOnly);
         notSteered.set(shortId, isPlain);
         isFloodListStale = true;
-        int flags = DatapathMaps.KNOWN | (isKernelOnly ? DatapathMaps.KERNEL_ONLY : 0) | (isPlain ? DatapathMaps.NOT_STEERED : 0);
+        int flags =
+                DatapathMaps.KNOWN
+                        | (isKernelOnly ? DatapathMaps.KERNEL_ONLY : 0)
+                        | (isPlain ? DatapathMaps.NOT_STEERED : 0);
         key.set(JAVA_INT, 0, shortId);
         value.set(JAVA_INT, DatapathMaps.PEER_KNOWN, known ? flags : 0);
         value.set(JAVA_INT, DatapathMaps.PEER_NEXT_HOP, known ? hop : 0);

@@ -1,8 +1,5 @@
 package weave.kernel.vxlan;
 
-import weave.linux.call.FileDescriptor;
-import weave.core.fastdp.ProbeListener;
-
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -17,6 +14,7 @@ import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.EspKernel;
 import weave.core.fastdp.KernelDatapath;
 import weave.core.fastdp.KernelDatapathStatus;
+import weave.core.fastdp.ProbeListener;
 import weave.core.fastdp.UnattendedPeer;
 import weave.core.fastdp.UpcallPort;
 import weave.core.frame.Ethernet;
@@ -27,6 +25,7 @@ import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.BpfTunnelKey;
+import weave.linux.call.FileDescriptor;
 import weave.linux.netlink.TcConstants;
 
 /**

@@ -1,11 +1,10 @@
 package weave.kernel.vxlan;
 
-import java.util.Random;
-import org.junit.jupiter.api.Test;
-
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 import weave.kernel.vxlan.PathHealth.Response;
 
 class PathHealthTest {

@@ -1,16 +1,16 @@
 package weave.core.sleeve.link;
 
-import java.util.ArrayList;
-import java.util.function.BooleanSupplier;
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.function.LongSupplier;
-import java.util.Random;
-import weave.core.overlay.Reachability;
-import org.junit.jupiter.api.Test;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Test;
+import weave.core.overlay.Reachability;
 
 class DeliveryWatchTest implements DeliveryWatch.Actions {
     private static final long SECOND = 1_000_000_000L;

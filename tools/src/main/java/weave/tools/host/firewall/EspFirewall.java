@@ -1,7 +1,5 @@
 package weave.tools.host.firewall;
 
-
-
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;

@@ -23,8 +23,8 @@ import weave.tools.host.firewall.HostRules.ExposedNetwork;
 
 /**
  * Keeps the host's rules as they shall be. Whoever else changes the packet filter is noticed by its
- * mark; only then are the rules read, and mended where they differ. A host without iptables
- * gets them in an nftables table.
+ * mark; only then are the rules read, and mended where they differ. A host without iptables gets
+ * them in an nftables table.
  */
 public final class Firewall {
     /** About as long as the time between two calls of {@link #look}. */
