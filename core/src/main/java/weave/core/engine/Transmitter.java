@@ -12,6 +12,7 @@ import weave.core.frame.VnetHeader;
 import weave.core.port.FramePort;
 import weave.core.sleeve.FragmentationNeeded;
 import weave.core.sleeve.Fragmenter;
+import weave.core.sleeve.PacketTooBig;
 import weave.core.sleeve.PathDecision;
 import weave.core.sleeve.SleeveEncoder;
 import weave.core.sleeve.SleeveLayout;
@@ -26,7 +27,7 @@ import weave.linux.call.CallState;
  */
 final class Transmitter {
     private static final int ANSWER_OFFSET = 64;
-    private static final int ANSWER_SLOT_LENGTH = 256;
+    private static final int ANSWER_SLOT_LENGTH = 2048;
 
     /** How many connections may have a datagram open at a time. */
     private static final int OPEN_MAX = 256;
@@ -126,7 +127,7 @@ final class Transmitter {
         if (connection == null || !admit(connection.remoteAddress(), length, 1)) {
             return;
         }
-        int decision = decide(connection, FrameClass.of(buffer, offset, length), length, flooded);
+        int decision = decide(connection, buffer, offset, length, length, flooded);
         switch (decision) {
             case PathDecision.SEND_DF, PathDecision.SEND_NON_DF -> {
                 int path = path(decision);
@@ -174,8 +175,8 @@ final class Transmitter {
         if (connection == null || !admit(connection.remoteAddress(), length, segments)) {
             return;
         }
-        int frameClass = FrameClass.of(buffer, offset, length);
-        int decision = decide(connection, frameClass, cutter.segmentLengthMax(), flooded);
+        int decision =
+                decide(connection, buffer, offset, length, cutter.segmentLengthMax(), flooded);
         switch (decision) {
             case PathDecision.SEND_DF, PathDecision.SEND_NON_DF ->
                     cut(connection, path(decision), destination, memory, segments);
@@ -217,7 +218,7 @@ final class Transmitter {
             DirectBuffer buffer,
             int offset,
             int length) {
-        int pieces = fragmenter.wrap(buffer, offset, length, connection.mtu());
+        int pieces = fragmenter.wrapBehindTags(buffer, offset, length, connection.mtu());
         if (pieces == 0) {
             count(DataplaneCounter.SEND_TOO_BIG);
             return;
@@ -248,9 +249,12 @@ final class Transmitter {
             int offset,
             int length) {
         MutableDirectBuffer to = answer.buffer();
+        int mtu = connection.mtu();
         int answerLength =
-                FragmentationNeeded.write(
-                        buffer, offset, length, connection.mtu(), to, ANSWER_OFFSET);
+                FragmentationNeeded.writeBehindTags(buffer, offset, length, mtu, to, ANSWER_OFFSET);
+        if (answerLength == 0) {
+            answerLength = PacketTooBig.write(buffer, offset, length, mtu, to, ANSWER_OFFSET);
+        }
         if (answerLength == 0) {
             count(DataplaneCounter.SEND_TOO_BIG);
             return;
@@ -355,14 +359,20 @@ final class Transmitter {
     }
 
     private int decide(
-            SleeveConnection connection, int frameClass, int frameLength, boolean flooded) {
-        return PathDecision.decide(
-                connection.remoteAddress() != UdpAddress.NONE,
-                frameClass,
-                frameLength,
-                connection.mtu(),
-                flooded,
-                connection.carriesFragments());
+            SleeveConnection connection,
+            DirectBuffer buffer,
+            int offset,
+            int length,
+            int frameLength,
+            boolean flooded) {
+        boolean known = connection.remoteAddress() != UdpAddress.NONE;
+        int frameClass = FrameClass.of(buffer, offset, length);
+        int mtu = connection.mtu();
+        boolean pass = connection.carriesFragments();
+        if (known && frameClass == FrameClass.ETHERNET && PathDecision.isTooBig(frameLength, mtu)) {
+            return PathDecision.decideTooBig(buffer, offset, length, frameLength, flooded, pass);
+        }
+        return PathDecision.decide(known, frameClass, frameLength, mtu, flooded, pass);
     }
 
     private static int path(int decision) {

@@ -5,7 +5,7 @@ import org.agrona.DirectBuffer;
 /**
  * The kind of a frame, as far as it matters for the choice of a path: no frame at all, some
  * Ethernet frame, or IPv4 without or with "don't fragment". Frames with a VLAN tag are just
- * Ethernet.
+ * Ethernet, except to {@link #behindTags}.
  */
 public final class FrameClass {
     /** The frame is shorter than an Ethernet header. */
@@ -21,11 +21,23 @@ public final class FrameClass {
         if (length < Ethernet.HEADER_LENGTH) {
             return MALFORMED;
         }
-        if (Ethernet.type(buffer, offset) != Ethernet.TYPE_IPV4) {
+        return behind(Ethernet.HEADER_LENGTH, buffer, offset, length);
+    }
+
+    /** The class that the frame would have without its VLAN tags. */
+    public static int behindTags(DirectBuffer buffer, int offset, int length) {
+        if (length < Ethernet.HEADER_LENGTH) {
+            return MALFORMED;
+        }
+        return behind(VlanTags.headerLength(buffer, offset, length), buffer, offset, length);
+    }
+
+    private static int behind(int header, DirectBuffer buffer, int offset, int length) {
+        if (VlanTags.type(buffer, offset, header) != Ethernet.TYPE_IPV4) {
             return ETHERNET;
         }
-        int ip = offset + Ethernet.HEADER_LENGTH;
-        if (Ipv4.packetLength(buffer, ip, length - Ethernet.HEADER_LENGTH) < 0) {
+        int ip = offset + header;
+        if (Ipv4.packetLength(buffer, ip, length - header) < 0) {
             return ETHERNET;
         }
         return Ipv4.dontFragment(buffer, ip) ? IPV4_DF : IPV4;

@@ -7,6 +7,7 @@ import weave.core.frame.Checksum;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameClass;
 import weave.core.frame.Ipv4;
+import weave.core.frame.VlanTags;
 
 /**
  * The answer to an IPv4 frame with DF that is too big for the path: ICMP "fragmentation needed",
@@ -23,7 +24,7 @@ import weave.core.frame.Ipv4;
 public final class FragmentationNeeded {
     /**
      * Bytes of the longest answer: the IPv4 header of the frame that is answered has all its
-     * options.
+     * options. VLAN tags add to it.
      */
     public static final int FRAME_LENGTH_MAX = 14 + 20 + 8 + 60 + 8;
 
@@ -54,17 +55,33 @@ public final class FragmentationNeeded {
         if (!FrameClass.isIpv4(FrameClass.of(frame, frameOffset, length))) {
             return 0;
         }
-        int original = frameOffset + Ethernet.HEADER_LENGTH;
-        int available = Ipv4.packetLength(frame, original, length - Ethernet.HEADER_LENGTH);
+        return writeBehindTags(frame, frameOffset, length, mtu, to, at);
+    }
+
+    /**
+     * Like {@link #write}, but also answers tagged IPv4: in the frame's VLAN, and with an MTU that
+     * leaves room for the tags.
+     */
+    public static int writeBehindTags(
+            DirectBuffer frame,
+            int frameOffset,
+            int length,
+            int mtu,
+            MutableDirectBuffer to,
+            int at) {
+        if (!FrameClass.isIpv4(FrameClass.behindTags(frame, frameOffset, length))) {
+            return 0;
+        }
+        int header = VlanTags.headerLength(frame, frameOffset, length);
+        int original = frameOffset + header;
+        int available = Ipv4.packetLength(frame, original, length - header);
         int quoted =
                 Math.min(available, Ipv4.headerLength(frame, original) + QUOTED_PAYLOAD_LENGTH);
-        Ethernet.putDestination(to, at, Ethernet.source(frame, frameOffset));
-        Ethernet.putSource(to, at, Ethernet.destination(frame, frameOffset));
-        Ethernet.putType(to, at, Ethernet.TYPE_IPV4);
-        int ip = at + Ethernet.HEADER_LENGTH;
+        VlanTags.putReplyHeader(frame, frameOffset, header, to, at);
+        int ip = at + header;
         int icmp = ip + Ipv4.HEADER_LENGTH_MIN;
         writeIp(frame, original, to, ip, ICMP_HEADER_LENGTH + quoted);
-        writeIcmp(frame, original, quoted, mtu, to, icmp);
+        writeIcmp(frame, original, quoted, PathDecision.mtuBehind(header, mtu), to, icmp);
         return Ethernet.pad(to, at, icmp + ICMP_HEADER_LENGTH + quoted - at);
     }
 

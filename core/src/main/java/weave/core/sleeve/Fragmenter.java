@@ -5,6 +5,7 @@ import org.agrona.MutableDirectBuffer;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameClass;
 import weave.core.frame.Ipv4;
+import weave.core.frame.VlanTags;
 
 /**
  * Fragments IPv4 frames for a path that loses fragmented datagrams: RFC 791, section 3.2. Every
@@ -14,6 +15,7 @@ import weave.core.frame.Ipv4;
 public final class Fragmenter {
     private DirectBuffer buffer;
     private int frameOffset;
+    private int linkLength;
     private int headerLength;
     private int payloadLength;
     private int pieceLength;
@@ -27,31 +29,40 @@ public final class Fragmenter {
      *     beyond what a fragment offset can say
      */
     public int wrap(DirectBuffer buffer, int frameOffset, int length, int mtu) {
+        count = 0;
+        return FrameClass.isIpv4(FrameClass.of(buffer, frameOffset, length))
+                ? wrapBehindTags(buffer, frameOffset, length, mtu)
+                : 0;
+    }
+
+    /** Like {@link #wrap}, but also takes tagged IPv4. Every piece keeps the tags. */
+    public int wrapBehindTags(DirectBuffer buffer, int frameOffset, int length, int mtu) {
         this.buffer = buffer;
         this.frameOffset = frameOffset;
-        count =
-                FrameClass.isIpv4(FrameClass.of(buffer, frameOffset, length))
-                        ? count(length, mtu)
-                        : 0;
+        count = 0;
+        if (FrameClass.isIpv4(FrameClass.behindTags(buffer, frameOffset, length))) {
+            linkLength = VlanTags.headerLength(buffer, frameOffset, length);
+            count = count(length, PathDecision.mtuBehind(linkLength, mtu));
+        }
         return count;
     }
 
     /** The length in bytes of the frame that carries piece {@code index}, padding included. */
     public int frameLength(int index) {
         assert index >= 0 && index < count : index;
-        int length = Ethernet.HEADER_LENGTH + headerLength + payloadLength(index);
+        int length = linkLength + headerLength + payloadLength(index);
         return Math.max(length, Ethernet.FRAME_LENGTH_MIN);
     }
 
     /** Writes the frame of piece {@code index}: {@link #frameLength} bytes. */
     public void write(int index, MutableDirectBuffer to, int at) {
-        int headers = Ethernet.HEADER_LENGTH + headerLength;
+        int headers = linkLength + headerLength;
         int position = index * pieceLength;
         int length = payloadLength(index);
         to.putBytes(at, buffer, frameOffset, headers);
         to.putBytes(at + headers, buffer, frameOffset + headers + position, length);
-        int ip = at + Ethernet.HEADER_LENGTH;
-        int field = Ipv4.fragmentField(buffer, frameOffset + Ethernet.HEADER_LENGTH);
+        int ip = at + linkLength;
+        int field = Ipv4.fragmentField(buffer, frameOffset + linkLength);
         field += position / Ipv4.FRAGMENT_UNIT;
         if (index < count - 1) {
             field |= Ipv4.FLAG_MF;
@@ -61,8 +72,8 @@ public final class Fragmenter {
     }
 
     private int count(int length, int mtu) {
-        int ip = frameOffset + Ethernet.HEADER_LENGTH;
-        int available = length - Ethernet.HEADER_LENGTH;
+        int ip = frameOffset + linkLength;
+        int available = length - linkLength;
         int packetLength = Ipv4.packetLength(buffer, ip, available);
         headerLength = Ipv4.headerLength(buffer, ip);
         payloadLength = packetLength - headerLength;

@@ -1,5 +1,6 @@
 package weave.core.sleeve;
 
+import org.agrona.DirectBuffer;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameClass;
 
@@ -14,7 +15,7 @@ public final class PathDecision {
     /** Cut the frame into IPv4 fragments and send each on the DF path; see {@link Fragmenter}. */
     public static final int FRAGMENT = 2;
 
-    /** Drop the frame and answer with "fragmentation needed"; see {@link FragmentationNeeded}. */
+    /** Drop the frame and answer with {@link FragmentationNeeded} or {@link PacketTooBig}. */
     public static final int ANSWER_TOO_BIG = 3;
 
     /** Drop the frame: it is too big with DF, and flooded, so that nobody is to answer. */
@@ -54,6 +55,39 @@ public final class PathDecision {
             return SEND_NON_DF;
         }
         return tooBig ? FRAGMENT : SEND_DF;
+    }
+
+    /**
+     * Decides on a frame of the class {@link FrameClass#ETHERNET} that is too big: IPv6 and tagged
+     * IPv4 are treated as a router would. What can be neither answered nor fragmented here is left
+     * to the underlay's fragmentation.
+     *
+     * @param length bytes in the buffer
+     * @param frameLength bytes on the wire: less than {@code length} for a super-frame
+     */
+    public static int decideTooBig(
+            DirectBuffer buffer,
+            int offset,
+            int length,
+            int frameLength,
+            boolean flooded,
+            boolean fragmentsPass) {
+        int frameClass = FrameClass.behindTags(buffer, offset, length);
+        if (frameClass == FrameClass.IPV4) {
+            return fragmentsPass ? SEND_NON_DF : FRAGMENT;
+        }
+        if (flooded) {
+            return SEND_NON_DF;
+        }
+        boolean answered =
+                frameClass == FrameClass.IPV4_DF
+                        || PacketTooBig.answers(buffer, offset, Math.min(length, frameLength));
+        return answered ? ANSWER_TOO_BIG : SEND_NON_DF;
+    }
+
+    /** The largest IP packet behind an Ethernet header of this length, tags included. */
+    static int mtuBehind(int headerLength, int mtu) {
+        return mtu + Ethernet.HEADER_LENGTH - headerLength;
     }
 
     /** Whether a frame exceeds the path's inner MTU. */

@@ -41,6 +41,7 @@ final class PathMtuSearch {
     private int highestGood;
     private int lowestBad;
     private int testsSent;
+    private boolean changed;
     private int innerMtu = SleeveLayout.MTU_INITIAL;
     private int maxPayload = SleeveLayout.PAYLOAD_MAX;
 
@@ -115,9 +116,17 @@ final class PathMtuSearch {
     }
 
     private void publish(int mtu) {
+        changed |= innerMtu != SleeveLayout.MTU_INITIAL && innerMtu != mtu;
         innerMtu = mtu;
         maxPayload = Math.min(mtu + overhead - SleeveLayout.UDP_OVERHEAD, SleeveLayout.PAYLOAD_MAX);
         actions.mtuChanged(innerMtu, maxPayload);
+    }
+
+    /** Whether a known MTU has been replaced by another since the last call. */
+    boolean takeChange() {
+        boolean result = changed;
+        changed = false;
+        return result;
     }
 
     /** Takes over what {@link PathWatch} has found; no search is running. */

@@ -96,6 +96,7 @@ public final class SleeveLink {
                 int mtu = SleeveControl.probedMtu(payload);
                 search.acknowledged(mtu, nowNanos);
                 watch.acknowledged(mtu, nowNanos);
+                retestChangedPath(nowNanos);
             }
             default -> {}
         }
@@ -197,6 +198,7 @@ public final class SleeveLink {
         }
         search.onTimer(nowNanos);
         watch.onTimer(nowNanos);
+        retestChangedPath(nowNanos);
     }
 
     // --- For status pages.
@@ -259,6 +261,13 @@ public final class SleeveLink {
         setFragmentationWorks(false);
         fragmentationTest.set(nowNanos + scaled(FRAGMENTATION_TEST_NANOS));
         actions.sendFragmentationTest();
+    }
+
+    /** Another MTU means another path, and the kernel may still fragment for the old one. */
+    private void retestChangedPath(long nowNanos) {
+        if (search.takeChange() && established) {
+            testFragmentation(nowNanos);
+        }
     }
 
     private void setFragmentationWorks(boolean works) {

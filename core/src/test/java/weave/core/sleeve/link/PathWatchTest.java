@@ -1,6 +1,7 @@
 package weave.core.sleeve.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetSocketAddress;
@@ -109,6 +110,17 @@ final class PathWatchTest {
         path.mtu = 1_380;
         pass(10, true);
         assertEquals(1_380 - OVERHEAD, link.innerMtu());
+    }
+
+    @Test
+    void shouldDistrustFragmentsWhenTheMtuChanges() {
+        establish();
+        link.control(SleeveControl.FRAGMENTATION_TEST_RECEIVED, new byte[0], nowNanos);
+        pass(10, true);
+        assertTrue(link.fragmentationWorks());
+        path.mtu = 1_380;
+        pass(10, true);
+        assertFalse(link.fragmentationWorks());
     }
 
     @Test
