@@ -65,7 +65,9 @@ final class UpcallReader {
     private void accept(int upcall, int length) {
         int offset = upcall + Upcall.HEADER_LENGTH;
         int frameLength = length - Upcall.HEADER_LENGTH;
-        if (!Upcall.isWhole(buffer, upcall, length) || frameLength < Ethernet.HEADER_LENGTH) {
+        if (!Upcall.isWhole(buffer, upcall, length)
+                || frameLength < Ethernet.HEADER_LENGTH
+                || !Upcall.restoreTag(buffer, upcall, length)) {
             counters.increment(DataplaneCounter.UPCALL_MALFORMED);
             return;
         }

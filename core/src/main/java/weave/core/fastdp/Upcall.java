@@ -3,6 +3,8 @@ package weave.core.fastdp;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import weave.core.frame.Ethernet;
+import weave.core.frame.VlanTags;
 
 /**
  * The header before a frame that the kernel received in VXLAN and leaves to user space. It says
@@ -11,6 +13,9 @@ import org.agrona.MutableDirectBuffer;
  * <pre>
  *   | magic (4) | tunnel id (4) | sender's IPv4 address (4) | our UDP port (4) | Ethernet frame |
  * </pre>
+ *
+ * The kernel keeps a frame's outer VLAN tag as metadata, and a TAP inserts it at offset 12 of what
+ * it transmits: before the port. {@link #restoreTag} moves it into the frame.
  */
 public final class Upcall {
     /** Bytes before the frame. */
@@ -31,6 +36,29 @@ public final class Upcall {
     /** Whether {@code length} bytes at {@code offset}, which are untrusted, are an upcall. */
     public static boolean isWhole(DirectBuffer buffer, int offset, int length) {
         return length >= HEADER_LENGTH && buffer.getInt(offset, ByteOrder.BIG_ENDIAN) == MAGIC;
+    }
+
+    /**
+     * Moves a VLAN tag from the header to its place in the frame. The length stays the same. The
+     * upper half of a port is zero, so a port is never mistaken for a tag.
+     *
+     * @param length bytes of the upcall, at least {@link #HEADER_LENGTH}
+     * @return false if there is a tag, but no Ethernet header to put it in
+     */
+    public static boolean restoreTag(MutableDirectBuffer buffer, int offset, int length) {
+        if (!VlanTags.isTag(Ethernet.type(buffer, offset))) {
+            return true;
+        }
+        if (length < HEADER_LENGTH + Ethernet.VLAN_TAG_LENGTH + Ethernet.HEADER_LENGTH) {
+            return false;
+        }
+        int tag = buffer.getInt(offset + PORT_OFFSET);
+        int place = offset + HEADER_LENGTH + Ethernet.TYPE_OFFSET;
+        for (int at = offset + PORT_OFFSET; at < place; at += Integer.BYTES) {
+            buffer.putInt(at, buffer.getInt(at + Ethernet.VLAN_TAG_LENGTH));
+        }
+        buffer.putInt(place, tag);
+        return true;
     }
 
     /** The network identifier, {@link VxlanLayout#tunnelId(int, int)}; untrusted. */
