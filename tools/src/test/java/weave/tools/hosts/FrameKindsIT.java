@@ -1,9 +1,13 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static weave.linux.socket.SocketConstants.AF_PACKET;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -16,7 +20,13 @@ import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.core.frame.Ethernet;
-import weave.kernel.link.RawFrames;
+import weave.linux.LinuxException;
+import weave.linux.call.CallState;
+import weave.linux.call.Datagrams;
+import weave.linux.call.FileDescriptor;
+import weave.linux.call.Sockets;
+import weave.linux.socket.SockaddrLl;
+import weave.linux.socket.SocketConstants;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
@@ -122,10 +132,31 @@ class FrameKindsIT {
     private static void send(NetworkNamespace from, List<byte[]> frames) throws Exception {
         int index = Integer.parseInt(attribute(from, "ifindex"));
         from.call(() -> {
-            // With protocol 0 the kernel takes it from the frame.
-            frames.forEach(frame -> RawFrames.send("send a sample", index, 0, frame));
+            send(index, frames);
             return null;
         });
+    }
+
+    /** Uses one socket for all frames, as closing a packet socket takes milliseconds. */
+    private static void send(int index, List<byte[]> frames) {
+        CallState state = new CallState();
+        int type = SocketConstants.SOCK_RAW | SocketConstants.SOCK_CLOEXEC;
+        int fd = Sockets.socket(state, AF_PACKET, type, 0);
+        try (FileDescriptor socket = new FileDescriptor("socket", fd);
+                Arena arena = Arena.ofConfined()) {
+            MemorySegment to = arena.allocate(SockaddrLl.LAYOUT);
+            // With protocol 0 the kernel takes it from the frame.
+            SockaddrLl.set(to, 0, 0, index);
+            long link = to.address();
+            int size = (int) SockaddrLl.SIZE;
+            for (byte[] frame : frames) {
+                long bytes = arena.allocateFrom(ValueLayout.JAVA_BYTE, frame).address();
+                LinuxException.check(
+                        "sendto",
+                        Datagrams.sendto(
+                                state, socket.number(), bytes, frame.length, 0, link, size));
+            }
+        }
     }
 
     private static String mac(NetworkNamespace of) {
