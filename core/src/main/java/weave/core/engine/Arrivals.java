@@ -180,7 +180,7 @@ final class Arrivals {
     }
 
     private void deliver(long sourcePeer, int offset, int length, boolean flooded) {
-        if (!deliverer.isTooBig(length)) {
+        if (deliverer.fits(offset, length)) {
             if (deliverer.append(offset, length, partial)) {
                 isExtensible = !flooded;
             } else {

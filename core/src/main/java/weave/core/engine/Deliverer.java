@@ -7,10 +7,12 @@ import weave.core.frame.FrameMemory;
 import weave.core.frame.GatherBatch;
 import weave.core.frame.PartialChecksum;
 import weave.core.frame.SegmentJoiner;
+import weave.core.frame.VlanTags;
 import weave.core.frame.VnetHeader;
 import weave.core.port.FramePort;
 import weave.core.sleeve.FragmentationNeeded;
 import weave.core.sleeve.Fragmenter;
+import weave.core.sleeve.PacketTooBig;
 import weave.linux.call.CallState;
 
 /**
@@ -112,7 +114,12 @@ final class Deliverer {
                 && PartialChecksum.complete(buffer, offset, length);
     }
 
-    /** Whether a frame exceeds what the containers here receive. */
+    /** Whether the containers here receive a frame. VLAN tags do not count against their MTU. */
+    boolean fits(int offset, int length) {
+        return !isTooBig(length) || length <= mtu + VlanTags.headerLength(buffer, offset, length);
+    }
+
+    /** Whether an untagged frame exceeds what the containers here receive. */
     boolean isTooBig(int length) {
         return length > mtu + Ethernet.HEADER_LENGTH;
     }
@@ -123,10 +130,10 @@ final class Deliverer {
      * @return whether that was done; if not, the frame may be answered
      */
     boolean appendInPieces(int offset, int length) {
-        if (FrameClass.of(buffer, offset, length) != FrameClass.IPV4) {
+        if (FrameClass.behindTags(buffer, offset, length) != FrameClass.IPV4) {
             return false;
         }
-        int pieces = fragmenter.wrap(buffer, offset, length, mtu);
+        int pieces = fragmenter.wrapBehindTags(buffer, offset, length, mtu);
         flush();
         for (int i = 0; i < pieces; i++) {
             fragmenter.write(i, scratch.buffer(), SCRATCH_OFFSET);
@@ -140,11 +147,16 @@ final class Deliverer {
 
     /**
      * Writes the answer to a frame that is too big, and returns the answer's length; 0 if there is
-     * none, as for what is not IPv4.
+     * none, as for what is not IP.
      */
     int writeAnswer(int offset, int length) {
-        return FragmentationNeeded.write(
-                buffer, offset, length, mtu, scratch.buffer(), SCRATCH_OFFSET);
+        MutableDirectBuffer to = scratch.buffer();
+        int written =
+                FragmentationNeeded.writeBehindTags(
+                        buffer, offset, length, mtu, to, SCRATCH_OFFSET);
+        return written > 0
+                ? written
+                : PacketTooBig.write(buffer, offset, length, mtu, to, SCRATCH_OFFSET);
     }
 
     /** Where {@link #writeAnswer} wrote. */

@@ -46,7 +46,9 @@ final class SampleFrames {
         List<byte[]> frames = new ArrayList<>();
         for (String to : destinations) {
             for (String tags : TAGS) {
-                int full = Ethernet.HEADER_LENGTH + mtu;
+                // A packet socket exceeds the MTU only for an 802.1Q tag.
+                int extra = tags.startsWith("8100") ? Ethernet.VLAN_TAG_LENGTH : 0;
+                int full = Ethernet.HEADER_LENGTH + mtu + extra;
                 for (Payload payload : Payload.values()) {
                     for (int length : List.of(48, Ethernet.FRAME_LENGTH_MIN, full)) {
                         frames.add(frame(to + source + tags, payload, length));
