@@ -34,8 +34,7 @@ final class OversizedFramesTest {
         int ip = 14 + tags.length() / 2;
         assertEquals(PathDecision.ANSWER_TOO_BIG, decide(frame, false, true));
         assertEquals(ip + 1280, PacketTooBig.write(frame, 0, frame.capacity(), mtu, out, 0));
-        assertEquals(
-                SWAPPED + tags + "86dd6000000004d83a40" + TWO + ONE + "0200", hex(0, ip + 42));
+        assertEquals(SWAPPED + tags + "86dd6000000004d83a40" + TWO + ONE + "0200", hex(0, ip + 42));
         assertEquals(named, out.getInt(ip + 44, ByteOrder.BIG_ENDIAN));
         assertEquals(IPV6.substring(4), hex(ip + 48, ip + 88));
         int sum = Checksum.add(Checksum.sum(out, ip + 8, 32 + 1240), 58 + 1240);

@@ -13,6 +13,7 @@ import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -27,6 +28,12 @@ import java.util.function.Supplier;
 public final class NettyTransport implements Transport {
     private static final int BACKLOG = 128;
     private static final int DIAL_TIMEOUT_MILLIS = 30_000;
+    private static final ChannelOption<Integer> TCP_MAXSEG =
+            new IntegerUnixChannelOption("TCP_MAXSEG", 6, 2);
+
+    /** Fits a path MTU of 1280, so gossip passes where routers drop long packets without ICMP. */
+    private static final int SEGMENT_LENGTH_MAX = 1200;
+
     private static final WriteBufferWaterMark WATER_MARK =
             new WriteBufferWaterMark(64 << 10, 256 << 10);
 
@@ -67,6 +74,7 @@ public final class NettyTransport implements Transport {
                                         : new EpollServerSocketChannel())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
+                        .option(TCP_MAXSEG, SEGMENT_LENGTH_MAX)
                         .option(ChannelOption.AUTO_READ, false)
                         .option(
                                 ChannelOption.RECVBUF_ALLOCATOR,
@@ -96,6 +104,7 @@ public final class NettyTransport implements Transport {
                         .group(loop.eventLoop())
                         .channel(EpollSocketChannel.class)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, DIAL_TIMEOUT_MILLIS)
+                        .option(TCP_MAXSEG, SEGMENT_LENGTH_MAX)
                         .option(ChannelOption.SO_LINGER, 0)
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.AUTO_READ, false)
