@@ -35,7 +35,7 @@ class NarrowPathIT {
         awaitEcho(left, right.ipv6(), "want", 1328);
         String route = left.namespace().ip("-6 route get " + right.ipv6());
         assertTrue(route.contains(" mtu 13"), route);
-        Traffic.tcpBothWays(right, left, left.ipv6(), 2_000_000);
+        Traffic.tcpBothWays(/* left= */ right, /* right= */ left, left.ipv6(), 2_000_000);
     }
 
     private static void awaitEcho(Container from, String to, String discovery, int size) {
