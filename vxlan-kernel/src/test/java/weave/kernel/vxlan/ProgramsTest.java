@@ -27,7 +27,7 @@ class ProgramsTest {
             assertEquals(
                     8,
                     mapsOf(OutboundProgram.assembleForPort(maps, daemon, tap, guard, keyLength)));
-            assertEquals(6, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
+            assertEquals(7, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
             assertEquals(7, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
             assertEquals(
                     10, mapsOf(InboundProgram.assemble(maps, daemon, guard, UDP_PORT, keyLength)));
