@@ -131,7 +131,7 @@ public final class FastDatapathOverlay implements Overlay {
         if (request.sessionKey() != null) {
             conducted.encryptBy(tunnel(request, path, messenger, conducted));
         }
-        if (carrier.hasProbes() && offers(request, PROBES)) {
+        if (carrier.hasProbes() && request.offers(EXTENSIONS, PROBES)) {
             CallState ringer = new CallState();
             conducted.probeWith(areLost ->
                     conductor.command(
@@ -174,7 +174,7 @@ public final class FastDatapathOverlay implements Overlay {
     }
 
     private void checkUserSpace(OverlayRequest request) throws OverlayException {
-        if (carrier.isUserSpace() && offers(request, IN_USER_SPACE)) {
+        if (carrier.isUserSpace() && request.offers(EXTENSIONS, IN_USER_SPACE)) {
             throw new OverlayException(
                     "both peers forward in user space, where sleeve is more efficient");
         }
@@ -201,7 +201,7 @@ public final class FastDatapathOverlay implements Overlay {
                 tunnels,
                 between,
                 request,
-                offers(request, RENEWING),
+                request.offers(EXTENSIONS, RENEWING),
                 messenger,
                 new EspTunnel.Owner() {
                     @Override
@@ -231,14 +231,9 @@ public final class FastDatapathOverlay implements Overlay {
     }
 
     private static FastPace pace(OverlayRequest request) {
-        if (!offers(request, QUICK)) {
+        if (!request.offers(EXTENSIONS, QUICK)) {
             return FastPace.SLOW;
         }
-        return offers(request, QUIET) ? FastPace.QUIET : FastPace.QUICK;
-    }
-
-    private static boolean offers(OverlayRequest request, String extension) {
-        String offered = request.features().getOrDefault(EXTENSIONS, "");
-        return List.of(offered.split(" ")).contains(extension);
+        return request.offers(EXTENSIONS, QUIET) ? FastPace.QUIET : FastPace.QUICK;
     }
 }

@@ -3,7 +3,6 @@ package weave.core.conductor;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.agrona.concurrent.status.CountersManager;
@@ -106,7 +105,7 @@ public final class SleeveOverlay implements Overlay {
         ConductedConnection conducted =
                 new ConductedConnection(sleeve, request, cipher, timeScale, queue, messenger);
         // Without the list of overlays, the tags of the count messages would be those of gossip.
-        if (offers(request, EXTENSIONS, ECHO) && offers(request, OverlaySwitch.FEATURE, name())) {
+        if (request.offers(EXTENSIONS, ECHO) && request.offers(OverlaySwitch.FEATURE, name())) {
             conducted.watchDelivery();
         }
         ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);
@@ -133,11 +132,7 @@ public final class SleeveOverlay implements Overlay {
      * feature.
      */
     private boolean leavesChecksums(OverlayRequest request) {
-        return offloads && offers(request, OFFLOADS, PARTIAL_CHECKSUM);
-    }
-
-    private static boolean offers(OverlayRequest request, String feature, String word) {
-        return List.of(request.features().getOrDefault(feature, "").split(" ")).contains(word);
+        return offloads && request.offers(OFFLOADS, PARTIAL_CHECKSUM);
     }
 
     /** The address that datagrams leave from: that of our end of the TCP connection. */

@@ -10,9 +10,8 @@ import weave.core.frame.SegmentJoiner;
 import weave.core.frame.VlanTags;
 import weave.core.frame.VnetHeader;
 import weave.core.port.FramePort;
-import weave.core.sleeve.FragmentationNeeded;
 import weave.core.sleeve.Fragmenter;
-import weave.core.sleeve.PacketTooBig;
+import weave.core.sleeve.TooBigReply;
 import weave.linux.call.CallState;
 
 /**
@@ -150,13 +149,7 @@ final class Deliverer {
      * none, as for what is not IP.
      */
     int writeAnswer(int offset, int length) {
-        MutableDirectBuffer to = scratch.buffer();
-        int written =
-                FragmentationNeeded.writeBehindTags(
-                        buffer, offset, length, mtu, to, SCRATCH_OFFSET);
-        return written > 0
-                ? written
-                : PacketTooBig.write(buffer, offset, length, mtu, to, SCRATCH_OFFSET);
+        return TooBigReply.write(buffer, offset, length, mtu, scratch.buffer(), SCRATCH_OFFSET);
     }
 
     /** Where {@link #writeAnswer} wrote. */

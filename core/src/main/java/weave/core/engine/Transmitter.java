@@ -10,12 +10,11 @@ import weave.core.frame.PartialChecksum;
 import weave.core.frame.SegmentCutter;
 import weave.core.frame.VnetHeader;
 import weave.core.port.FramePort;
-import weave.core.sleeve.FragmentationNeeded;
 import weave.core.sleeve.Fragmenter;
-import weave.core.sleeve.PacketTooBig;
 import weave.core.sleeve.PathDecision;
 import weave.core.sleeve.SleeveEncoder;
 import weave.core.sleeve.SleeveLayout;
+import weave.core.sleeve.TooBigReply;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.NeighbourSockets;
 import weave.core.udp.UdpAddress;
@@ -249,12 +248,8 @@ final class Transmitter {
             int offset,
             int length) {
         MutableDirectBuffer to = answer.buffer();
-        int mtu = connection.mtu();
         int answerLength =
-                FragmentationNeeded.writeBehindTags(buffer, offset, length, mtu, to, ANSWER_OFFSET);
-        if (answerLength == 0) {
-            answerLength = PacketTooBig.write(buffer, offset, length, mtu, to, ANSWER_OFFSET);
-        }
+                TooBigReply.write(buffer, offset, length, connection.mtu(), to, ANSWER_OFFSET);
         if (answerLength == 0) {
             count(DataplaneCounter.SEND_TOO_BIG);
             return;

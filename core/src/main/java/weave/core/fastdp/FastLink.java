@@ -160,7 +160,7 @@ public final class FastLink {
                 established = true;
                 intervalNanos = quick ? QUICK_NANOS : SLOW_NANOS / timeScale;
                 heartbeat.set(nextBeat(nowNanos));
-                full.set(nextMultiple(nowNanos, FULL_NANOS));
+                full.set(Deadline.nextMultiple(nowNanos, FULL_NANOS));
                 actions.established();
             }
             judge(nowNanos);
@@ -280,7 +280,7 @@ public final class FastLink {
         intervalNanos = quietAnnounced < QUIET_ANNOUNCED ? QUICK_NANOS : QUIET_NANOS;
         heartbeat.set(nextBeat(nowNanos));
         if (isFull) {
-            full.set(nextMultiple(nowNanos, FULL_NANOS));
+            full.set(Deadline.nextMultiple(nowNanos, FULL_NANOS));
             actions.sendHeartbeat(fullLength);
         } else {
             actions.sendHeartbeat(isQuiet ? FastHeartbeat.LENGTH_QUIET : FastHeartbeat.LENGTH_MIN);
@@ -289,14 +289,8 @@ public final class FastLink {
 
     private long nextBeat(long nowNanos) {
         return quick && established
-                ? nextMultiple(nowNanos, intervalNanos)
+                ? Deadline.nextMultiple(nowNanos, intervalNanos)
                 : nowNanos + intervalNanos;
-    }
-
-    /** Heartbeats to all neighbours fall together, so that the host wakes once for them. */
-    private static long nextMultiple(long nowNanos, long intervalNanos) {
-        long nanos = nowNanos + intervalNanos;
-        return nanos - Math.floorMod(nanos, intervalNanos);
     }
 
     private void listen(long nowNanos) {

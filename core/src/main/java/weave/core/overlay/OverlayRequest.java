@@ -1,6 +1,7 @@
 package weave.core.overlay;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import weave.core.peer.PeerName;
 
@@ -28,6 +29,11 @@ public record OverlayRequest(
         Map<String, String> features) {
     public OverlayRequest {
         features = Map.copyOf(features);
+    }
+
+    /** Whether the neighbour has announced this word in a feature's space-separated list. */
+    public boolean offers(String feature, String word) {
+        return List.of(features.getOrDefault(feature, "").split(" ")).contains(word);
     }
 
     /** Leaves the session key out, so that it never reaches a log. */

@@ -7,6 +7,12 @@ public final class Deadline {
 
     private long atNanos = NEVER;
 
+    /** The next multiple of an interval. Timers set to it coincide, so the host wakes once. */
+    public static long nextMultiple(long nowNanos, long intervalNanos) {
+        long nanos = nowNanos + intervalNanos;
+        return nanos - Math.floorMod(nanos, intervalNanos);
+    }
+
     public void set(long nanos) {
         atNanos = nanos;
     }

@@ -115,11 +115,11 @@ public final class DeliveryWatch {
             missed();
             request(nowNanos);
         } else if (trafficSent == before) {
-            schedule(nowNanos, IDLE_NANOS);
+            timer.set(Deadline.nextMultiple(nowNanos, IDLE_NANOS));
         } else {
             isPending = true;
             actions.sendSpecial(ECHO_REQUEST_LENGTH);
-            schedule(nowNanos, BUSY_NANOS);
+            timer.set(Deadline.nextMultiple(nowNanos, BUSY_NANOS));
         }
     }
 
@@ -139,12 +139,6 @@ public final class DeliveryWatch {
         isPending = true;
         timer.set(nowNanos + (misses < MISSES_MAX ? ROUND_NANOS : BUSY_NANOS));
         actions.sendSpecial(ECHO_REQUEST_LENGTH);
-    }
-
-    /** Rounds for all neighbours coincide, so that the host wakes once for them. */
-    private void schedule(long nowNanos, long intervalNanos) {
-        long nanos = nowNanos + intervalNanos;
-        timer.set(nanos - Math.floorMod(nanos, intervalNanos));
     }
 
     private void delivered() {
