@@ -157,6 +157,9 @@ public final class FastDatapathOverlay implements Overlay {
                         request.sessionKey() != null,
                         new ConnectionCounters(counters, remotePeer, "VXLAN "));
         path.publishRemoteAddress(remoteAddress(request));
+        if (SleeveOverlay.propagatesEcn(request)) {
+            path.enableEcn();
+        }
         return path;
     }
 

@@ -36,6 +36,7 @@ public final class SleeveOverlay implements Overlay {
     private static final String EXTENSIONS = "WeavedSleeve";
 
     private static final String ECHO = "echo";
+    private static final String ECN = "ecn";
 
     private final CallState state = new CallState();
     private final PeerName self;
@@ -82,7 +83,7 @@ public final class SleeveOverlay implements Overlay {
     @Override
     public Map<String, String> features() {
         Map<String, String> features = new HashMap<>(ciphers.features());
-        features.put(EXTENSIONS, ECHO);
+        features.put(EXTENSIONS, String.join(" ", ECHO, ECN));
         if (offloads) {
             features.put(OFFLOADS, PARTIAL_CHECKSUM);
         }
@@ -101,6 +102,9 @@ public final class SleeveOverlay implements Overlay {
                         : ciphers.create(self, request, engine.crewThreads());
         EngineQueue queue = engine.queueOf(request.remotePeer().value());
         SleeveConnection sleeve = connection(request, cipher, queue);
+        if (propagatesEcn(request)) {
+            sleeve.enableEcn();
+        }
         ControlMessenger messenger = new ControlMessenger(control, listener);
         ConductedConnection conducted =
                 new ConductedConnection(sleeve, request, cipher, timeScale, queue, messenger);
@@ -133,6 +137,11 @@ public final class SleeveOverlay implements Overlay {
      */
     private boolean leavesChecksums(OverlayRequest request) {
         return offloads && request.offers(OFFLOADS, PARTIAL_CHECKSUM);
+    }
+
+    /** Whether the neighbour decapsulates by RFC 6040 in user space, both sleeve and VXLAN. */
+    static boolean propagatesEcn(OverlayRequest request) {
+        return request.offers(EXTENSIONS, ECN);
     }
 
     /** The address that datagrams leave from: that of our end of the TCP connection. */

@@ -71,6 +71,7 @@ final class TuningOutcome {
                         + " to send");
         settings.put("Offloads", offloads());
         settings.put("ArpAnswers", tuning.answersArp() ? "on" : "off");
+        settings.put("Dscp", tuning.dscp().toString());
         return Collections.unmodifiableMap(settings);
     }
 

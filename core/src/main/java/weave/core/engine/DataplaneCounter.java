@@ -57,6 +57,7 @@ public enum DataplaneCounter {
     RECEIVE_BAD_SPECIAL("dropped: heartbeats or probes with a wrong source or destination peer"),
     RECEIVE_UNKNOWN_PEER("dropped: frames naming peers not in the topology"),
     RECEIVE_LOOPED("dropped: frames that looped back to this peer"),
+    RECEIVE_CE_NOT_ECT("dropped: packets without ECN whose outer header was marked as congested"),
     INJECT_TOO_BIG("dropped: frames longer than the MTU of the local bridge"),
     INJECT_ANSWERED_TOO_BIG("frames for local containers rejected with ICMP fragmentation needed"),
     INJECT_REFUSED("dropped: frames the local port refused"),

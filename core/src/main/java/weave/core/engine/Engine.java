@@ -84,6 +84,7 @@ public final class Engine implements AutoCloseable {
         heartbeats =
                 new HeartbeatSender(
                         endpoints.getFirst(),
+                        tuning.dscp(),
                         routes,
                         events,
                         conductorDoorbell,

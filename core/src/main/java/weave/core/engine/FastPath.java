@@ -18,6 +18,7 @@ public final class FastPath implements NeighbourConnection {
     private final int frameLengthMax;
     private final boolean encrypted;
     private final ConnectionCounters counters;
+    private boolean carriesEcn;
 
     @SuppressWarnings("unused") // used through REMOTE_ADDRESS
     private long remoteAddress;
@@ -66,6 +67,18 @@ public final class FastPath implements NeighbourConnection {
 
     boolean isEncrypted() {
         return encrypted;
+    }
+
+    /**
+     * Enables ECN in the outer headers that user space writes, for a neighbour that propagates
+     * congestion marks. To be called before the engine has the path.
+     */
+    public void enableEcn() {
+        carriesEcn = true;
+    }
+
+    boolean carriesEcn() {
+        return carriesEcn;
     }
 
     public ConnectionCounters counters() {

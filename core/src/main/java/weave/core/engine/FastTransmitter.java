@@ -5,6 +5,8 @@ import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.FastHeartbeat;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.SegmentCutter;
+import weave.core.frame.TrafficClass;
+import weave.core.tuning.Dscp;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.SendPath;
 import weave.core.udp.UdpAddress;
@@ -17,13 +19,15 @@ import weave.core.udp.UdpAddress;
 final class FastTransmitter {
     private final Connections<FastPath> paths;
     private final DatagramTarget sender;
+    private final Dscp dscp;
 
     private Connections.Table<FastPath> table;
     private ForwardingSnapshot snapshot;
 
-    FastTransmitter(Connections<FastPath> paths, DatagramTarget sender) {
+    FastTransmitter(Connections<FastPath> paths, DatagramTarget sender, Dscp dscp) {
         this.paths = paths;
         this.sender = sender;
+        this.dscp = dscp;
         table = paths.currentAcquire();
     }
 
@@ -104,6 +108,9 @@ final class FastTransmitter {
         int length = VxlanLayout.HEADER_LENGTH + frameLength;
         path.counters().datagramSent(length);
         SendPath way = path.isEncrypted() ? SendPath.MARKED : SendPath.DONT_FRAGMENT;
-        sender.submit(way, at, length, 0, 0, path.remoteAddress(), path.sourceIp(), path.id());
+        int inner = TrafficClass.of(sender.buffer(), at + VxlanLayout.HEADER_LENGTH, frameLength);
+        int outer = dscp.outerClass(inner, path.isEncrypted(), path.carriesEcn());
+        sender.submit(
+                way, at, length, 0, 0, path.remoteAddress(), path.sourceIp(), path.id(), outer);
     }
 }

@@ -133,11 +133,17 @@ final class HandOver {
      * @return false if there was no room for it
      */
     boolean datagram(
-            long neighbour, long source, int port, DirectBuffer from, int offset, int length) {
+            long neighbour,
+            long source,
+            int port,
+            int trafficClass,
+            DirectBuffer from,
+            int offset,
+            int length) {
         int owner = ownerOf(neighbour);
         HandOverRing ring = rings[owner];
         int kind = HandOverRing.DATAGRAM;
-        return notify(owner, ring.offer(kind, source, port, 0, from, offset, length));
+        return notify(owner, ring.offer(kind, source, port, trafficClass, from, offset, length));
     }
 
     /** Wakes the taker at the first frame of a duty cycle, so that it can begin at once. */

@@ -39,7 +39,7 @@ final class HandOverRing implements AutoCloseable {
 
     /**
      * A datagram for another ingress. The source is the address that it came from, the destination
-     * the port that it came to.
+     * the port that it came to, and the next hop its traffic class.
      */
     static final int DATAGRAM = 5;
 

@@ -14,6 +14,7 @@ final class HandedOverDatagrams implements DatagramSource {
     private final int[] lengths;
     private final long[] sources;
     private final int[] ports;
+    private final int[] trafficClasses;
 
     /**
      * @param ring which is not closed with this
@@ -25,6 +26,7 @@ final class HandedOverDatagrams implements DatagramSource {
         lengths = new int[batch];
         sources = new long[batch];
         ports = new int[batch];
+        trafficClasses = new int[batch];
     }
 
     @Override
@@ -41,6 +43,7 @@ final class HandedOverDatagrams implements DatagramSource {
             lengths[count] = ring.frameLength();
             sources[count] = ring.source();
             ports[count] = (int) ring.destination();
+            trafficClasses[count] = (int) ring.hop();
             count++;
         }
         return count;
@@ -64,6 +67,11 @@ final class HandedOverDatagrams implements DatagramSource {
     @Override
     public long source(int index) {
         return sources[index];
+    }
+
+    @Override
+    public int trafficClass(int index) {
+        return trafficClasses[index];
     }
 
     @Override

@@ -1,6 +1,7 @@
 package weave.core.engine;
 
 import weave.core.control.ForwardingTable;
+import weave.core.tuning.Dscp;
 import weave.core.udp.DatagramSender;
 import weave.core.udp.Endpoint;
 import weave.linux.call.CallState;
@@ -21,6 +22,7 @@ final class HeartbeatSender implements AutoCloseable {
 
     HeartbeatSender(
             Endpoint endpoint,
+            Dscp dscp,
             ForwardingTable routes,
             EventRing events,
             Doorbell conductor,
@@ -35,7 +37,7 @@ final class HeartbeatSender implements AutoCloseable {
                         LENGTH,
                         DATAGRAMS_MAX,
                         false);
-        transmitter = new FastTransmitter(new Connections<>(), sender);
+        transmitter = new FastTransmitter(new Connections<>(), sender, dscp);
     }
 
     /** Sends one with the next {@link #flush}, or before. */

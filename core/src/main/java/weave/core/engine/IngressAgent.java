@@ -79,6 +79,7 @@ public final class IngressAgent implements Agent, RecordHandler {
     // The datagram at hand.
     private SleeveConnection connection;
     private long source;
+    private int outerClass;
 
     IngressAgent(AgentParts parts) {
         state = parts.ingressState();
@@ -165,7 +166,15 @@ public final class IngressAgent implements Agent, RecordHandler {
         if (toIngresses.isOwn(neighbour)) {
             return false;
         }
-        boolean taken = toIngresses.datagram(neighbour, from, port, buffer, offset, length);
+        boolean taken =
+                toIngresses.datagram(
+                        neighbour,
+                        from,
+                        port,
+                        receiver.trafficClass(index),
+                        buffer,
+                        offset,
+                        length);
         counters.increment(
                 taken
                         ? DataplaneCounter.DATAGRAMS_HANDED_OVER
@@ -184,6 +193,7 @@ public final class IngressAgent implements Agent, RecordHandler {
     /** Takes one message, which may hold many datagrams of one sender. */
     private void accept(int index) {
         source = receiver.source(index);
+        outerClass = receiver.trafficClass(index);
         boolean isVxlan = receiver.destinationPort(index) == vxlanPort;
         int segmentLength = receiver.segmentLength(index);
         int offset = receiver.offset(index);
@@ -198,7 +208,7 @@ public final class IngressAgent implements Agent, RecordHandler {
             int length = Math.min(segmentLength, end - offset);
             datagrams++;
             if (isVxlan) {
-                vxlan.accept(arrivals, buffer, source, offset, length);
+                vxlan.accept(arrivals, buffer, source, outerClass, offset, length);
             } else {
                 accept(offset, length);
             }
@@ -238,7 +248,7 @@ public final class IngressAgent implements Agent, RecordHandler {
         int result = decoder.open(buffer, offset, length);
         if (result != SleeveDecoder.OK) {
             account(result, length);
-        } else if (!run.extend(connection, buffer, offset, length)) {
+        } else if (!run.extend(connection, outerClass, buffer, offset, length)) {
             account(decoder.deliver(buffer, offset, length, this), length);
         }
     }
@@ -266,6 +276,10 @@ public final class IngressAgent implements Agent, RecordHandler {
         }
         if (SpecialFrame.isSpecial(buffer, offset, length)) {
             onSpecial(sourcePeer, destinationPeer, offset, length);
+            return;
+        }
+        if (!connection.decapsulate(outerClass, buffer, offset, length)) {
+            counters.increment(DataplaneCounter.RECEIVE_CE_NOT_ECT);
             return;
         }
         boolean partial = connection.leavesChecksums() && SleeveLayout.isMarkedPartial(sourcePeer);

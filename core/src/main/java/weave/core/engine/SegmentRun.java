@@ -1,6 +1,6 @@
 package weave.core.engine;
 
-import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import weave.core.sleeve.SleeveDecoder;
 import weave.core.sleeve.SleeveLayout;
 
@@ -44,14 +44,23 @@ final class SegmentRun {
     /**
      * Appends an opened datagram if it holds the run's next segment and nothing else.
      *
-     * @return false if the datagram needs the full path; it is unchanged then
+     * @return false if the datagram needs the full path; at most its ECN field has changed then
      */
-    boolean extend(SleeveConnection from, DirectBuffer buffer, int offset, int length) {
+    boolean extend(
+            SleeveConnection from,
+            int outerClass,
+            MutableDirectBuffer buffer,
+            int offset,
+            int length) {
         if (arrivals == null || from != connection) {
             return false;
         }
         int frame = from.decoder().soleFrame(buffer, offset, length, source, destination);
-        if (frame == SleeveDecoder.NO_FRAME || !arrivals.extend(frame, offset + length - frame)) {
+        int frameLength = offset + length - frame;
+        // The mark comes first: only segments with equal ECN fields are joined.
+        if (frame == SleeveDecoder.NO_FRAME
+                || !from.decapsulate(outerClass, buffer, frame, frameLength)
+                || !arrivals.extend(frame, frameLength)) {
             return false;
         }
         datagrams++;

@@ -3,12 +3,14 @@ package weave.core.engine;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.agrona.MutableDirectBuffer;
+import weave.core.frame.TrafficClass;
 import weave.core.overlay.FrameOpener;
 import weave.core.overlay.FrameSealer;
 import weave.core.sleeve.DatagramSink;
 import weave.core.sleeve.SleeveDecoder;
 import weave.core.sleeve.SleeveEncoder;
 import weave.core.sleeve.SleeveLayout;
+import weave.core.tuning.Dscp;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.SendPath;
 import weave.core.udp.UdpAddress;
@@ -33,6 +35,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     private final SleeveDecoder decoder;
     private final ConnectionCounters counters;
     private final boolean leavesChecksums;
+    private boolean carriesEcn;
 
     @SuppressWarnings("unused") // used through REMOTE_ADDRESS; written by the conductor
     private long remoteAddress;
@@ -54,6 +57,9 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
 
     /** Whether a datagram is open in this duty cycle. Used by egress only. */
     private boolean open;
+
+    /** The outer traffic class of the open datagrams. Used by egress only. */
+    private int outerClass;
 
     /**
      * @param id which no other connection has in the life of a process
@@ -100,6 +106,14 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
      */
     boolean leavesChecksums() {
         return leavesChecksums;
+    }
+
+    /**
+     * Enables ECN in outer headers, for a neighbour that propagates congestion marks. To be called
+     * before the engine has the connection.
+     */
+    public void enableEcn() {
+        carriesEcn = true;
     }
 
     public ConnectionCounters counters() {
@@ -160,7 +174,24 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         return decoder;
     }
 
+    /** {@link TrafficClass#decapsulate}, unless the neighbour does not use the outer ECN field. */
+    boolean decapsulate(int outer, MutableDirectBuffer buffer, int offset, int length) {
+        return !carriesEcn || TrafficClass.decapsulate(outer, buffer, offset, length);
+    }
+
     // --- Used by egress.
+
+    /**
+     * Sets the class of the frames that follow. Frames that need different outer headers never
+     * share a datagram.
+     */
+    void selectClass(Dscp dscp, int innerClass) {
+        int next = dscp.outerClass(innerClass, opener != null, carriesEcn);
+        if (next != outerClass) {
+            encoder.flush();
+            outerClass = next;
+        }
+    }
 
     /** The encoder, which is told the present limit of the path before. */
     SleeveEncoder encoder() {
@@ -240,7 +271,8 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
                 tailLength,
                 destination,
                 sourceIp,
-                id);
+                id,
+                outerClass);
     }
 
     private static VarHandle field(String name, Class<?> type) {

@@ -8,6 +8,7 @@ import weave.core.frame.FrameMemory;
 import weave.core.frame.GatherBatch;
 import weave.core.frame.PartialChecksum;
 import weave.core.frame.SegmentCutter;
+import weave.core.frame.TrafficClass;
 import weave.core.frame.VnetHeader;
 import weave.core.port.FramePort;
 import weave.core.sleeve.Fragmenter;
@@ -15,6 +16,7 @@ import weave.core.sleeve.PathDecision;
 import weave.core.sleeve.SleeveEncoder;
 import weave.core.sleeve.SleeveLayout;
 import weave.core.sleeve.TooBigReply;
+import weave.core.tuning.Dscp;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.NeighbourSockets;
 import weave.core.udp.UdpAddress;
@@ -41,6 +43,7 @@ final class Transmitter {
     private final Connections<SleeveConnection> connections;
     private final FastTransmitter fast;
     private final DatagramTarget sender;
+    private final Dscp dscp;
     private final NeighbourSockets neighbours;
 
     /** {@code null} if datagrams are sealed when they are built. */
@@ -72,7 +75,8 @@ final class Transmitter {
         events = parts.events();
         conductor = parts.conductorDoorbell();
         table = connections.currentAcquire();
-        fast = new FastTransmitter(parts.fastPaths(), sender);
+        dscp = parts.tuning().dscp();
+        fast = new FastTransmitter(parts.fastPaths(), sender, dscp);
     }
 
     /** Begins a duty cycle. */
@@ -130,7 +134,7 @@ final class Transmitter {
         switch (decision) {
             case PathDecision.SEND_DF, PathDecision.SEND_NON_DF -> {
                 int path = path(decision);
-                markOpen(connection);
+                markOpen(connection, TrafficClass.of(buffer, offset, length));
                 boolean fits =
                         connection
                                 .encoder()
@@ -177,8 +181,10 @@ final class Transmitter {
         int decision =
                 decide(connection, buffer, offset, length, cutter.segmentLengthMax(), flooded);
         switch (decision) {
-            case PathDecision.SEND_DF, PathDecision.SEND_NON_DF ->
-                    cut(connection, path(decision), destination, memory, segments);
+            case PathDecision.SEND_DF, PathDecision.SEND_NON_DF -> {
+                markOpen(connection, TrafficClass.of(buffer, offset, length));
+                cut(connection, path(decision), destination, memory, segments);
+            }
             case PathDecision.FRAGMENT -> cutAndFragment(connection, destination, segments);
             case PathDecision.ANSWER_TOO_BIG ->
                     answerTooBig(connection, snapshot.self(), destination, buffer, offset, length);
@@ -193,7 +199,6 @@ final class Transmitter {
             long destination,
             FrameMemory memory,
             int segments) {
-        markOpen(connection);
         int packed = packer.pack(connection, path, snapshot.self(), destination, memory);
         counters.add(DataplaneCounter.FRAMES_SENT, packed);
         if (packed < segments) {
@@ -224,7 +229,7 @@ final class Transmitter {
         }
         count(DataplaneCounter.FRAMES_FRAGMENTED);
         SleeveEncoder encoder = connection.encoder();
-        markOpen(connection);
+        markOpen(connection, TrafficClass.of(buffer, offset, length));
         for (int i = 0; i < pieces; i++) {
             int at = encoder.claim(SleeveLayout.DF, source, destination, fragmenter.frameLength(i));
             if (at < 0) {
@@ -281,6 +286,7 @@ final class Transmitter {
             return;
         }
         makeRoom();
+        connection.selectClass(dscp, 0);
         long neighbour = connection.remotePeer();
         connection.encoder().appendSpecial(path, snapshot.self(), neighbour, length, connectionUid);
         connection.forgetLongSent();
@@ -374,11 +380,12 @@ final class Transmitter {
         return decision == PathDecision.SEND_DF ? SleeveLayout.DF : SleeveLayout.NON_DF;
     }
 
-    private void markOpen(SleeveConnection connection) {
+    private void markOpen(SleeveConnection connection, int innerClass) {
         if (openCount == open.length) {
             flush();
         }
         makeRoom();
+        connection.selectClass(dscp, innerClass);
         if (connection.markOpen()) {
             open[openCount++] = connection;
         }

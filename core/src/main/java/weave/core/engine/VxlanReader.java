@@ -9,6 +9,7 @@ import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameMemory;
 import weave.core.frame.LeftChecksum;
+import weave.core.frame.TrafficClass;
 import weave.core.frame.UncutFrame;
 import weave.core.sleeve.SpecialFrame;
 import weave.core.udp.UdpAddress;
@@ -94,7 +95,12 @@ final class VxlanReader {
      * @param source a packed {@link UdpAddress}
      */
     void accept(
-            Arrivals arrivals, MutableDirectBuffer buffer, long source, int offset, int length) {
+            Arrivals arrivals,
+            MutableDirectBuffer buffer,
+            long source,
+            int outerClass,
+            int offset,
+            int length) {
         int frame = offset + VxlanLayout.HEADER_LENGTH;
         int frameLength = length - VxlanLayout.HEADER_LENGTH;
         if (frameLength < Ethernet.HEADER_LENGTH || !VxlanLayout.hasTunnelId(buffer, offset)) {
@@ -110,6 +116,10 @@ final class VxlanReader {
             return;
         }
         counters.increment(DataplaneCounter.VXLAN_RECEIVED);
+        if (!TrafficClass.decapsulateVxlan(outerClass, buffer, frame, frameLength)) {
+            counters.increment(DataplaneCounter.RECEIVE_CE_NOT_ECT);
+            return;
+        }
         int tunnelId = VxlanLayout.tunnelId(buffer, offset);
         boolean left = LeftChecksum.complete(buffer, frame, frameLength);
         if (left && uncut.wrap(buffer, frame, frameLength, localMtu)) {

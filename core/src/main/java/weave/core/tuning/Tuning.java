@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
  * @param socketBufferLength of the outer sockets' queues in the kernel, in bytes each way
  * @param offloads whether super-frames, UDP segmentation and checksums left to others are used
  * @param answersArp whether ARP requests are answered here when the answer is known
+ * @param dscp the DSCP of outer headers
  */
 public record Tuning(
         int captureBatch,
@@ -33,7 +34,8 @@ public record Tuning(
         int busyPollMicros,
         int socketBufferLength,
         boolean offloads,
-        boolean answersArp) {
+        boolean answersArp,
+        Dscp dscp) {
     /** The largest batch: the memory of frames has as many slots, and 1024 are 66 MB each way. */
     public static final int BATCH_MAX = 1024;
 
@@ -111,7 +113,8 @@ public record Tuning(
                 busyPollMicros,
                 socketBufferLength,
                 offloads,
-                answersArp);
+                answersArp,
+                dscp);
     }
 
     /** A builder that begins with the defaults. */
@@ -132,6 +135,7 @@ public record Tuning(
         private int socketBufferLength = SOCKET_BUFFER_LENGTH_DEFAULT;
         private boolean offloads = true;
         private boolean answersArp = true;
+        private Dscp dscp = Dscp.AUTO;
 
         private Builder() {}
 
@@ -187,6 +191,11 @@ public record Tuning(
             return this;
         }
 
+        public Builder dscp(Dscp choice) {
+            dscp = choice;
+            return this;
+        }
+
         public Tuning build() {
             return new Tuning(
                     captureBatch,
@@ -199,7 +208,8 @@ public record Tuning(
                     busyPollMicros,
                     socketBufferLength,
                     offloads,
-                    answersArp);
+                    answersArp,
+                    dscp);
         }
     }
 }

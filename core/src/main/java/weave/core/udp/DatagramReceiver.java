@@ -24,7 +24,12 @@ import weave.linux.socket.UdpConstants;
  */
 public final class DatagramReceiver implements DatagramSource {
     private static final int HEADROOM = 64;
-    private static final long CONTROL_SPACE = Cmsghdr.space(Integer.BYTES);
+
+    /** Bytes of a control message: {@code UDP_GRO} and {@code IP_TOS} are padded to the same. */
+    private static final long ONE_CONTROL = Cmsghdr.space(Integer.BYTES);
+
+    private static final long CONTROL_SPACE = 2 * ONE_CONTROL;
+    private static final long ABSENT = -1;
 
     private final Arena arena = Arena.ofShared();
     private final FrameMemory memory;
@@ -128,15 +133,28 @@ public final class DatagramReceiver implements DatagramSource {
 
     @Override
     public int segmentLength(int index) {
-        int length = length(index);
-        long control = index * CONTROL_SPACE;
-        if (Msghdr.msg_controllen(messages, header(index)) < Cmsghdr.length(Integer.BYTES)
-                || Cmsghdr.cmsg_level(controls, control) != SocketConstants.IPPROTO_UDP
-                || Cmsghdr.cmsg_type(controls, control) != UdpConstants.UDP_GRO) {
-            return length;
+        long data = controlData(index, SocketConstants.IPPROTO_UDP, UdpConstants.UDP_GRO);
+        int segment = data == ABSENT ? 0 : controls.get(ValueLayout.JAVA_INT, data);
+        return segment > 0 ? segment : length(index);
+    }
+
+    @Override
+    public int trafficClass(int index) {
+        long data = controlData(index, SocketConstants.IPPROTO_IP, SocketConstants.IP_TOS);
+        return data == ABSENT ? 0 : controls.get(ValueLayout.JAVA_BYTE, data) & 0xFF;
+    }
+
+    /** The offset of the data of a message's control message, or {@link #ABSENT}. */
+    private long controlData(int index, int level, int type) {
+        long first = index * CONTROL_SPACE;
+        long end = first + Msghdr.msg_controllen(messages, header(index));
+        for (long control = first; control + Cmsghdr.SIZE < end; control += ONE_CONTROL) {
+            if (Cmsghdr.cmsg_level(controls, control) == level
+                    && Cmsghdr.cmsg_type(controls, control) == type) {
+                return control + Cmsghdr.SIZE;
+            }
         }
-        int segment = controls.get(ValueLayout.JAVA_INT, control + Cmsghdr.SIZE);
-        return segment > 0 ? segment : length;
+        return ABSENT;
     }
 
     private static long header(int index) {

@@ -110,7 +110,8 @@ public final class DatagramSender implements DatagramTarget {
             int tailLength,
             long destination,
             int sourceIp,
-            int connectionId) {
+            int connectionId,
+            int trafficClass) {
         block.keep(offset, headLength);
         append(
                 path,
@@ -120,7 +121,8 @@ public final class DatagramSender implements DatagramTarget {
                 tailLength,
                 destination,
                 sourceIp,
-                connectionId);
+                connectionId,
+                trafficClass);
     }
 
     /**
@@ -138,9 +140,17 @@ public final class DatagramSender implements DatagramTarget {
             int tailLength,
             long destination,
             int sourceIp,
-            int connectionId) {
+            int connectionId,
+            int trafficClass) {
         queues[path.ordinal()].append(
-                address, headLength, tailAddress, tailLength, destination, sourceIp, connectionId);
+                address,
+                headLength,
+                tailAddress,
+                tailLength,
+                destination,
+                sourceIp,
+                connectionId,
+                trafficClass);
     }
 
     @Override

@@ -34,6 +34,9 @@ public interface DatagramSource extends AutoCloseable {
     /** The address that message {@code index} came from, a packed {@link UdpAddress}. */
     long source(int index);
 
+    /** The DSCP and ECN with which all datagrams of message {@code index} arrived. */
+    int trafficClass(int index);
+
     /** The port of ours that message {@code index} came to. */
     int destinationPort(int index);
 

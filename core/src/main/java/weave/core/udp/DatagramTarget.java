@@ -41,6 +41,7 @@ public interface DatagramTarget extends AutoCloseable {
      * @param destination a packed {@link UdpAddress}
      * @param sourceIp our address, 0 to let the system choose
      * @param connectionId told to {@link DatagramSender.Refusals}
+     * @param trafficClass the DSCP and ECN of its IP header
      */
     void submit(
             SendPath path,
@@ -50,7 +51,8 @@ public interface DatagramTarget extends AutoCloseable {
             int tailLength,
             long destination,
             int sourceIp,
-            int connectionId);
+            int connectionId,
+            int trafficClass);
 
     /** Sends all that waits. All room is free afterwards, unless a datagram is still open. */
     void flush();

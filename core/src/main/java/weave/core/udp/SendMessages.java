@@ -16,14 +16,15 @@ import weave.linux.socket.UdpConstants;
  * An array of {@code struct mmsghdr} together with the memory that each points at.
  *
  * <pre>
- *   control messages of one:  | UDP_SEGMENT: bytes per datagram | IP_PKTINFO: source address |
- *                               left out for a single datagram    left out when not chosen
+ *   control messages of one:  | IP_TOS | UDP_SEGMENT: bytes per datagram | IP_PKTINFO: source |
+ *   left out:                   when 0   for a single datagram             when not chosen
  * </pre>
  */
 final class SendMessages {
     private static final long SEGMENT_SPACE = Cmsghdr.space(Short.BYTES);
     private static final long SOURCE_SPACE = Cmsghdr.space(InPktinfo.SIZE);
-    private static final long CONTROL_SPACE = SEGMENT_SPACE + SOURCE_SPACE;
+    private static final long CLASS_SPACE = Cmsghdr.space(Integer.BYTES);
+    private static final long CONTROL_SPACE = SEGMENT_SPACE + SOURCE_SPACE + CLASS_SPACE;
 
     private final long vectors;
     private final MemorySegment headers;
@@ -44,14 +45,8 @@ final class SendMessages {
         long header = header(index);
         Msghdr.msg_name(headers, header, addresses.address() + index * SockaddrIn.SIZE);
         Msghdr.msg_namelen(headers, header, (int) SockaddrIn.SIZE);
-        long segment = index * CONTROL_SPACE;
-        Cmsghdr.cmsg_len(controls, segment, Cmsghdr.length(Short.BYTES));
-        Cmsghdr.cmsg_level(controls, segment, SocketConstants.IPPROTO_UDP);
-        Cmsghdr.cmsg_type(controls, segment, UdpConstants.UDP_SEGMENT);
-        long source = segment + SEGMENT_SPACE;
-        Cmsghdr.cmsg_len(controls, source, Cmsghdr.length(InPktinfo.SIZE));
-        Cmsghdr.cmsg_level(controls, source, SocketConstants.IPPROTO_IP);
-        Cmsghdr.cmsg_type(controls, source, SocketConstants.IP_PKTINFO);
+        long source = sourceControl(index);
+        putHead(source, InPktinfo.SIZE, SocketConstants.IPPROTO_IP, SocketConstants.IP_PKTINFO);
     }
 
     /**
@@ -67,7 +62,8 @@ final class SendMessages {
             int vectorCount,
             int segmentLength,
             long destination,
-            int sourceIp) {
+            int sourceIp,
+            int trafficClass) {
         SockaddrIn.set(
                 addresses,
                 index * SockaddrIn.SIZE,
@@ -76,15 +72,36 @@ final class SendMessages {
         long header = header(index);
         Msghdr.msg_iov(headers, header, vectors + firstVector * Iovec.SIZE);
         Msghdr.msg_iovlen(headers, header, vectorCount);
-        long segment = index * CONTROL_SPACE;
-        controls.set(ValueLayout.JAVA_SHORT, segment + Cmsghdr.SIZE, (short) segmentLength);
-        InPktinfo.ipi_spec_dst(controls, segment + SEGMENT_SPACE + Cmsghdr.SIZE, sourceIp);
-        boolean cut = segmentLength > 0;
-        boolean chosen = sourceIp != 0;
-        long begin = cut ? segment : segment + SEGMENT_SPACE;
-        Msghdr.msg_control(headers, header, controls.address() + begin);
-        long space = (cut ? SEGMENT_SPACE : 0) + (chosen ? SOURCE_SPACE : 0);
-        Msghdr.msg_controllen(headers, header, space);
+        setControls(index, segmentLength, sourceIp, trafficClass);
+    }
+
+    /** Writes them from back to front, because they must be contiguous. */
+    private void setControls(int index, int segmentLength, int sourceIp, int trafficClass) {
+        long begin = sourceControl(index);
+        long end = sourceIp == 0 ? begin : begin + SOURCE_SPACE;
+        InPktinfo.ipi_spec_dst(controls, begin + Cmsghdr.SIZE, sourceIp);
+        if (segmentLength > 0) {
+            begin -= SEGMENT_SPACE;
+            putHead(begin, Short.BYTES, SocketConstants.IPPROTO_UDP, UdpConstants.UDP_SEGMENT);
+            controls.set(ValueLayout.JAVA_SHORT, begin + Cmsghdr.SIZE, (short) segmentLength);
+        }
+        if (trafficClass != 0) {
+            begin -= CLASS_SPACE;
+            putHead(begin, Integer.BYTES, SocketConstants.IPPROTO_IP, SocketConstants.IP_TOS);
+            controls.set(ValueLayout.JAVA_INT, begin + Cmsghdr.SIZE, trafficClass);
+        }
+        Msghdr.msg_control(headers, header(index), controls.address() + begin);
+        Msghdr.msg_controllen(headers, header(index), end - begin);
+    }
+
+    private void putHead(long control, long dataLength, int level, int type) {
+        Cmsghdr.cmsg_len(controls, control, Cmsghdr.length(dataLength));
+        Cmsghdr.cmsg_level(controls, control, level);
+        Cmsghdr.cmsg_type(controls, control, type);
+    }
+
+    private static long sourceControl(int index) {
+        return index * CONTROL_SPACE + CLASS_SPACE + SEGMENT_SPACE;
     }
 
     /** The address to pass to {@code sendmmsg(2)} to begin with message {@code index}. */

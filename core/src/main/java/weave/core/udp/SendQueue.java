@@ -11,10 +11,10 @@ import weave.linux.socket.Iovec;
 import weave.linux.socket.SocketConstants;
 
 /**
- * The datagrams that wait on one {@link SendPath}. When they are sent, consecutive ones to the same
- * place and of the same length leave as one message, which the kernel cuts ({@code UDP_SEGMENT} of
- * {@code udp(7)}): it then runs through its stack once for 64 KB. If a message is refused as too
- * long, its datagrams leave one by one.
+ * The datagrams that wait on one {@link SendPath}. When they are sent, consecutive ones with the
+ * same destination, length and traffic class leave as one message, which the kernel cuts ({@code
+ * UDP_SEGMENT} of {@code udp(7)}): it then runs through its stack once for 64 KB. If a message is
+ * refused as too long, its datagrams leave one by one.
  *
  * <pre>
  *   datagrams:  | 1472 | 1472 | 1472 | 900 | 1472 | 80 |
@@ -54,6 +54,7 @@ final class SendQueue implements AutoCloseable {
     private final long[] destinations;
     private final int[] sourceIps;
     private final int[] connectionIds;
+    private final int[] trafficClasses;
     private final int[] firsts;
     private final int[] sizes;
     private final boolean segments;
@@ -82,6 +83,7 @@ final class SendQueue implements AutoCloseable {
         destinations = new long[capacity];
         sourceIps = new int[capacity];
         connectionIds = new int[capacity];
+        trafficClasses = new int[capacity];
         firsts = new int[capacity];
         sizes = new int[capacity];
     }
@@ -94,7 +96,8 @@ final class SendQueue implements AutoCloseable {
             int tailLength,
             long destination,
             int sourceIp,
-            int connectionId) {
+            int connectionId,
+            int trafficClass) {
         assert count < lengths.length : "there is room";
         putVector(address, length);
         if (tailLength > 0) {
@@ -104,6 +107,7 @@ final class SendQueue implements AutoCloseable {
         destinations[count] = destination;
         sourceIps[count] = sourceIp;
         connectionIds[count] = connectionId;
+        trafficClasses[count] = trafficClass;
         count++;
         vectorFirsts[count] = vectorCount;
     }
@@ -181,7 +185,8 @@ final class SendQueue implements AutoCloseable {
                     vectorFirsts[first + size] - vectorFirsts[first],
                     size > 1 ? lengths[first] : 0,
                     destinations[first],
-                    sourceIps[first]);
+                    sourceIps[first],
+                    trafficClasses[first]);
             message++;
             first += size;
         }
@@ -206,6 +211,7 @@ final class SendQueue implements AutoCloseable {
                 && total + lengths[first + size] <= MESSAGE_LENGTH_MAX
                 && destinations[first + size] == destinations[first]
                 && sourceIps[first + size] == sourceIps[first]
+                && trafficClasses[first + size] == trafficClasses[first]
                 && connectionIds[first + size] == connectionIds[first]) {
             total += lengths[first + size];
             size++;

@@ -44,6 +44,7 @@ public final class SocketOptions {
 
     /** Sets all options but those that join and cut datagrams. */
     void applyUnjoined(int fd) {
+        required(set(fd, SocketConstants.IPPROTO_IP, SocketConstants.IP_RECVTOS, 1), "IP_RECVTOS");
         buffers(fd);
         receiveBufferLength = bufferLength(fd, SocketConstants.SO_RCVBUF);
         sendBufferLength = bufferLength(fd, SocketConstants.SO_SNDBUF);

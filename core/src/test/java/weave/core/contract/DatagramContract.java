@@ -37,7 +37,9 @@ public abstract class DatagramContract {
 
     private final Random random = new Random(Seed.next(getClass()));
     private final Arena arena = Arena.ofConfined();
+    private final List<Integer> arrivedClasses = new ArrayList<>();
     private DatagramPath path;
+    private int trafficClass;
 
     /** A new one. */
     protected abstract DatagramPath open() throws Exception;
@@ -81,6 +83,26 @@ public abstract class DatagramContract {
             assertArrived(sent);
         }
         assertEquals(List.of(), path.refusals().tooBig());
+    }
+
+    @Test
+    void shouldKeepEachTrafficClassWhenEqualDatagramsFollowEachOther() {
+        for (int round = 0; round < ROUNDS; round++) {
+            SendPath way = PATHS[round % PATHS.length];
+            List<byte[]> sent = new ArrayList<>();
+            List<Integer> classes = new ArrayList<>();
+            for (int i = 0; i < BATCH_MAX; i++) {
+                if (random.nextInt(3) == 0) {
+                    trafficClass = random.nextBoolean() ? 0 : random.nextInt(256);
+                }
+                classes.add(trafficClass);
+                sent.add(submit(way, 1000));
+            }
+            path.target().flush();
+
+            assertArrived(sent);
+            assertEquals(classes, arrivedClasses);
+        }
     }
 
     @Test
@@ -177,11 +199,13 @@ public abstract class DatagramContract {
         int offset = target.claim(random.nextBoolean() ? length : head);
         target.buffer().putBytes(offset, bytes, 0, head);
         long address = elsewhere.address();
-        target.submit(way, offset, head, address, tail, path.destination(), 0, CONNECTION);
+        target.submit(
+                way, offset, head, address, tail, path.destination(), 0, CONNECTION, trafficClass);
         return bytes;
     }
 
     private void assertArrived(List<byte[]> sent) {
+        arrivedClasses.clear();
         List<byte[]> received = new ArrayList<>();
         Await.until(
                 () -> sent.size() + " sent, " + received.size() + " received",
@@ -206,6 +230,7 @@ public abstract class DatagramContract {
                 byte[] datagram = new byte[Math.min(segmentLength, source.length(i) - at)];
                 source.memory().buffer().getBytes(source.offset(i) + at, datagram);
                 into.add(datagram);
+                arrivedClasses.add(source.trafficClass(i));
             }
         }
     }

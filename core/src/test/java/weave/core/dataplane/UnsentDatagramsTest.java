@@ -121,6 +121,11 @@ class UnsentDatagramsTest {
         }
 
         @Override
+        public int trafficClass(int index) {
+            throw new AssertionError();
+        }
+
+        @Override
         public int destinationPort(int index) {
             throw new AssertionError();
         }
@@ -154,7 +159,8 @@ class UnsentDatagramsTest {
                 int tailLength,
                 long destination,
                 int sourceIp,
-                int connectionId) {
+                int connectionId,
+                int trafficClass) {
             throw new AssertionError();
         }
 

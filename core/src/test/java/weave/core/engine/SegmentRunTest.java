@@ -207,7 +207,7 @@ class SegmentRunTest {
     private static void submit(DatagramTarget wire, byte[] datagram, EngineHost to) {
         int offset = wire.claim(datagram.length);
         wire.buffer().putBytes(offset, datagram);
-        wire.submit(SendPath.DONT_FRAGMENT, offset, datagram.length, 0, 0, to.address(), 0, 1);
+        wire.submit(SendPath.DONT_FRAGMENT, offset, datagram.length, 0, 0, to.address(), 0, 1, 0);
     }
 
     private List<byte[]> receive(EngineHost host) {

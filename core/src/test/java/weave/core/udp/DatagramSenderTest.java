@@ -151,7 +151,7 @@ class DatagramSenderTest {
             DatagramSender sender, SendPath path, long destination, int... lengths) {
         for (int length : lengths) {
             int offset = sender.claim(length);
-            sender.submit(path, offset, length, 0, 0, destination, 0, 1);
+            sender.submit(path, offset, length, 0, 0, destination, 0, 1, 0);
         }
         sender.flush();
     }

@@ -68,7 +68,7 @@ class NeighbourSocketsTest {
     }
 
     private void submit(SendPath path, long destination, int length) {
-        sender.submit(path, sender.claim(length), length, 0, 0, destination, 0, 1);
+        sender.submit(path, sender.claim(length), length, 0, 0, destination, 0, 1, 0);
     }
 
     /** Sends a datagram as egress does; returns whether it was admitted. */

@@ -172,7 +172,8 @@ class PeerQueuesTest {
                     for (int b = 0; b < 6; b++) {
                         sender.buffer().putByte(offset + b, (byte) (name >>> 8 * (5 - b)));
                     }
-                    sender.submit(SendPath.DONT_FRAGMENT, offset, length, 0, 0, destination, 0, 1);
+                    sender.submit(
+                            SendPath.DONT_FRAGMENT, offset, length, 0, 0, destination, 0, 1, 0);
                 }
                 sender.flush();
                 assertEquals(count, sender.datagramsSent());

@@ -99,7 +99,7 @@ class UncutDestinationsTest {
     private static void send(DatagramSender sender, long destination) {
         for (int i = 0; i < 2; i++) {
             int offset = sender.claim(300);
-            sender.submit(SendPath.DONT_FRAGMENT, offset, 300, 0, 0, destination, 0, 1);
+            sender.submit(SendPath.DONT_FRAGMENT, offset, 300, 0, 0, destination, 0, 1, 0);
         }
         sender.flush();
     }

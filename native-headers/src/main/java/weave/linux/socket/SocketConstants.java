@@ -49,9 +49,11 @@ public final class SocketConstants {
     public static final int SOL_PACKET = 263;
     public static final int SOL_XDP = 283;
 
+    public static final int IP_TOS = 1;
     public static final int IP_PKTINFO = 8;
     public static final int IP_MTU_DISCOVER = 10;
     public static final int IP_RECVERR = 11;
+    public static final int IP_RECVTOS = 13;
     public static final int IP_MTU = 14;
     public static final int IP_PMTUDISC_DONT = 0;
     public static final int IP_PMTUDISC_WANT = 1;

@@ -150,7 +150,11 @@ public record NodeDatapath(
             OdpDatapath odp =
                     new OdpDatapath(
                             new OdpSettings(
-                                    config.bridge(), tap, Optional.empty(), config.node().mtu()));
+                                    config.bridge(),
+                                    tap,
+                                    Optional.empty(),
+                                    config.node().mtu(),
+                                    config.tuning().dscp()));
             return chosen(
                     of(
                             config,
@@ -193,7 +197,8 @@ public record NodeDatapath(
                                     config.bridge(),
                                     tap,
                                     WeaveBridge.upcallTapName(config.bridge()),
-                                    config.node().port() + VxlanLayout.PORT_OFFSET));
+                                    config.node().port() + VxlanLayout.PORT_OFFSET,
+                                    config.tuning().dscp()));
             if (config.node().isEncrypted()) {
                 vxlan.markPassword();
             }
@@ -231,7 +236,8 @@ public record NodeDatapath(
                                     config.datapath().odpName(),
                                     tap,
                                     Optional.of(names.datapathEnd()),
-                                    config.node().mtu())));
+                                    config.node().mtu(),
+                                    config.tuning().dscp())));
         } catch (LinuxException refused) {
             refusals.add("no odp: " + refused.getMessage());
             return Optional.empty();

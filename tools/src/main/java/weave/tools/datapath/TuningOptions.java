@@ -1,6 +1,7 @@
 package weave.tools.datapath;
 
 import picocli.CommandLine.Option;
+import weave.core.tuning.Dscp;
 import weave.core.tuning.IdleMode;
 import weave.core.tuning.ThreadingMode;
 import weave.core.tuning.Tuning;
@@ -102,6 +103,15 @@ public final class TuningOptions implements FlagGroup<Tuning> {
                             + " instead of flooding them. [on]")
     String arpAnswers;
 
+    @Option(
+            names = "--dscp",
+            paramLabel = "auto|inherit|off|<number>",
+            description =
+                    "DSCP of the packets between hosts: inherit copies it from the container's"
+                            + " packet, auto does so unless the connection is encrypted, off sends"
+                            + " 0, and 1 to 63 is a fixed code point. [auto]")
+    String dscp;
+
     @Override
     public Tuning settings(NodeConfig node, Environment environment) {
         Tuning.Builder tuning = Tuning.builder();
@@ -129,6 +139,7 @@ public final class TuningOptions implements FlagGroup<Tuning> {
         }
         return tuning.offloads(isOn("--offloads", offloads))
                 .answersArp(isOn("--arp-answers", arpAnswers))
+                .dscp(dscp(dscp))
                 .build();
     }
 
@@ -150,6 +161,19 @@ public final class TuningOptions implements FlagGroup<Tuning> {
             default ->
                     throw Arguments.wrong(
                             "--threads", given, "auto, shared, dedicated or adaptive");
+        };
+    }
+
+    private static Dscp dscp(String given) {
+        String word = Arguments.word(given, "auto");
+        if (word.matches("[0-9]{1,2}") && Integer.parseInt(word) <= Dscp.CODE_POINT_MAX) {
+            return Dscp.fixed(Integer.parseInt(word));
+        }
+        return switch (word) {
+            case "auto" -> Dscp.AUTO;
+            case "inherit" -> Dscp.INHERIT;
+            case "off" -> Dscp.OFF;
+            default -> throw Arguments.wrong("--dscp", given, "auto, inherit, off or 0 to 63");
         };
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import weave.core.tuning.Dscp;
 import weave.core.tuning.IdleMode;
 import weave.core.tuning.ThreadingMode;
 import weave.core.tuning.Tuning;
@@ -24,6 +25,15 @@ class TuningArgumentsTest {
         assertEquals(
                 Tuning.defaults(),
                 parse("--batch=", "--idle=", "--cpus=", "--busy-poll=", "--offloads="));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto, 0xB8, 0", "inherit, 0xB8, 0xB8", "off, 0, 0", "63, 0xFC, 0xFC"})
+    void shouldChooseTheOuterDscpWhenTheFlagIsGiven(String value, int inClear, int encrypted) {
+        Dscp dscp = parse("--dscp=" + value).dscp();
+        assertEquals(value, dscp.toString());
+        assertEquals(inClear, dscp.outerClass(0xBA, false, false));
+        assertEquals(encrypted | 2, dscp.outerClass(0xBA, true, true));
     }
 
     @Test
@@ -79,6 +89,8 @@ class TuningArgumentsTest {
                         + " weaved's CPU affinity",
                 "--huge-pages=2M | Invalid value for option '--huge-pages': '2M' is not a boolean;"
                         + " see weaved --help",
+                "--dscp=64        | --dscp: \"64\": want auto, inherit, off or 0 to 63",
+                "--dscp=EF        | --dscp: \"EF\": want auto, inherit, off or 0 to 63",
                 "--offloads=maybe | --offloads: \"maybe\": want on or off",
                 "--socket-buffers=9999999999 | --socket-buffers: \"9999999999\": want a number from"
                         + " 65536 to 1073741823",

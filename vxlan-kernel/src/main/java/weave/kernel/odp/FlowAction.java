@@ -42,8 +42,9 @@ public sealed interface FlowAction {
      * @param id the network identifier, 24 bits
      * @param destination an IPv4 address
      * @param source our IPv4 address; 0 if the kernel's routes decide it
+     * @param tos the outer DSCP in the upper six bits; the kernel adds the ECN field
      */
-    record SetTunnel(int id, int destination, int source) implements FlowAction {
+    record SetTunnel(int id, int destination, int source, int tos) implements FlowAction {
         @Override
         public void write(RequestWriter request) {
             request.putNested(
@@ -55,6 +56,9 @@ public sealed interface FlowAction {
             tunnel.putNetworkLong(OVS_TUNNEL_KEY_ATTR_ID, id);
             if (source != 0) {
                 tunnel.putNetworkInt(OVS_TUNNEL_KEY_ATTR_IPV4_SRC, source);
+            }
+            if (tos != 0) {
+                tunnel.putByte(OVS_TUNNEL_KEY_ATTR_TOS, tos);
             }
             tunnel.putNetworkInt(OVS_TUNNEL_KEY_ATTR_IPV4_DST, destination)
                     .putByte(OVS_TUNNEL_KEY_ATTR_TTL, TTL)
@@ -114,6 +118,7 @@ public sealed interface FlowAction {
         long id = 0;
         int destination = 0;
         int source = 0;
+        int tos = 0;
         boolean isOurs = true;
         boolean isWhole = false;
         while (tunnel.next()) {
@@ -121,14 +126,14 @@ public sealed interface FlowAction {
                 case OVS_TUNNEL_KEY_ATTR_ID -> id = tunnel.asNetworkLong();
                 case OVS_TUNNEL_KEY_ATTR_IPV4_DST -> destination = tunnel.asNetworkInt();
                 case OVS_TUNNEL_KEY_ATTR_IPV4_SRC -> source = tunnel.asNetworkInt();
-                case OVS_TUNNEL_KEY_ATTR_TOS -> isOurs &= tunnel.asByte() == 0;
+                case OVS_TUNNEL_KEY_ATTR_TOS -> tos = tunnel.asByte() & 0xFF;
                 case OVS_TUNNEL_KEY_ATTR_TTL -> isOurs &= tunnel.asByte() == TTL;
                 case OVS_TUNNEL_KEY_ATTR_DONT_FRAGMENT -> isWhole = true;
                 default -> isOurs = false;
             }
         }
         return isOurs && isWhole
-                ? Optional.of(new SetTunnel((int) id, destination, source))
+                ? Optional.of(new SetTunnel((int) id, destination, source, tos))
                 : Optional.empty();
     }
 }

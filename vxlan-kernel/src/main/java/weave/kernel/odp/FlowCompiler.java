@@ -8,6 +8,7 @@ import java.util.List;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.Ethernet;
+import weave.core.tuning.Dscp;
 import weave.kernel.odp.FlowAction.Output;
 import weave.kernel.odp.FlowAction.SetMark;
 import weave.kernel.odp.FlowAction.SetTunnel;
@@ -32,6 +33,7 @@ final class FlowCompiler {
     private final OdpPorts ports;
     private final OdpNeighbours neighbours;
     private final Homes homes;
+    private final Dscp dscp;
 
     private ForwardingSnapshot snapshot = ForwardingSnapshot.alone(NONE);
 
@@ -39,10 +41,11 @@ final class FlowCompiler {
     private boolean isSettling;
 
     /** Makes a compiler that looks at these each time. */
-    FlowCompiler(OdpPorts ports, OdpNeighbours neighbours, Homes homes) {
+    FlowCompiler(OdpPorts ports, OdpNeighbours neighbours, Homes homes, Dscp dscp) {
         this.ports = ports;
         this.neighbours = neighbours;
         this.homes = homes;
+        this.dscp = dscp;
     }
 
     /** Sets the routes. */
@@ -176,7 +179,7 @@ final class FlowCompiler {
             return Treatment.flow(key, toUserSpace());
         }
         int tunnelId = VxlanLayout.tunnelId(sourceId, destinationId);
-        SetTunnel tunnel = new SetTunnel(tunnelId, hop.ip(), hop.localIp());
+        SetTunnel tunnel = new SetTunnel(tunnelId, hop.ip(), hop.localIp(), dscp.fixedBits());
         // A frame that came out of ESP still has its mark, and would not leave in clear.
         boolean isMarked = hop.mark() != 0 || key.tunnel() != null;
         return Treatment.flow(

@@ -76,7 +76,7 @@ public final class OdpDatapath implements KernelDatapath {
     private final OdpPorts ports = new OdpPorts();
     private final OdpNeighbours neighbours = new OdpNeighbours();
     private final Homes homes = new Homes();
-    private final FlowCompiler compiler = new FlowCompiler(ports, neighbours, homes);
+    private final FlowCompiler compiler;
     private final FlowTraffic traffic;
     private final FlowTable table;
     private final Adoption adoption;
@@ -100,6 +100,10 @@ public final class OdpDatapath implements KernelDatapath {
      * @throws LinuxException if the kernel has no Open vSwitch, or refuses
      */
     public OdpDatapath(OdpSettings settings) {
+        if (settings.dscp().inheritsEncrypted()) {
+            LOG.log(Level.WARNING, "--dscp=inherit: Open vSwitch flows send DSCP 0");
+        }
+        compiler = new FlowCompiler(ports, neighbours, homes, settings.dscp());
         kernel = Openvswitch.open();
         misses = new NetlinkListener(NETLINK_GENERIC);
         changes = new NetlinkListener(NETLINK_GENERIC);

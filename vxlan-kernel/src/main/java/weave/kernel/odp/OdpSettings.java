@@ -1,6 +1,7 @@
 package weave.kernel.odp;
 
 import java.util.Optional;
+import weave.core.tuning.Dscp;
 
 /**
  * The settings of a datapath.
@@ -10,6 +11,7 @@ import java.util.Optional;
  * @param bridgeLink the one link behind which the containers are, through a bridge; without it,
  *     every other link on the datapath is a container's, and its own link is one of them
  * @param mtu the MTU of the datapath in bytes
+ * @param dscp the DSCP of outer headers; flows do not match on IP, so they cannot inherit it
  */
 public record OdpSettings(
-        String datapath, String userSpaceLink, Optional<String> bridgeLink, int mtu) {}
+        String datapath, String userSpaceLink, Optional<String> bridgeLink, int mtu, Dscp dscp) {}

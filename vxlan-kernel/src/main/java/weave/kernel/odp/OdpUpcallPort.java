@@ -12,6 +12,7 @@ import weave.core.fastdp.UpcallPort;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameBatch;
 import weave.core.frame.FrameMemory;
+import weave.core.frame.TrafficClass;
 import weave.kernel.netlink.NetlinkListener;
 import weave.linux.Errno;
 import weave.linux.call.CallState;
@@ -163,6 +164,11 @@ final class OdpUpcallPort implements UpcallPort, AutoCloseable {
             return false;
         }
         int frame = message.frameOffset();
+        // The kernel propagates congestion marks only into untagged frames.
+        int outer = message.outerClass();
+        if (!TrafficClass.decapsulateVxlan(outer, memory.buffer(), frame, message.frameLength())) {
+            return false;
+        }
         long source = Ethernet.source(memory.buffer(), frame);
         long destination = Ethernet.destination(memory.buffer(), frame);
         // Heartbeats have neither a source nor a destination.

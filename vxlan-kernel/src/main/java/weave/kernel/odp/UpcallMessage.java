@@ -9,6 +9,7 @@ import static weave.linux.openvswitch.OpenvswitchConstants.OVS_PACKET_CMD_ACTION
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_PACKET_CMD_MISS;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_ID;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_IPV4_SRC;
+import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_TOS;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_TP_DST;
 
 import java.nio.ByteOrder;
@@ -48,6 +49,7 @@ final class UpcallMessage {
     private long tunnelId;
     private int tunnelSource;
     private int udpPort;
+    private int outerClass;
 
     /**
      * Makes a reader.
@@ -70,6 +72,7 @@ final class UpcallMessage {
         hasId = false;
         hasSource = false;
         udpPort = 0;
+        outerClass = 0;
         if (length < HEAD_LENGTH) {
             return false;
         }
@@ -114,6 +117,11 @@ final class UpcallMessage {
     /** The UDP port at which the frame was received; 0 if the kernel does not say. */
     int udpPort() {
         return udpPort;
+    }
+
+    /** The DSCP and ECN of the outer header. */
+    int outerClass() {
+        return outerClass;
     }
 
     /** Reads attributes, including those inside others; returns whether all are whole. */
@@ -171,6 +179,8 @@ final class UpcallMessage {
             hasSource = true;
         } else if (type == OVS_TUNNEL_KEY_ATTR_TP_DST && length == Short.BYTES) {
             udpPort = buffer.getShort(value, ByteOrder.BIG_ENDIAN) & 0xFFFF;
+        } else if (type == OVS_TUNNEL_KEY_ATTR_TOS && length == Byte.BYTES) {
+            outerClass = buffer.getByte(value) & 0xFF;
         }
         return true;
     }

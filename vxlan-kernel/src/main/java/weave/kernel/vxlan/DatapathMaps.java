@@ -26,6 +26,7 @@ import weave.linux.bpf.BpfMapDescription;
  *                             | link or 0 (4) | own IPv4 (4) | next hop's (4) | UDP port (4) |
  *                             | frame length max (4) | sum of the constant IPv4 header (4) |
  *   traffic     [short id]    | sent: frames (8) | bytes (8) | received: frames (8) | bytes (8) |
+ *   dscp        [0]           see {@link OuterClass}
  *   flood       [0]           see {@link FloodList}
  *   host        [0]           | peer name (8) | state in probe responses (4) | password (4) |
  *   probes      [short id]    | token (4) | state (4) | peer name (8) | of the last response
@@ -33,7 +34,7 @@ import weave.linux.bpf.BpfMapDescription;
  * </pre>
  *
  * A MAC address as a key is its six bytes, followed by two zero bytes. Each processor counts
- * traffic for itself. The last four maps are not adopted: each process creates its own.
+ * traffic for itself. The last five maps are not adopted: each process creates its own.
  */
 final class DatapathMaps implements AutoCloseable {
     static final int SELF = 0;
@@ -234,6 +235,10 @@ final class DatapathMaps implements AutoCloseable {
         return byName.get("traffic");
     }
 
+    BpfMap dscp() {
+        return byName.get("dscp");
+    }
+
     BpfMap flood() {
         return byName.get("flood");
     }
@@ -277,6 +282,7 @@ final class DatapathMaps implements AutoCloseable {
 
         static final List<Spec> OF_PROCESS =
                 List.of(
+                        new Spec("dscp", BPF_MAP_TYPE_ARRAY, Integer.BYTES, OuterClass.LENGTH, 1),
                         new Spec("flood", BPF_MAP_TYPE_ARRAY, Integer.BYTES, FloodList.LENGTH, 1),
                         new Spec("host", BPF_MAP_TYPE_ARRAY, Integer.BYTES, HOST_LENGTH, 1),
                         new Spec("trial", BPF_MAP_TYPE_ARRAY, Integer.BYTES, NEIGHBOUR_LENGTH, 1),

@@ -92,11 +92,8 @@ final class DirectSending {
 
     private static final int PORTS = 28_232;
 
-    private static final int ECN_MASK = 3;
-    private static final int ECN_CONGESTED = 3;
-    private static final int ECN_CAPABLE = 2;
-
     private final BpfAssembler asm;
+    private final DatapathMaps maps;
     private final Register context;
     private final Register neighbour;
     private final Register tunnelId;
@@ -104,11 +101,13 @@ final class DirectSending {
 
     private DirectSending(
             BpfAssembler asm,
+            DatapathMaps maps,
             Register context,
             Register neighbour,
             Register tunnelId,
             Register length) {
         this.asm = asm;
+        this.maps = maps;
         this.context = context;
         this.neighbour = neighbour;
         this.tunnelId = tunnelId;
@@ -124,12 +123,14 @@ final class DirectSending {
      */
     static void assemble(
             BpfAssembler asm,
+            DatapathMaps maps,
             Register context,
             Register neighbour,
             Register tunnelId,
             Register length) {
-        DirectSending sending = new DirectSending(asm, context, neighbour, tunnelId, length);
+        DirectSending sending = new DirectSending(asm, maps, context, neighbour, tunnelId, length);
         sending.decide();
+        OuterClass.readInner(asm, context);
         sending.makeRoom();
         sending.writeIp();
         sending.writeUdp();
@@ -192,7 +193,7 @@ final class DirectSending {
     }
 
     private void writeIp() {
-        congestion();
+        OuterClass.load(asm, maps, neighbour);
         asm.mov(R3, length)
                 .add(R3, FROM_IP)
                 .load32(R4, neighbour, DatapathMaps.NEIGHBOUR_SUM)
@@ -214,24 +215,6 @@ final class DirectSending {
                 .store8(R1, IP + Ipv4.PROTOCOL_OFFSET, Ipv4.PROTOCOL_UDP);
         copyNumber(DatapathMaps.NEIGHBOUR_SOURCE, IP + Ipv4.SOURCE_OFFSET);
         copyNumber(DatapathMaps.NEIGHBOUR_IP, IP + Ipv4.DESTINATION_OFFSET);
-    }
-
-    /**
-     * Loads the ECN field of the outer header into R2. It is the container's, with one exception by
-     * RFC 6040: if the container's packet has met congestion already, the outer header says only
-     * that it can carry the mark.
-     */
-    private void congestion() {
-        asm.load8(R2, R10, FIRST_BYTES + Ethernet.HEADER_LENGTH + 1)
-                .load8(R3, R10, FIRST_BYTES + Ethernet.HEADER_LENGTH)
-                .shiftRight(R3, 4)
-                .jumpIf(R3, EQUAL, 4, "of ipv4")
-                .shiftRight(R2, 4)
-                .label("of ipv4")
-                .and(R2, ECN_MASK)
-                .jumpIf(R2, NOT_EQUAL, ECN_CONGESTED, "ecn")
-                .mov(R2, ECN_CAPABLE)
-                .label("ecn");
     }
 
     private void fold() {

@@ -68,6 +68,7 @@ final class FloodList {
      * @param count {@link #KERNEL_ONLY} or {@link #ALL}
      */
     static void assemble(BpfAssembler asm, DatapathMaps maps, int count, int keyLength) {
+        OuterClass.readInner(asm, R6);
         asm.load32(R8, R6, SkBuff.MARK_OFFSET)
                 .mov(R7, 0)
                 .label("next copy")
@@ -83,7 +84,7 @@ final class FloodList {
         asm.store32(R10, TUNNEL_ID, R2);
         Snippets.findNextHop(asm, maps, R9, "next copy");
         asm.load32(R2, R10, TUNNEL_ID);
-        Snippets.setTunnel(asm, R6, R9, R2, keyLength, "next copy");
+        Snippets.setTunnel(asm, maps, R6, R9, R2, keyLength, "next copy");
         asm.mov(R1, R6)
                 .load32(R2, R9, DatapathMaps.NEIGHBOUR_DEVICE)
                 .mov(R3, 0)

@@ -97,8 +97,9 @@ final class InboundProgram {
                 .mov(R3, keyLength)
                 .mov(R4, 0)
                 .call(BPF_FUNC_skb_get_tunnel_key)
-                .jumpIf(R0, NOT_EQUAL, 0, "drop")
-                .load32(R1, R10, REMOTE_IP)
+                .jumpIf(R0, NOT_EQUAL, 0, "drop");
+        TaggedEcn.decapsulate(asm);
+        asm.load32(R1, R10, REMOTE_IP)
                 .store32(R10, SAVED_REMOTE_IP, R1)
                 .load32(R7, R10, TUNNEL_ID)
                 .jumpIf(R7, NOT_EQUAL, SteeringProgram.PLAIN_ID, "named");
@@ -217,7 +218,7 @@ final class InboundProgram {
         Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "relayed from");
         Snippets.count(asm, maps, R6, R7, DatapathMaps.SENT_FRAMES, "relayed");
         asm.load32(R8, R10, SAVED_TUNNEL_ID);
-        Snippets.send(asm, R6, R9, R8, keyLength, "upcall");
+        Snippets.send(asm, maps, R6, R9, R8, keyLength, "upcall");
     }
 
     private void upcall() {

@@ -154,8 +154,8 @@ final class OutboundProgram {
     /** Sends the frame to the peer in R8 by the neighbour in R9, or continues after this code. */
     private static BpfAssembler send(BpfAssembler asm, DatapathMaps maps, int keyLength) {
         Snippets.tunnelIdTo(asm, maps, R8, R8);
-        DirectSending.assemble(asm, R6, R9, R8, R7);
-        Snippets.send(asm, R6, R9, R8, keyLength, "pass");
+        DirectSending.assemble(asm, maps, R6, R9, R8, R7);
+        Snippets.send(asm, maps, R6, R9, R8, keyLength, "pass");
         return asm.label("pass");
     }
 

@@ -127,6 +127,6 @@ final class ProbeCode {
     private static void respond(BpfAssembler asm, DatapathMaps maps, int keyLength) {
         Snippets.findNextHop(asm, maps, R8, "drop");
         Snippets.tunnelIdTo(asm, maps, R8, R8);
-        Snippets.send(asm, R6, R9, R8, keyLength, "drop");
+        Snippets.send(asm, maps, R6, R9, R8, keyLength, "drop");
     }
 }

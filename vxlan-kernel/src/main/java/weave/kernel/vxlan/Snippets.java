@@ -15,6 +15,7 @@ import static weave.linux.bpf.Register.R4;
 import static weave.linux.bpf.Register.R9;
 
 import weave.core.fastdp.VxlanLayout;
+import weave.core.frame.TrafficClass;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.BpfMap;
@@ -26,7 +27,7 @@ import weave.linux.bpf.SkBuff;
  * Pieces of code that several BPF programs need. On the stack they use:
  *
  * <pre>
- *   -8 key of a MAC   -12 key of an array   -64 to -20 tunnel key
+ *   -8 key of a MAC   -12 key of an array   -16 {@link OuterClass}   -64 to -20 tunnel key
  * </pre>
  */
 final class Snippets {
@@ -138,21 +139,27 @@ final class Snippets {
      */
     static void send(
             BpfAssembler asm,
+            DatapathMaps maps,
             Register context,
             Register neighbour,
             Register tunnelId,
             int keyLength,
             String refused) {
-        setTunnel(asm, context, neighbour, tunnelId, keyLength, refused);
+        OuterClass.readInner(asm, context);
+        setTunnel(asm, maps, context, neighbour, tunnelId, keyLength, refused);
         asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_DEVICE)
                 .mov(R2, 0)
                 .call(BPF_FUNC_redirect)
                 .exit();
     }
 
-    /** Prepares the packet for the neighbour's VXLAN device, as {@link #send} does. */
+    /**
+     * After {@link OuterClass#readInner}: prepares the packet for the neighbour's VXLAN device, as
+     * {@link #send} does.
+     */
     static void setTunnel(
             BpfAssembler asm,
+            DatapathMaps maps,
             Register context,
             Register neighbour,
             Register tunnelId,
@@ -165,6 +172,9 @@ final class Snippets {
                 .load32(R1, neighbour, DatapathMaps.NEIGHBOUR_IP)
                 .store32(R10, TUNNEL_KEY + BpfTunnelKey.REMOTE_IPV4_OFFSET, R1)
                 .store8(R10, TUNNEL_KEY + BpfTunnelKey.TUNNEL_TTL_OFFSET, DirectSending.TTL);
+        OuterClass.load(asm, maps, neighbour);
+        asm.and(R2, TrafficClass.DSCP_MASK)
+                .store8(R10, TUNNEL_KEY + BpfTunnelKey.TUNNEL_TOS_OFFSET, R2);
         if (keyLength > BpfTunnelKey.LOCAL_IPV4_OFFSET) {
             // Older kernels choose the address by the route.
             asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_SOURCE)

@@ -143,6 +143,7 @@ final class SteeringProgram {
                 .jumpIf(R0, NOT_EQUAL, 0, "next");
         packet(HEADERS_LENGTH, "next");
         asm.label("whole");
+        TaggedEcn.jumpIfNeeded(asm, R9, IP, FRAME, "next");
     }
 
     private void packet(int length, String shorter) {

@@ -1,5 +1,7 @@
 package weave.kernel.vxlan;
 
+import weave.core.tuning.Dscp;
+
 /**
  * The names and numbers that a VXLAN datapath is made with.
  *
@@ -8,6 +10,12 @@ package weave.kernel.vxlan;
  * @param bridgeTap the TAP device by which the bridge's frames reach user space
  * @param upcallTap the name of the TAP device to be made for upcalls, at most 15 bytes
  * @param udpPort the port on which we receive VXLAN from peers that have dialled us
+ * @param dscp the DSCP of outer headers
  */
 public record VxlanConfig(
-        long self, String bridge, String bridgeTap, String upcallTap, int udpPort) {}
+        long self, String bridge, String bridgeTap, String upcallTap, int udpPort, Dscp dscp) {
+    /** With the default DSCP. */
+    public VxlanConfig(long self, String bridge, String bridgeTap, String upcallTap, int udpPort) {
+        this(self, bridge, bridgeTap, upcallTap, udpPort, Dscp.AUTO);
+    }
+}

@@ -82,6 +82,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private VxlanDatapath(VxlanConfig config, DatapathMaps maps) {
         this.config = config;
         this.maps = maps;
+        OuterClass.write(maps.dscp(), config.dscp());
         // First the things that a kernel may refuse.
         devices = new Devices(config.bridge(), config.udpPort(), maps, keyLength());
         upcalls = UpcallTap.open(config.upcallTap());

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.Ethernet;
+import weave.core.tuning.Dscp;
 import weave.kernel.odp.FlowAction.Output;
 import weave.kernel.odp.FlowAction.SetMark;
 import weave.kernel.odp.FlowAction.SetTunnel;
@@ -41,7 +42,7 @@ class FlowCompilerTest {
     private final OdpPorts ports = new OdpPorts();
     private final OdpNeighbours neighbours = new OdpNeighbours();
     private final Homes homes = new Homes();
-    private final FlowCompiler compiler = new FlowCompiler(ports, neighbours, homes);
+    private final FlowCompiler compiler = new FlowCompiler(ports, neighbours, homes, Dscp.AUTO);
 
     @BeforeEach
     void connect() {
@@ -59,16 +60,16 @@ class FlowCompilerTest {
 
     @Test
     void shouldTunnelWhenDestinationIsAtAPeer() {
-        assertFlow(fromBridge(HERE, AT_B), new SetTunnel(id(A_ID, B_ID), B_IP, 0), out(VXLAN));
+        assertFlow(fromBridge(HERE, AT_B), new SetTunnel(id(A_ID, B_ID), B_IP, 0, 0), out(VXLAN));
         // Behind a neighbour: the identifier names the peer, the packet goes to the neighbour.
-        assertFlow(fromBridge(HERE, AT_C), new SetTunnel(id(A_ID, C_ID), B_IP, 0), out(VXLAN));
+        assertFlow(fromBridge(HERE, AT_C), new SetTunnel(id(A_ID, C_ID), B_IP, 0, 0), out(VXLAN));
     }
 
     @Test
     void shouldMarkWhatIsToBeEncrypted() {
         neighbours.put(B, B_IP, 0, UDP_PORT, MARK);
 
-        SetTunnel tunnel = new SetTunnel(id(A_ID, B_ID), B_IP, 0);
+        SetTunnel tunnel = new SetTunnel(id(A_ID, B_ID), B_IP, 0, 0);
         assertFlow(fromBridge(HERE, AT_B), new SetMark(MARK), tunnel, out(VXLAN));
     }
 
@@ -103,7 +104,7 @@ class FlowCompilerTest {
         // It is there, and nobody has said yet whether it carries.
         OdpNeighbours fresh = new OdpNeighbours();
         fresh.put(B, B_IP, 0, UDP_PORT, 0);
-        FlowCompiler untold = new FlowCompiler(ports, fresh, homes);
+        FlowCompiler untold = new FlowCompiler(ports, fresh, homes, Dscp.AUTO);
         untold.setSnapshot(routes().build());
         Treatment treatment = untold.compile(fromBridge(HERE, AT_B));
         assertFalse(treatment.isFlow());
@@ -180,7 +181,7 @@ class FlowCompilerTest {
         assertFlow(fromTunnel(B_ID, A_ID, B_IP, AT_B, UNKNOWN), out(OTHER));
         assertFlow(
                 FlowKey.ofFrame(OTHER, UNKNOWN, AT_B),
-                new SetTunnel(id(A_ID, B_ID), B_IP, 0),
+                new SetTunnel(id(A_ID, B_ID), B_IP, 0, 0),
                 out(VXLAN));
     }
 
@@ -263,7 +264,7 @@ class FlowCompilerTest {
                         .build());
         FlowKey frame = fromTunnel(B_ID, C_ID, B_IP, UNKNOWN, UNKNOWN);
 
-        SetTunnel tunnel = new SetTunnel(id(B_ID, C_ID), D_IP, 0);
+        SetTunnel tunnel = new SetTunnel(id(B_ID, C_ID), D_IP, 0, 0);
         assertFlow(frame, frame.withoutMacs(), new SetMark(0), tunnel, out(VXLAN));
         neighbours.put(C, D_IP, 0, UDP_PORT, MARK);
         assertFlow(frame, frame.withoutMacs(), new SetMark(MARK), tunnel, out(VXLAN));

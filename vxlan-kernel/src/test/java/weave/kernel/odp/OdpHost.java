@@ -17,6 +17,7 @@ import weave.core.fastdp.Upcall;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameBatch;
+import weave.core.tuning.Dscp;
 import weave.linux.LinuxException;
 import weave.linux.call.CallState;
 import weave.linux.call.FileDescriptor;
@@ -110,7 +111,8 @@ final class OdpHost implements AutoCloseable {
     }
 
     static OdpSettings settings() {
-        return new OdpSettings("datapath", "weave-tap", Optional.of("vethwe-datapath"), MTU);
+        return new OdpSettings(
+                "datapath", "weave-tap", Optional.of("vethwe-datapath"), MTU, Dscp.AUTO);
     }
 
     /** Ends both; the kernel goes on. */

@@ -37,7 +37,9 @@ class OpenvswitchGoldenTest {
     private static final FlowKey FROM_TUNNEL =
             new FlowKey(2, new TunnelKey(0xEB_09BB, 0x0A00_0002), FlowKey.ANY, FlowKey.ANY);
     private static final List<FlowAction> INTO_TUNNEL =
-            List.of(new FlowAction.SetTunnel(0xEB_09BB, 0x0A00_0002, 0), new FlowAction.Output(2));
+            List.of(
+                    new FlowAction.SetTunnel(0xEB_09BB, 0x0A00_0002, 0, 0),
+                    new FlowAction.Output(2));
 
     private final List<String> lines = lines();
     private final GenericFamily datapaths = family("ovs_datapath");

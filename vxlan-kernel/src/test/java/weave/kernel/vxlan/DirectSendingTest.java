@@ -10,9 +10,12 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import weave.core.control.ForwardingSnapshot;
+import weave.core.frame.TrafficClass;
+import weave.core.tuning.Dscp;
 import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.BpfTunnelKey;
@@ -108,11 +111,13 @@ class DirectSendingTest {
     }
 
     private static byte[] expected(
-            byte[] frame, int destination, int udpPort, int source, int port) {
+            byte[] frame, Dscp dscp, int destination, int udpPort, int source, int port) {
+        int inner = TrafficClass.of(new UnsafeBuffer(frame), 0, frame.length);
+        int trafficClass = dscp.outerClass(inner, false, true);
         ByteBuffer packet = ByteBuffer.allocate(HEADERS_LENGTH + frame.length);
         packet.put(frame, 0, 14);
         int ipLength = HEADERS_LENGTH - 14 + frame.length;
-        packet.putShort((short) (0x4500 | congestion(frame))).putShort((short) ipLength);
+        packet.putShort((short) (0x4500 | trafficClass)).putShort((short) ipLength);
         packet.putInt(0x4000).put((byte) 64).put((byte) 17).putShort((short) 0);
         packet.putInt(source).putInt(destination);
         packet.putShort(24, (short) checksum(packet));
@@ -120,13 +125,6 @@ class DirectSendingTest {
         packet.putShort((short) (ipLength - 20)).putShort((short) 0);
         packet.putInt(0x0800_0000).putInt((ID_NEIGHBOUR << 12 | ID_SELF) << 8);
         return packet.put(frame).array();
-    }
-
-    /** RFC 6040: as it is, but for what has met congestion. */
-    private static int congestion(byte[] frame) {
-        boolean isIpv4 = frame[14] >>> 4 == 4;
-        int ecn = (isIpv4 ? frame[15] : frame[15] >> 4) & 3;
-        return ecn == 3 ? 2 : ecn;
     }
 
     private static int checksum(ByteBuffer packet) {
@@ -148,12 +146,14 @@ class DirectSendingTest {
             int udpPort = 1 + random.nextInt(0xFFFF);
             connect(ip, 0);
             lead(udpPort, source);
+            Dscp dscp = random.nextBoolean() ? Dscp.AUTO : Dscp.fixed(random.nextInt(64));
+            OuterClass.write(maps.dscp(), dscp);
             byte[] frame = frame(54 + random.nextInt(FRAME_LENGTH_MAX - 53), random.nextBoolean());
             byte[] packet = run(frame);
             assertTrue(packet.length > frame.length, "it goes by the device");
             int port = ByteBuffer.wrap(packet).getShort(34) & 0xFFFF;
             assertTrue(port >= 32_768 && port <= 60_999, "source port " + port);
-            assertArrayEquals(expected(frame, ip, udpPort, source, port), packet);
+            assertArrayEquals(expected(frame, dscp, ip, udpPort, source, port), packet);
         }
     }
 

@@ -215,9 +215,10 @@ final class FrameSender {
             NextHops hops,
             int hop,
             long destination,
-            boolean dontFragment) {
+            boolean dontFragment,
+            int trafficClass) {
         int frame = payload - OuterHeaders.LENGTH;
-        int begin = putHeaders(frame, length, hops, hop, destination, dontFragment);
+        int begin = putHeaders(frame, length, hops, hop, destination, dontFragment, trafficClass);
         int frameLength = payload + length - begin;
         if (checksumsLeft) {
             umem.checksum(frame, OuterHeaders.UDP_OFFSET, Udp.CHECKSUM_OFFSET);
@@ -242,14 +243,15 @@ final class FrameSender {
             NextHops hops,
             int hop,
             long destination,
-            boolean dontFragment) {
+            boolean dontFragment,
+            int trafficClass) {
         int count = piecesOf(length);
         int first = payloadMax();
         int frameSize = umem.memory().frameSize();
         int payload = take();
         buffer.putBytes(payload, buffer, offset, first);
         int frame = payload - OuterHeaders.LENGTH;
-        int begin = putHeaders(frame, length, hops, hop, destination, dontFragment);
+        int begin = putHeaders(frame, length, hops, hop, destination, dontFragment, trafficClass);
         OuterHeaders.completeChecksum(
                 buffer, frame, first, Checksum.sum(buffer, offset + first, length - first));
         tx.appendContinued(begin, payload + first - begin);
@@ -269,12 +271,18 @@ final class FrameSender {
 
     /** Returns where the frame begins: at {@code frame}, or a VLAN tag's length before it. */
     private int putHeaders(
-            int frame, int length, NextHops hops, int hop, long destination, boolean dontFragment) {
+            int frame,
+            int length,
+            NextHops hops,
+            int hop,
+            long destination,
+            boolean dontFragment,
+            int trafficClass) {
         int source = hops.source(hop);
         int ip = UdpAddress.ip(destination);
         int id = dontFragment ? 0 : identification++ & 0xFFFF;
         int port = UdpAddress.port(destination);
-        OuterHeaders.putIp(buffer, frame, source, ip, length, id, dontFragment);
+        OuterHeaders.putIp(buffer, frame, source, ip, length, id, dontFragment, trafficClass);
         OuterHeaders.putUdp(buffer, frame, source, sourcePort, ip, port, length);
         if (tag == 0) {
             OuterHeaders.putEthernet(buffer, frame, hops.sourceMac(hop), hops.destinationMac(hop));

@@ -30,6 +30,7 @@ final class OuterDecoder {
     private int payloadLength;
     private long source;
     private int destinationPort;
+    private int trafficClass;
 
     /**
      * Reads the headers of a frame. The other methods tell about this frame until the next one is
@@ -92,6 +93,7 @@ final class OuterDecoder {
         payloadLength = length - Udp.HEADER_LENGTH;
         source = UdpAddress.pack(Ipv4.source(buffer, ip), word(buffer, udp));
         destinationPort = word(buffer, udp + Short.BYTES);
+        trafficClass = buffer.getByte(ip + Ipv4.TYPE_OF_SERVICE_OFFSET) & 0xFF;
         return checksum(buffer, ip, udp, length);
     }
 
@@ -127,6 +129,11 @@ final class OuterDecoder {
     /** Returns the sender's address, a packed {@link UdpAddress}. */
     long source() {
         return source;
+    }
+
+    /** Returns the DSCP and ECN of the IPv4 header. */
+    int trafficClass() {
+        return trafficClass;
     }
 
     /** Returns the port of ours that the datagram is for. */

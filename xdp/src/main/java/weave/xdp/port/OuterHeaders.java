@@ -30,7 +30,7 @@ final class OuterHeaders {
     static final int IP_OFFSET = Ethernet.HEADER_LENGTH;
     static final int UDP_OFFSET = IP_OFFSET + Ipv4.HEADER_LENGTH_MIN;
 
-    /** Version 4, a header of five words, type of service 0. The total length follows. */
+    /** Version 4, a header of five words. The traffic class and total length follow. */
     private static final int FIRST_BYTES = 0x4500_0000;
 
     /** The time to live that hosts use by default (RFC 1700). */
@@ -76,9 +76,10 @@ final class OuterHeaders {
             int destination,
             int payloadLength,
             int identification,
-            boolean dontFragment) {
+            boolean dontFragment,
+            int trafficClass) {
         int ip = offset + IP_OFFSET;
-        int first = FIRST_BYTES | IP_OVERHEAD + payloadLength;
+        int first = FIRST_BYTES | trafficClass << Short.SIZE | (IP_OVERHEAD + payloadLength);
         int second = identification << Short.SIZE | (dontFragment ? Ipv4.FLAG_DF : 0);
         int third = TIME_TO_LIVE_AND_PROTOCOL << Short.SIZE;
         int sum = Checksum.addInt(0, first);

@@ -52,6 +52,7 @@ public final class XdpSource implements DatagramSource {
     private final int[] lengths;
     private final long[] sources;
     private final int[] destinationPorts;
+    private final int[] trafficClasses;
     private int heldCount;
     private int count;
 
@@ -79,6 +80,7 @@ public final class XdpSource implements DatagramSource {
         lengths = new int[batch];
         sources = new long[batch];
         destinationPorts = new int[batch];
+        trafficClasses = new int[batch];
         reopen(sockets.clone());
     }
 
@@ -214,6 +216,7 @@ public final class XdpSource implements DatagramSource {
             lengths[count] = decoder.payloadLength();
             sources[count] = decoder.source();
             destinationPorts[count] = decoder.destinationPort();
+            trafficClasses[count] = decoder.trafficClass();
             count++;
         }
     }
@@ -250,6 +253,11 @@ public final class XdpSource implements DatagramSource {
     @Override
     public long source(int index) {
         return sources[index];
+    }
+
+    @Override
+    public int trafficClass(int index) {
+        return trafficClasses[index];
     }
 
     @Override

@@ -139,7 +139,8 @@ public final class XdpTarget implements DatagramTarget {
             int tailLength,
             long destination,
             int sourceIp,
-            int connectionId) {
+            int connectionId,
+            int trafficClass) {
         NextHops hops = nextHops.currentAcquire();
         int hop = hops.find(UdpAddress.ip(destination));
         int length = headLength + tailLength;
@@ -154,10 +155,11 @@ public final class XdpTarget implements DatagramTarget {
             }
             boolean dontFragment = path != SendPath.FRAGMENTABLE;
             if (isJumbo) {
-                frames.sendInPieces(payload, length, hops, hop, destination, dontFragment);
+                frames.sendInPieces(
+                        payload, length, hops, hop, destination, dontFragment, trafficClass);
                 block.release(offset);
             } else {
-                frames.send(payload, length, hops, hop, destination, dontFragment);
+                frames.send(payload, length, hops, hop, destination, dontFragment, trafficClass);
             }
         } else {
             append(
@@ -168,7 +170,8 @@ public final class XdpTarget implements DatagramTarget {
                     tailLength,
                     destination,
                     sourceIp,
-                    connectionId);
+                    connectionId,
+                    trafficClass);
         }
     }
 
@@ -181,7 +184,8 @@ public final class XdpTarget implements DatagramTarget {
             int tailLength,
             long destination,
             int sourceIp,
-            int connectionId) {
+            int connectionId,
+            int trafficClass) {
         if (isInBlock(offset)) {
             block.keep(offset, headLength);
         } else {
@@ -195,7 +199,8 @@ public final class XdpTarget implements DatagramTarget {
                 tailLength,
                 destination,
                 sourceIp,
-                connectionId);
+                connectionId,
+                trafficClass);
     }
 
     private Departure departure(

@@ -51,7 +51,7 @@ class FrameSenderTest {
             for (int round = 1; round <= 10; round++) {
                 while (sender.hasRoom()) {
                     assertTrue(sender.hasFrame());
-                    sender.send(sender.take(), LENGTH, hops, hop, to, true);
+                    sender.send(sender.take(), LENGTH, hops, hop, to, true, 0);
                 }
                 // What the other end has taken in is given back as soon as its processor is idle.
                 Await.until(

@@ -151,7 +151,7 @@ class FramesReturnTest {
                 target.flush();
             }
             int offset = target.claim(length);
-            target.submit(path, offset, length, 0, 0, destination, 0, 1);
+            target.submit(path, offset, length, 0, 0, destination, 0, 1, 0);
         }
         target.flush();
         sent += count;

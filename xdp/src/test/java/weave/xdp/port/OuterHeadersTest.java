@@ -56,7 +56,7 @@ class OuterHeadersTest {
                 model.destination(),
                 length,
                 model.identification(),
-                dontFragment);
+                dontFragment, 0);
         OuterHeaders.putUdp(
                 buffer,
                 offset,

@@ -189,7 +189,7 @@ class UplinkTest {
                                         0,
                                         pair.destination(),
                                         0,
-                                        1);
+                                        1, 0);
                                 target.flush();
                                 source.receive();
                             });
@@ -216,7 +216,7 @@ class UplinkTest {
         int offset = from.target().claim(bytes.length);
         from.target().buffer().putBytes(offset, bytes);
         long to = UdpAddress.pack(UplinkPair.RIGHT, Uplink.PORT);
-        from.target().submit(path, offset, bytes.length, 0, 0, to, UplinkPair.LEFT, 1);
+        from.target().submit(path, offset, bytes.length, 0, 0, to, UplinkPair.LEFT, 1, 0);
     }
 
     private static void send(Uplink from, byte[] bytes, SendPath path) {

@@ -96,7 +96,7 @@ class XdpCardsTest {
                         0,
                         pair.destination(),
                         0,
-                        1);
+                        1, 0);
         return bytes;
     }
 

@@ -199,7 +199,7 @@ class XdpUplinkNicsTest {
                 0,
                 UdpAddress.pack(RIGHT, PORT),
                 0,
-                1);
+                1, 0);
         target.flush();
     }
 
