@@ -76,8 +76,8 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
         return namespace;
     }
 
-    /** Plugs all of them into one switch, each by a cable of this MTU. */
-    void network(int mtu, Host... members) {
+    /** Plugs all of them into one switch, each by a cable of this MTU; returns the switch. */
+    NetworkNamespace network(int mtu, Host... members) {
         NetworkNamespace hub = namespace("hub");
         hub.ip("link add hub type bridge mcast_snooping 0");
         hub.ip("link set hub mtu " + mtu + " up");
@@ -87,6 +87,7 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
             members[i].plug(hub, end, address(network, i + 1), mtu);
             hub.ip("link set " + end + " mtu " + mtu + " master hub");
         }
+        return hub;
     }
 
     /** Joins two hosts directly. */
