@@ -19,6 +19,7 @@
 #include <sys/uio.h>
 #include <sys/un.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <netinet/udp.h>
 #include <time.h>
 #include <linux/filter.h>
@@ -194,6 +195,7 @@ static void print_sys_socket(void)
     CONSTANT(SOCK_CLOEXEC);
     CONSTANT(SOL_SOCKET);
     CONSTANT(SO_REUSEADDR);
+    CONSTANT(SO_KEEPALIVE);
     CONSTANT(SO_ERROR);
     CONSTANT(SO_SNDBUF);
     CONSTANT(SO_RCVBUF);
@@ -252,11 +254,13 @@ static void print_netinet_in(void)
     FIELD(in_pktinfo, ipi_spec_dst);
     FIELD(in_pktinfo, ipi_addr);
     CONSTANT(IPPROTO_IP);
+    CONSTANT(IPPROTO_TCP);
     CONSTANT(IPPROTO_UDP);
     CONSTANT(IPPROTO_IPV6);
     CONSTANT(IPPROTO_ESP);
     CONSTANT(INADDR_LOOPBACK);
     CONSTANT(IP_TOS);
+    CONSTANT(IP_TTL);
     CONSTANT(IP_PKTINFO);
     CONSTANT(IP_MTU_DISCOVER);
     CONSTANT(IP_RECVERR);
@@ -266,6 +270,14 @@ static void print_netinet_in(void)
     CONSTANT(IP_PMTUDISC_WANT);
     CONSTANT(IP_PMTUDISC_DO);
     CONSTANT(IP_PMTUDISC_PROBE);
+}
+
+static void print_netinet_tcp(void)
+{
+    CONSTANT(TCP_KEEPIDLE);
+    CONSTANT(TCP_KEEPINTVL);
+    CONSTANT(TCP_USER_TIMEOUT);
+    CONSTANT(TCP_NOTSENT_LOWAT);
 }
 
 static void print_netinet_udp(void)
@@ -1377,6 +1389,7 @@ static void print_poll(void)
     CONSTANT(POLLNVAL);
     CONSTANT(EPOLL_CLOEXEC);
     CONSTANT(EPOLL_CTL_ADD);
+    CONSTANT(EPOLL_CTL_DEL);
     CONSTANT(EPOLLIN);
 }
 
@@ -1466,6 +1479,8 @@ int main(int argc, char **argv)
     print_sys_un();
     header(argv[1], "netinet/in.h");
     print_netinet_in();
+    header(argv[1], "netinet/tcp.h");
+    print_netinet_tcp();
     header(argv[1], "netinet/udp.h");
     print_netinet_udp();
     header(argv[1], "linux/filter.h");

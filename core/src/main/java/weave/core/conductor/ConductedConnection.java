@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import weave.core.engine.EngineQueue;
 import weave.core.engine.SleeveConnection;
+import weave.core.engine.TcpTunnels;
 import weave.core.overlay.FrameCipher;
 import weave.core.overlay.OverlayRequest;
 import weave.core.overlay.Reachability;
@@ -47,6 +48,9 @@ final class ConductedConnection implements Conducted, SleeveLinkActions, Deliver
     /** {@code null} unless the neighbour responds to echoes. */
     private DeliveryWatch delivery;
 
+    /** Checks on the control thread whether the open tunnel has ended; {@code null} without one. */
+    private Runnable tunnelCheck;
+
     private boolean tooBig;
     private boolean stopped;
     private volatile boolean established;
@@ -70,9 +74,7 @@ final class ConductedConnection implements Conducted, SleeveLinkActions, Deliver
         this.messenger = messenger;
         connectionUid = request.connectionUid();
         logName = "sleeve ->[" + request.remotePeer() + "(" + request.nickName() + ")]: ";
-        // If we dialled, the neighbour listens on the port that we dialled. If it dialled, its port
-        // says nothing about where it listens.
-        InetSocketAddress remote = request.outbound() ? request.remote() : null;
+        InetSocketAddress remote = request.sleeveAddress();
         sleeve.publishRemoteAddress(UdpAddress.pack(remote));
         int tagLength = cipher == null ? 0 : cipher.sealer().tagLength();
         link = new SleeveLink(this, connectionUid, remote, tagLength, timeScale);
@@ -92,6 +94,11 @@ final class ConductedConnection implements Conducted, SleeveLinkActions, Deliver
 
     SleeveConnection sleeve() {
         return sleeve;
+    }
+
+    /** May be called on any thread. */
+    TcpTunnels tunnels() {
+        return queue.tunnels();
     }
 
     /** May be called on any thread. */
@@ -130,6 +137,23 @@ final class ConductedConnection implements Conducted, SleeveLinkActions, Deliver
         if (delivery != null) {
             delivery.carry(carries, nowNanos);
         }
+    }
+
+    void tunnelOpened(Runnable check) {
+        tunnelCheck = check;
+        link.persist(true);
+        tunnelEnded();
+    }
+
+    void tunnelEnded() {
+        if (tunnelCheck != null) {
+            messenger.tell(tunnelCheck);
+        }
+    }
+
+    void tunnelClosed() {
+        tunnelCheck = null;
+        link.persist(false);
     }
 
     void heartbeat(long uid, long from, long nowNanos) {

@@ -170,6 +170,7 @@ public final class Conductor implements Agent {
             case EventRing.PROBE -> connection.probeArrived(value);
             case EventRing.KEYS_SPENT -> connection.keysSpent();
             case EventRing.LONG_SENT -> connection.longDatagramSent();
+            case EventRing.TUNNEL_ENDED -> connection.tunnelEnded();
             default -> connection.tooBig();
         }
     }

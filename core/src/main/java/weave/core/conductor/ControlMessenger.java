@@ -49,7 +49,7 @@ final class ControlMessenger {
         stopped = true;
     }
 
-    private void tell(Runnable message) {
+    void tell(Runnable message) {
         control.execute(() -> {
             if (!stopped) {
                 message.run();

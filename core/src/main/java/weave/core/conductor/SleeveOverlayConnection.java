@@ -1,11 +1,16 @@
 package weave.core.conductor;
 
+import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import weave.core.engine.ConnectionCounters;
 import weave.core.engine.SleeveConnection;
 import weave.core.overlay.FrameCipher;
+import weave.core.overlay.FrameTunnel;
 import weave.core.overlay.OverlayConnection;
+import weave.core.overlay.OverlayException;
 import weave.core.overlay.OverlayStatus;
 import weave.core.overlay.OverlayTraffic;
 import weave.core.sleeve.SleeveLayout;
@@ -67,6 +72,18 @@ final class SleeveOverlayConnection implements OverlayConnection {
     @Override
     public boolean hasHeard() {
         return conducted.hasHeard();
+    }
+
+    @Override
+    public Optional<InetSocketAddress> udpAddress() {
+        long remote = conducted.sleeve().remoteAddress();
+        return remote == UdpAddress.NONE ? Optional.empty() : Optional.of(UdpAddress.unpack(remote));
+    }
+
+    @Override
+    public Optional<FrameTunnel> tunnel(int socket, Consumer<String> onEnd)
+            throws OverlayException {
+        return Optional.of(new SleeveTunnel(commands, conducted, socket, onEnd));
     }
 
     @Override

@@ -40,6 +40,7 @@ record AgentParts(
         Tuning tuning,
         List<DatagramSource> sources,
         DatagramTarget sender,
+        TcpTunnelWriter tunnelWriter,
         NeighbourSockets neighbours,
         ForwardingTable routes,
         Connections<SleeveConnection> connections,

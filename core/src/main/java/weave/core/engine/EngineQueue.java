@@ -55,6 +55,8 @@ public final class EngineQueue implements AutoCloseable {
     private final ExpectedBoxes boxes;
 
     private final List<DatagramSource> sources;
+    private final TcpTunnelWriter tunnelWriter;
+    private final TcpTunnels tunnels;
     private final EgressAgent egress;
     private final IngressAgent ingress;
 
@@ -113,14 +115,18 @@ public final class EngineQueue implements AutoCloseable {
                         ? new PendingSeals(helpers.crewOf(egressState), sender.buffer())
                         : null;
         boxes = isHelped ? new ExpectedBoxes(helpers.crewOf(ingressState)) : null;
+        tunnelWriter = new TcpTunnelWriter(egressState, sender, seals);
+        TcpTunnelReader tunnelReader = new TcpTunnelReader(ingressState, events, conductorDoorbell);
+        tunnels = new TcpTunnels(tunnelWriter, tunnelReader, egressDoorbell(), ingressDoorbell());
         AgentParts parts =
                 new AgentParts(
                         port,
                         vxlan,
                         localMtu,
                         tuning,
-                        withHandedOver(rings.datagramsTo(number), tuning.receiveBatch()),
+                        allSources(rings.datagramsTo(number), tunnelReader, tuning.receiveBatch()),
                         sender,
+                        tunnelWriter,
                         kernel.neighbours(),
                         routes,
                         connections,
@@ -173,11 +179,13 @@ public final class EngineQueue implements AutoCloseable {
                 state, fd, tuning.receiveBatch(), Limits.FRAME_SLOT_LENGTH, tuning.hugePages());
     }
 
-    private List<DatagramSource> withHandedOver(List<HandOverRing> rings, int batch) {
+    private List<DatagramSource> allSources(
+            List<HandOverRing> rings, TcpTunnelReader tunnelReader, int batch) {
         List<DatagramSource> all = new ArrayList<>(sources);
         for (HandOverRing ring : rings) {
             all.add(new HandedOverDatagrams(ring, batch));
         }
+        all.add(tunnelReader);
         return all;
     }
 
@@ -197,9 +205,10 @@ public final class EngineQueue implements AutoCloseable {
     /** What ingress polls while it sleeps. */
     public int[] receiveFds() {
         int[] ofUplink = uplink == null ? new int[0] : uplink.fds();
-        int count = 1 + ofUplink.length;
+        int count = 2 + ofUplink.length;
         int[] fds = Arrays.copyOf(ofUplink, hasVxlanFd() ? count + 1 : count);
-        fds[count - 1] = endpoint.mainFd();
+        fds[count - 2] = endpoint.mainFd();
+        fds[count - 1] = tunnels.fd();
         if (hasVxlanFd()) {
             fds[count] = vxlan.fd();
         }
@@ -216,7 +225,7 @@ public final class EngineQueue implements AutoCloseable {
 
     /** How many milliseconds egress may sleep now. Called on egress's thread. */
     public int egressSleepMillisMax() {
-        return sender.isUnsent() ? Limits.SLEEP_MILLIS_UNSENT : Limits.SLEEP_MILLIS_MAX;
+        return sender.isUnsent() || tunnelWriter.isUnsent() ? Limits.SLEEP_MILLIS_UNSENT : Limits.SLEEP_MILLIS_MAX;
     }
 
     public Doorbell egressDoorbell() {
@@ -276,6 +285,10 @@ public final class EngineQueue implements AutoCloseable {
         return sender;
     }
 
+    public TcpTunnels tunnels() {
+        return tunnels;
+    }
+
     /** Frees everything, after every thread that ran an agent of any queue has ended. */
     @Override
     public void close() {
@@ -283,6 +296,7 @@ public final class EngineQueue implements AutoCloseable {
         ingress.close();
         sender.close();
         sources.forEach(DatagramSource::close);
+        tunnels.close();
         doorbells.close(number);
     }
 }

@@ -65,6 +65,9 @@ public final class EventRing {
     /** A datagram has left that was not much shorter than the path allows; told when awaited. */
     public static final int LONG_SENT = 11;
 
+    /** The connection's TCP tunnel has ended. */
+    public static final int TUNNEL_ENDED = 12;
+
     private static final int VALUE_OFFSET = 4;
     private static final int UID_OFFSET = 8;
     private static final int ADDRESS_OFFSET = 16;

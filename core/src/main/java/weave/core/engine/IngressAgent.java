@@ -14,6 +14,7 @@ import weave.core.sleeve.SleeveDecoder;
 import weave.core.sleeve.SleeveLayout;
 import weave.core.sleeve.SpecialFrame;
 import weave.core.udp.DatagramSource;
+import weave.core.udp.UdpAddress;
 import weave.linux.call.CallState;
 
 /**
@@ -244,6 +245,7 @@ public final class IngressAgent implements Agent, RecordHandler {
             counters.increment(DataplaneCounter.RECEIVE_NO_CONNECTION);
             return;
         }
+        connection.receivingFrom(source);
         SleeveDecoder decoder = connection.decoder();
         int result = decoder.open(buffer, offset, length);
         if (result != SleeveDecoder.OK) {
@@ -258,7 +260,7 @@ public final class IngressAgent implements Agent, RecordHandler {
             case SleeveDecoder.TOO_SHORT -> counters.increment(DataplaneCounter.RECEIVE_TOO_SHORT);
             case SleeveDecoder.FORGED -> counters.increment(DataplaneCounter.RECEIVE_FORGED);
             case SleeveDecoder.REPLAYED -> counters.increment(DataplaneCounter.RECEIVE_REPLAYED);
-            case SleeveDecoder.OK -> connection.counters().datagramReceived(length);
+            case SleeveDecoder.OK -> connection.countReceived(1, length);
             default -> counters.increment(DataplaneCounter.RECEIVE_MALFORMED);
         }
     }
@@ -289,7 +291,9 @@ public final class IngressAgent implements Agent, RecordHandler {
     }
 
     private void onSpecial(long sourcePeer, long destinationPeer, int offset, int length) {
-        if (sourcePeer != connection.remotePeer() || destinationPeer != snapshot.self()) {
+        if (sourcePeer != connection.remotePeer()
+                || destinationPeer != snapshot.self()
+                || source == UdpAddress.NONE) {
             counters.increment(DataplaneCounter.RECEIVE_BAD_SPECIAL);
             return;
         }

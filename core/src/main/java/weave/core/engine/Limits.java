@@ -66,6 +66,9 @@ public final class Limits {
     /** How soon egress tries again to send what the system could not take. */
     static final int SLEEP_MILLIS_UNSENT = 1;
 
+    /** TCP tunnels per queue, more than the default limit of connections; a power of two. */
+    static final int TCP_TUNNELS_MAX = 256;
+
     private Limits() {}
 
     /** Bytes of the ring between two agents, a power of two. */

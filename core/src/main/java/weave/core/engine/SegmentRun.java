@@ -72,7 +72,7 @@ final class SegmentRun {
     void end() {
         if (datagrams > 0) {
             counters.add(DataplaneCounter.FRAMES_RECEIVED, datagrams);
-            connection.counters().datagramsReceived(datagrams, bytes);
+            connection.countReceived(datagrams, bytes);
             datagrams = 0;
             bytes = 0;
         }

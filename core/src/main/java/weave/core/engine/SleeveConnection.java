@@ -61,6 +61,14 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     /** The outer traffic class of the open datagrams. Used by egress only. */
     private int outerClass;
 
+    /** Carries the frames in place of UDP; {@code null} if none does. Used by egress only. */
+    private TcpTunnel tunnel;
+
+    private TcpTunnelWriter tunnelWriter;
+
+    /** Whether the datagram at hand came through a tunnel. Used by ingress only. */
+    private boolean isFromTunnel;
+
     /**
      * @param id which no other connection has in the life of a process
      * @param sourceIp our address for its datagrams, 0 to let the kernel choose
@@ -174,12 +182,50 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         return decoder;
     }
 
+    void receivingFrom(long source) {
+        isFromTunnel = source == UdpAddress.NONE;
+    }
+
+    /** A tunnel counts for itself: these counters show the neighbour whether UDP arrives. */
+    void countReceived(int datagrams, int bytes) {
+        if (!isFromTunnel) {
+            counters.datagramsReceived(datagrams, bytes);
+        }
+    }
+
     /** {@link TrafficClass#decapsulate}, unless the neighbour does not use the outer ECN field. */
     boolean decapsulate(int outer, MutableDirectBuffer buffer, int offset, int length) {
         return !carriesEcn || TrafficClass.decapsulate(outer, buffer, offset, length);
     }
 
     // --- Used by egress.
+
+    TcpTunnel tunnel() {
+        return tunnel;
+    }
+
+    void useTunnel(TcpTunnel next, TcpTunnelWriter writer) {
+        tunnel = next;
+        tunnelWriter = writer;
+    }
+
+    void leaveTunnel(TcpTunnel closed) {
+        if (tunnel == closed) {
+            tunnel = null;
+        }
+    }
+
+    /** Sends a special frame, always over UDP, whose path it tests. It is no traffic. */
+    void sendSpecial(int path, long self, int length, long connectionUid) {
+        TcpTunnel carrying = tunnel;
+        if (carrying != null) {
+            encoder.flush();
+        }
+        tunnel = null;
+        encoder().appendSpecial(path, self, remotePeer, length, connectionUid);
+        tunnel = carrying;
+        longSent = false;
+    }
 
     /**
      * Sets the class of the frames that follow. Frames that need different outer headers never
@@ -195,7 +241,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
 
     /** The encoder, which is told the present limit of the path before. */
     SleeveEncoder encoder() {
-        int limit = maxPayload();
+        int limit = tunnel == null ? maxPayload() : SleeveLayout.PAYLOAD_MAX;
         if (limit != maxPayload) {
             maxPayload = limit;
             encoder.maxPayload(limit);
@@ -233,11 +279,6 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         return true;
     }
 
-    /** Probes are no traffic: whatever was long up to now does not count. */
-    void forgetLongSent() {
-        longSent = false;
-    }
-
     void flush() {
         open = false;
         encoder.flush();
@@ -255,6 +296,10 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
 
     @Override
     public void submit(int path, int offset, int headLength, long tailAddress, int tailLength) {
+        if (tunnel != null) {
+            tunnelWriter.append(tunnel, offset, headLength, tailAddress, tailLength);
+            return;
+        }
         long destination = remoteAddress();
         if (destination == UdpAddress.NONE) {
             sender.release(offset);

@@ -43,6 +43,7 @@ final class Transmitter {
     private final Connections<SleeveConnection> connections;
     private final FastTransmitter fast;
     private final DatagramTarget sender;
+    private final TcpTunnelWriter tunnels;
     private final Dscp dscp;
     private final NeighbourSockets neighbours;
 
@@ -65,6 +66,7 @@ final class Transmitter {
     Transmitter(AgentParts parts) {
         connections = parts.connections();
         sender = parts.sender();
+        tunnels = parts.tunnelWriter();
         neighbours = parts.neighbours();
         seals = parts.seals();
         port = parts.port();
@@ -84,6 +86,7 @@ final class Transmitter {
         snapshot = current;
         table = connections.currentAcquire();
         fast.begin(current);
+        tunnels.begin();
     }
 
     /**
@@ -127,7 +130,7 @@ final class Transmitter {
             return;
         }
         SleeveConnection connection = connection(hop);
-        if (connection == null || !admit(connection.remoteAddress(), length, 1)) {
+        if (connection == null || !admit(connection, length, 1)) {
             return;
         }
         int decision = decide(connection, buffer, offset, length, length, flooded);
@@ -175,7 +178,7 @@ final class Transmitter {
             return;
         }
         SleeveConnection connection = connection(hop);
-        if (connection == null || !admit(connection.remoteAddress(), length, segments)) {
+        if (connection == null || !admit(connection, length, segments)) {
             return;
         }
         int decision =
@@ -287,9 +290,7 @@ final class Transmitter {
         }
         makeRoom();
         connection.selectClass(dscp, 0);
-        long neighbour = connection.remotePeer();
-        connection.encoder().appendSpecial(path, snapshot.self(), neighbour, length, connectionUid);
-        connection.forgetLongSent();
+        connection.sendSpecial(path, snapshot.self(), length, connectionUid);
     }
 
     /** Sends a heartbeat of the fast datapath, whose connection may be gone by now. */
@@ -314,6 +315,7 @@ final class Transmitter {
             seals.finish();
         }
         sender.flush();
+        tunnels.flush();
         if (sender.datagramsSent() != datagramsSent) {
             counters.add(DataplaneCounter.DATAGRAMS_SENT, sender.datagramsSent() - datagramsSent);
             counters.add(DataplaneCounter.BYTES_SENT, sender.bytesSent() - bytesSent);
@@ -351,12 +353,22 @@ final class Transmitter {
     }
 
     /** Whether the neighbour's backlog has room; if not, the frames are counted as dropped. */
+    private boolean admit(SleeveConnection connection, int length, int frames) {
+        TcpTunnel tunnel = connection.tunnel();
+        return tunnel == null
+                ? admit(connection.remoteAddress(), length, frames)
+                : counted(tunnels.admit(tunnel), frames);
+    }
+
     private boolean admit(long address, int length, int frames) {
-        if (neighbours.admit(address, length)) {
-            return true;
+        return counted(neighbours.admit(address, length), frames);
+    }
+
+    private boolean counted(boolean isAdmitted, int frames) {
+        if (!isAdmitted) {
+            counters.add(DataplaneCounter.SEND_NEIGHBOUR_BACKLOG, frames);
         }
-        counters.add(DataplaneCounter.SEND_NEIGHBOUR_BACKLOG, frames);
-        return false;
+        return isAdmitted;
     }
 
     private int decide(
@@ -366,6 +378,10 @@ final class Transmitter {
             int length,
             int frameLength,
             boolean flooded) {
+        if (connection.tunnel() != null) {
+            // A stream has no MTU.
+            return PathDecision.SEND_NON_DF;
+        }
         boolean known = connection.remoteAddress() != UdpAddress.NONE;
         int frameClass = FrameClass.of(buffer, offset, length);
         int mtu = connection.mtu();

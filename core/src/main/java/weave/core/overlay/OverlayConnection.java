@@ -1,5 +1,9 @@
 package weave.core.overlay;
 
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.function.Consumer;
+
 /** An overlay's part of one mesh connection. Called on the control thread only. */
 public interface OverlayConnection {
     /** The mesh has accepted the connection: datagrams and control messages may be sent now. */
@@ -56,6 +60,23 @@ public interface OverlayConnection {
     /** Whether any datagram of the peer has ever arrived here. */
     default boolean hasHeard() {
         return true;
+    }
+
+    /** The address to which sleeve sends, once it is known; empty for other overlays. */
+    default Optional<InetSocketAddress> udpAddress() {
+        return Optional.empty();
+    }
+
+    /**
+     * Opens a tunnel on a TCP connection to the peer.
+     *
+     * @param socket is duplicated, and stays the caller's to close
+     * @param onEnd receives the reason, on the control thread, if the connection ends by itself
+     * @return empty if this overlay has no tunnels
+     */
+    default Optional<FrameTunnel> tunnel(int socket, Consumer<String> onEnd)
+            throws OverlayException {
+        return Optional.empty();
     }
 
     /** The state of the connection, for status pages. */

@@ -17,6 +17,8 @@ import weave.core.peer.PeerName;
  * @param sessionKey 32 bytes when frames must be encrypted, {@code null} when they go in clear;
  *     wiped when the overlays are prepared, so they copy it or what they derive from it
  * @param features what the neighbour announced; read-only
+ * @param punchedUdp the neighbour's UDP address at its NAT, if a hole has been punched for it;
+ *     otherwise {@code null}
  */
 public record OverlayRequest(
         PeerName remotePeer,
@@ -26,9 +28,34 @@ public record OverlayRequest(
         InetSocketAddress local,
         InetSocketAddress remote,
         byte[] sessionKey,
-        Map<String, String> features) {
+        Map<String, String> features,
+        InetSocketAddress punchedUdp) {
     public OverlayRequest {
         features = Map.copyOf(features);
+    }
+
+    /** Without a punched hole. */
+    public OverlayRequest(
+            PeerName remotePeer,
+            String nickName,
+            long connectionUid,
+            boolean outbound,
+            InetSocketAddress local,
+            InetSocketAddress remote,
+            byte[] sessionKey,
+            Map<String, String> features) {
+        this(remotePeer, nickName, connectionUid, outbound, local, remote, sessionKey, features, null);
+    }
+
+    /**
+     * Where the neighbour receives sleeve; {@code null} until its heartbeat shows that. If it
+     * dialled, its TCP port says nothing about where it listens.
+     */
+    public InetSocketAddress sleeveAddress() {
+        if (punchedUdp != null) {
+            return punchedUdp;
+        }
+        return outbound ? remote : null;
     }
 
     /** Whether the neighbour has announced this word in a feature's space-separated list. */

@@ -1,12 +1,15 @@
 package weave.core.overlay;
 
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -130,6 +133,22 @@ public final class OverlaySwitch {
     /** Has the overlays that are not yet established repeat their heartbeat now. */
     public void repeatHeartbeat() {
         members.forEach(SwitchedOverlay::repeatHeartbeat);
+    }
+
+    /** The address to which sleeve sends, once it is known. */
+    public Optional<InetSocketAddress> udpAddress() {
+        return members.stream().flatMap(member -> member.udpAddress().stream()).findFirst();
+    }
+
+    /** Opens a {@linkplain OverlayConnection#tunnel tunnel} for the first overlay that has them. */
+    public FrameTunnel tunnel(int socket, Consumer<String> onEnd) throws OverlayException {
+        for (SwitchedOverlay member : members) {
+            Optional<FrameTunnel> tunnel = stopped ? Optional.empty() : member.tunnel(socket, onEnd);
+            if (tunnel.isPresent()) {
+                return tunnel.get();
+            }
+        }
+        throw new OverlayException("no overlay of this connection can use TCP");
     }
 
     /** Whether a protocol message with this tag is for {@link #control}. */
@@ -279,8 +298,11 @@ public final class OverlaySwitch {
         if (changed) {
             listener.switched(best.name(), reason());
         }
-        if (reachability != best.reachability()) {
-            reachability = best.reachability();
+        // The only overlay that ever worked may be on hold.
+        boolean isLost = established && !best.isEstablished();
+        Reachability reached = isLost ? Reachability.UNREACHABLE : best.reachability();
+        if (reachability != reached) {
+            reachability = reached;
             listener.reachability(reachability);
         }
     }

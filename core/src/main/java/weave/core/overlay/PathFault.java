@@ -25,7 +25,15 @@ public record PathFault(Kind kind, int advisedMtu) {
         MTU_TOO_SMALL,
 
         /** The path has worked, but the neighbour no longer confirms our datagrams. */
-        INTERRUPTED
+        INTERRUPTED;
+
+        /** Whether no overlay carries frames in both directions. */
+        public boolean blocksUdp() {
+            return switch (this) {
+                case BLOCKED_INBOUND, BLOCKED_OUTBOUND, BLOCKED_BOTH_WAYS, INTERRUPTED -> true;
+                case NONE, PREFERRED_OVERLAY_SILENT, MTU_TOO_SMALL -> false;
+            };
+        }
     }
 
     /** A fault without an advised MTU. */

@@ -2,7 +2,10 @@ package weave.core.overlay;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** One overlay's part of a connection, as the {@link OverlaySwitch} sees it. */
 final class SwitchedOverlay implements OverlayListener {
@@ -121,6 +124,14 @@ final class SwitchedOverlay implements OverlayListener {
         return connection == null
                 ? new OverlayStatus(name, false, 0, false, OverlayTraffic.NONE, Map.of())
                 : connection.status();
+    }
+
+    Optional<InetSocketAddress> udpAddress() {
+        return alive ? connection.udpAddress() : Optional.empty();
+    }
+
+    Optional<FrameTunnel> tunnel(int socket, Consumer<String> onEnd) throws OverlayException {
+        return alive ? connection.tunnel(socket, onEnd) : Optional.empty();
     }
 
     void repeatHeartbeat() {

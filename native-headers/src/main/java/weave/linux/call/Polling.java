@@ -13,6 +13,7 @@ public final class Polling {
     public static final int CLOCK_MONOTONIC = 1;
     public static final int EPOLL_CLOEXEC = 0x80000;
     public static final int EPOLL_CTL_ADD = 1;
+    public static final int EPOLL_CTL_DEL = 2;
     public static final int EPOLLIN = 1;
 
     private static final MethodHandle POLL = Downcalls.withErrno("poll", 3);

@@ -19,6 +19,7 @@ public final class SocketConstants {
     public static final int SOCK_CLOEXEC = 0x80000;
 
     public static final int IPPROTO_IP = 0;
+    public static final int IPPROTO_TCP = 6;
     public static final int IPPROTO_UDP = 17;
     public static final int IPPROTO_IPV6 = 41;
     public static final int IPPROTO_ESP = 50;
@@ -30,6 +31,7 @@ public final class SocketConstants {
     public static final int SO_ERROR = 4;
     public static final int SO_SNDBUF = 7;
     public static final int SO_RCVBUF = 8;
+    public static final int SO_KEEPALIVE = 9;
     public static final int SO_NO_CHECK = 11;
     public static final int SO_REUSEPORT = 15;
     public static final int SO_PEERCRED = 17;
@@ -59,6 +61,7 @@ public final class SocketConstants {
     public static final int IP_PMTUDISC_WANT = 1;
     public static final int IP_PMTUDISC_DO = 2;
     public static final int IP_PMTUDISC_PROBE = 3;
+    public static final int IP_TTL = 2;
 
     public static final int MSG_PEEK = 2;
     public static final int MSG_TRUNC = 0x20;

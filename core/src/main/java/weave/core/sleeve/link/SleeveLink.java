@@ -44,6 +44,7 @@ public final class SleeveLink {
     private boolean heardFrom;
     private boolean established;
     private boolean fragmentationWorks;
+    private boolean persists;
     private boolean stopped;
 
     /**
@@ -100,6 +101,11 @@ public final class SleeveLink {
             }
             default -> {}
         }
+    }
+
+    /** Sets whether the link outlasts missing heartbeats, because its frames use a TCP tunnel. */
+    public void persist(boolean value) {
+        persists = value;
     }
 
     /** Ends the link: no action follows. */
@@ -187,8 +193,11 @@ public final class SleeveLink {
             return;
         }
         if (heartbeatTimeout.fires(nowNanos)) {
-            fail("timed out waiting for UDP heartbeat");
-            return;
+            if (!persists) {
+                fail("timed out waiting for UDP heartbeat");
+                return;
+            }
+            heartbeatTimeout.set(nowNanos + scaled(HEARTBEAT_TIMEOUT_NANOS));
         }
         if (heartbeat.fires(nowNanos)) {
             beat(nowNanos);
