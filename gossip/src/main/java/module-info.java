@@ -28,5 +28,6 @@ module weave.gossip {
     exports weave.gossip.testkit;
     exports weave.gossip.text;
     exports weave.gossip.topology;
+    exports weave.gossip.traversal;
     exports weave.gossip.wire;
 }

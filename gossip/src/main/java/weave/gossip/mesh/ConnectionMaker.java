@@ -52,6 +52,7 @@ final class ConnectionMaker {
 
     private BiConsumer<PeerName, Boolean> expectation = (name, isBack) -> {};
     private Supplier<List<String>> callers = List::of;
+    private Runnable changeListener = () -> {};
     private final Delayed soon;
     private final Delayed aWhile;
     private Cancellable retry = () -> {};
@@ -160,6 +161,19 @@ final class ConnectionMaker {
         expectation = listener;
     }
 
+    void onChange(Runnable listener) {
+        changeListener = listener;
+    }
+
+    /** Notifies the listener that the mesh or one of our connections has changed. */
+    void changed() {
+        changeListener.run();
+    }
+
+    boolean isDirect(PeerName name) {
+        return directPeers.names(links).contains(name);
+    }
+
     /** Tells who of those {@code before} is no direct peer any more, and who is one again. */
     private void expectOnly(Set<PeerName> before) {
         Set<PeerName> now = directPeers.names(links);
@@ -218,6 +232,7 @@ final class ConnectionMaker {
     /** Looks at the targets again in a while, because the mesh has changed. */
     void refresh() {
         aWhile.request();
+        changed();
     }
 
     /** Dialling or the introduction failed before there was a connection. */
@@ -239,9 +254,10 @@ final class ConnectionMaker {
         }
         refusedCallers.admitted(AddressText.hostOf(link.remoteAddress()));
         Target target = targets.get(link.remoteAddress());
-        if (link.outbound() && target != null) {
+        if (link.isToTarget() && target != null) {
             target.state(Target.State.CONNECTED);
         }
+        changed();
     }
 
     /** A TCP connection has ended, whether it was ever added or not. */
@@ -251,20 +267,21 @@ final class ConnectionMaker {
         }
         boolean wasAdded = links.remove(link);
         Target target = targets.get(link.remoteAddress());
-        if (link.outbound() && target != null) {
+        if (link.isToTarget() && target != null) {
             target.closed(error, cause, loop.nanoTime(), random);
         }
-        if (link.outbound() && cause == CloseCause.SELF) {
+        if (link.isToTarget() && cause == CloseCause.SELF) {
             directPeers.metOurselves(link.remoteAddress());
-        } else if (link.outbound() && !wasAdded) {
+        } else if (link.isToTarget() && !wasAdded) {
             directPeers.at(link.remoteAddress()).forEach(DirectPeer::failed);
         } else if (cause == CloseCause.PASSWORD
-                && (!link.outbound() || directPeers.at(link.remoteAddress()).isEmpty())) {
+                && (!link.isToTarget() || directPeers.at(link.remoteAddress()).isEmpty())) {
             // A discovered target is dropped with its peer, and would take the reason with it.
             refusedCallers.refused(
                     AddressText.hostOf(link.remoteAddress()), error, loop.nanoTime());
         }
         soon.request();
+        changed();
     }
 
     /** What an operator should look after, because it does not mend itself. */
@@ -324,7 +341,7 @@ final class ConnectionMaker {
         for (MeshLink link : links) {
             connected.add(link.remoteAddress());
             connectedPeers.add(link.remoteName());
-            if (!link.outbound()) {
+            if (!link.isToTarget()) {
                 inboundHosts.add(AddressText.hostOf(link.remoteAddress()));
             }
         }
@@ -388,6 +405,7 @@ final class ConnectionMaker {
         while (entries.hasNext()) {
             Map.Entry<String, Target> entry = entries.next();
             Target target = entry.getValue();
+            target.wanted(valid.contains(entry.getKey()) || direct.contains(entry.getKey()));
             if (isBusy(target)) {
                 continue;
             }

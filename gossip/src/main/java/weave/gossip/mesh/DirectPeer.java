@@ -123,7 +123,7 @@ final class DirectPeer {
      * which it listens.
      */
     boolean isAtEndOf(MeshLink link, int defaultPort) {
-        return link.outbound()
+        return link.isToTarget()
                 ? link.remoteAddress().equals(target(defaultPort))
                 : port == 0
                         && address != null

@@ -12,7 +12,8 @@ import weave.gossip.wire.Features;
 
 /**
  * Keeps our own record in step with our connections. Of two connections to the same peer, the one
- * with the lower UID stays. Both ends know both UIDs, so they agree.
+ * with the preferred path stays, else the one with the lower UID. Both ends know both, so they
+ * agree.
  */
 final class LocalPeer {
     private final Peers peers;
@@ -74,9 +75,7 @@ final class LocalPeer {
         PeerName remote = connection.remoteName();
         boolean reached = routes.reaches(remote);
         neighbours.put(connection);
-        peers.connectionAdded(
-                new ConnectionRecord(
-                        remote, connection.remoteAddress(), connection.outbound(), false));
+        peers.connectionAdded(record(connection));
         String who = restarted ? " (restarted peer)" : reached ? "" : " (new peer)";
         connection.log("connection added" + who);
         if (restarted || !reached) {
@@ -85,6 +84,17 @@ final class LocalPeer {
         connectionMaker.connected(connection);
         topology.changed(Set.of(remote));
         return Optional.empty();
+    }
+
+    /**
+     * An arranged connection has the name of its kind for an address. Other peers dial the addresses
+     * in the topology without a proof, and a private one may be a stranger's at their site.
+     */
+    private static ConnectionRecord record(MeshConnection connection) {
+        PathKind path = connection.path();
+        String address = path == PathKind.ORDINARY ? connection.remoteAddress() : path.text();
+        return new ConnectionRecord(
+                connection.remoteName(), address, connection.isToTarget(), false);
     }
 
     /** Notes that frames get through over a connection. */
@@ -134,10 +144,19 @@ final class LocalPeer {
         MeshConnection present = found.get();
         String reason =
                 "Multiple connections to " + connection.remotePeer() + " added to " + peers.self();
-        int order = Long.compareUnsigned(connection.uid(), present.uid());
+        int order = compare(connection, present);
         if (order <= 0) {
             present.close(reason);
         }
         return order < 0 ? Optional.empty() : Optional.of(reason);
+    }
+
+    private static int compare(MeshConnection one, MeshConnection other) {
+        if (one.path().isPreferredTo(other.path())) {
+            return -1;
+        }
+        return other.path().isPreferredTo(one.path())
+                ? 1
+                : Long.compareUnsigned(one.uid(), other.uid());
     }
 }

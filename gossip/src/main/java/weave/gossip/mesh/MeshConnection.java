@@ -10,10 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import weave.core.overlay.OverlayException;
 import weave.core.overlay.OverlayRequest;
-import weave.core.overlay.OverlayStatus;
 import weave.core.overlay.OverlaySwitch;
-import weave.core.overlay.OverlaySwitchListener;
-import weave.core.overlay.Reachability;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipData;
 import weave.gossip.channel.GossipException;
@@ -31,7 +28,7 @@ import weave.gossip.wire.WireException;
  * Whatever goes wrong ends this connection and nothing else; the reason is logged and kept for
  * status, and the other end never learns it.
  */
-final class MeshConnection implements WireListener, MeshLink, GossipPeer, OverlaySwitchListener {
+final class MeshConnection implements WireListener, MeshLink, GossipPeer {
     private static final Logger LOG = System.getLogger(MeshRouter.LOGGER);
 
     private final MeshParts parts;
@@ -41,13 +38,15 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     /** {@code null} for an accepted connection. */
     private final Dial dial;
 
+    /** {@code null} for an ordinary connection. */
+    private final Arrangement arrangement;
+
     private final String remoteAddress;
     private final Consumer<MeshConnection> onProgress;
     private final GossipSlots slots = new GossipSlots(new SlotOutput());
     private final Delayed drain;
     private final Deadline deadline;
     private final Introducer introducer;
-    private final LinkInterruption interruption;
 
     private boolean closed;
     private Cancellable heartbeat = () -> {};
@@ -59,24 +58,29 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     private boolean trusted;
     private Set<String> deltaChannels = Set.of();
     private boolean weaved;
-    private OverlaySwitch overlays;
+    private LiveConnection live;
 
     /**
      * @param dial how the connection was dialled; {@code null} if it was accepted
+     * @param arrangement {@code null} for an ordinary connection
      * @param onProgress called when the peer has been admitted, and when the connection ends
      */
-    MeshConnection(MeshParts parts, Wire wire, Dial dial, Consumer<MeshConnection> onProgress) {
+    MeshConnection(
+            MeshParts parts,
+            Wire wire,
+            Dial dial,
+            Arrangement arrangement,
+            Consumer<MeshConnection> onProgress) {
         this.parts = parts;
         this.wire = wire;
         this.dial = dial;
+        this.arrangement = arrangement;
         this.outbound = dial != null;
         this.remoteAddress = outbound ? dial.target() : AddressText.of(wire.remoteAddress());
         this.onProgress = onProgress;
         this.drain = new Delayed(parts.loop(), 0, this::writable);
         this.deadline = new Deadline(parts.loop(), () -> close("i/o timeout"));
         this.introducer = new Introducer(parts, wire, outbound ? dial.attempt() : null, deadline);
-        this.interruption =
-                new LinkInterruption(parts.times(), parts.loop(), wire, this::interrupted);
     }
 
     /** Begins the introduction. */
@@ -95,6 +99,15 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     @Override
     public boolean outbound() {
         return outbound;
+    }
+
+    @Override
+    public boolean isToTarget() {
+        return outbound && arrangement == null;
+    }
+
+    PathKind path() {
+        return arrangement == null ? PathKind.ORDINARY : arrangement.kind();
     }
 
     @Override
@@ -167,19 +180,20 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     }
 
     boolean isEstablished() {
-        return overlays != null && overlays.isEstablished() && !interruption.isInterrupted();
+        return live != null && live.isEstablished();
     }
 
     void repeatHeartbeat() {
-        guarded(overlays::repeatHeartbeat);
+        guarded(live.overlays()::repeatHeartbeat);
     }
 
     long roundTripMicros() {
         return wire.roundTripMicros();
     }
 
-    OverlayStatus overlayStatus() {
-        return overlays.status();
+    /** {@code null} before admission. */
+    LiveConnection live() {
+        return live;
     }
 
     void log(String text) {
@@ -247,44 +261,11 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         drain.request();
     }
 
-    @Override
-    public void established() {
-        guarded(() -> {
-            parts.localPeer().established(this);
-            parts.handovers().established(this);
-        });
-    }
-
-    @Override
-    public void reachability(Reachability state) {
-        guarded(() -> interruption.update(state));
-    }
-
-    private void interrupted(boolean isInterrupted) {
-        if (isInterrupted) {
-            parts.localPeer().interrupted(this);
-        } else {
-            parts.localPeer().established(this);
-        }
-    }
-
-    @Override
-    public void switched(String overlay, String reason) {
-        log("using " + overlay + ": " + reason);
-    }
-
-    @Override
-    public void failed(String reason) {
-        close(reason, CloseCause.ORDINARY);
-    }
-
-    @Override
-    public void sendProtocolMessage(int tag, byte[] payload) {
-        guarded(() -> send(new ProtocolMessage(tag, payload)));
-    }
-
     private void introduced(IntroductionResult.Done done) throws MeshException, WireException {
         introduction = done;
+        if (arrangement != null && !arrangement.peer().equals(done.remote().name())) {
+            throw new MeshException("expected " + arrangement.peer() + " on this connection");
+        }
         authentication = introducer.authentication(done);
         if (!outbound) {
             parts.connectionMaker().authenticated(remoteHost());
@@ -318,7 +299,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         parts.claim().joined(this);
         parts.handovers().added(this);
         onProgress.accept(this);
-        overlays.confirm();
+        live.overlays().confirm();
         authentication.prove(this::send);
         heartbeat = parts.loop().schedule(parts.times().heartbeatInterval(), this::beat);
         deadline.set(parts.times().readTimeout());
@@ -348,9 +329,10 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
                         wire.localAddress(),
                         wire.remoteAddress(),
                         trusted ? null : sessionKey,
-                        remote.toMap());
+                        remote.toMap(),
+                        arrangement == null ? null : arrangement.udpAddress());
         try {
-            overlays = OverlaySwitch.prepare(parts.overlays(), request, this);
+            live = new LiveConnection(parts, this, wire, request);
         } catch (OverlayException e) {
             throw new MeshException(e.getMessage());
         } finally {
@@ -395,7 +377,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
             case ProtocolMessage.NO_TAG -> log("ignoring blank message");
             default -> {
                 if (OverlaySwitch.isControl(message.tag())) {
-                    overlays.control(message.tag(), message.payload());
+                    live.overlays().control(message.tag(), message.payload());
                 } else if (message.tag() == ProtocolMessage.KEYRING
                         && authentication.exchangesProofs()) {
                     authentication.receive(message.payload());
@@ -415,7 +397,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
     }
 
     /** Runs something that the network has set off; what it throws ends this connection only. */
-    private void guarded(Step step) {
+    void guarded(Step step) {
         if (closed) {
             return;
         }
@@ -438,14 +420,13 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
             return;
         }
         closed = true;
-        String when = overlays == null ? " during handshake: " : ": ";
+        String when = live == null ? " during handshake: " : ": ";
         String question = cause == CloseCause.PASSWORD ? MeshStatus.PASSWORD_QUESTION : "";
         log("connection shutting down due to error" + when + question + reason);
         wire.close();
         deadline.cancel();
         heartbeat.cancel();
         drain.cancel();
-        interruption.cancel();
         if (admission != null) {
             admission.closed();
         }
@@ -453,8 +434,8 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
             wipe(introduction.sessionKey());
         }
         try {
-            if (overlays != null) {
-                overlays.stop();
+            if (live != null) {
+                live.stop();
             }
         } finally {
             forget(reason, parts.handovers().ended(this, cause));
@@ -476,7 +457,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer, Overla
         }
     }
 
-    private interface Step {
+    interface Step {
         void run() throws MeshException, WireException, GossipException;
     }
 

@@ -9,6 +9,11 @@ interface MeshLink {
 
     boolean outbound();
 
+    /** Whether the connection was dialled for a target: it is outbound, and not arranged. */
+    default boolean isToTarget() {
+        return outbound();
+    }
+
     /** The name of the other end; {@link PeerName#NONE} before the introduction. */
     PeerName remoteName();
 }

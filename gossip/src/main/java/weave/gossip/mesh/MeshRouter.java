@@ -6,10 +6,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -40,7 +37,6 @@ public final class MeshRouter implements Mesh {
     private final MeshConfig config;
     private final MeshTimes times;
     private final ControlLoop loop;
-    private final Transport transport;
     private final Peers peers;
     private final Neighbours neighbours;
     private final RouteKeeper routes;
@@ -50,9 +46,8 @@ public final class MeshRouter implements Mesh {
     private final Topology topology;
     private final UnattendedPeers unattended;
     private final NameClaim claim;
-    private final Acceptor acceptor;
+    private final Connector connector;
     private final MeshParts parts;
-    private final Set<MeshConnection> live = new HashSet<>();
     private Consumer<List<String>> directPeersListener = given -> {};
     private Cancellable periodicGossip = () -> {};
     private List<String> listed = List.of();
@@ -88,7 +83,6 @@ public final class MeshRouter implements Mesh {
         this.config = config;
         this.times = new MeshTimes(config.timeScale());
         this.loop = loop;
-        this.transport = transport;
         this.names = names;
         this.port = config.port();
         this.keyring = Keyring.of(config.password());
@@ -120,7 +114,6 @@ public final class MeshRouter implements Mesh {
         IdentityChannel identity =
                 new IdentityChannel(times, loop, peers, neighbours, routes, gossiper, claim);
         identity.start();
-        this.acceptor = new Acceptor(times, loop, this::accepted);
         this.parts =
                 new MeshParts(
                         config,
@@ -137,7 +130,8 @@ public final class MeshRouter implements Mesh {
                         () -> keyring,
                         new SecureRandom(),
                         random);
-        connectionMaker.awaitCallers(() -> parts.handovers().redialling(acceptor));
+        this.connector = new Connector(parts, transport, neighbours);
+        connectionMaker.awaitCallers(() -> parts.handovers().redialling(connector.acceptor()));
     }
 
     /**
@@ -147,7 +141,9 @@ public final class MeshRouter implements Mesh {
      * @throws IOException if the port cannot be had
      */
     public InetSocketAddress start() throws IOException {
-        InetSocketAddress address = acceptor.open(transport, config.host(), config.port());
+        Acceptor acceptor = connector.acceptor();
+        InetSocketAddress address =
+                acceptor.open(connector.transport(), config.host(), config.port());
         loop.execute(() -> {
             port = address.getPort();
             connectionMaker.port(port);
@@ -165,9 +161,8 @@ public final class MeshRouter implements Mesh {
     /** Ends every connection and closes the port. */
     public void stop() {
         stopped = true;
-        acceptor.stop();
         periodicGossip.cancel();
-        List.copyOf(live).forEach(connection -> connection.close("router stopped"));
+        connector.stop();
         connectionMaker.stop();
         topology.stop();
         unattended.stop();
@@ -374,6 +369,11 @@ public final class MeshRouter implements Mesh {
         return parts.handovers();
     }
 
+    /** The means to make further connections, for NAT traversal. */
+    public Connector connector() {
+        return connector;
+    }
+
     /** The routes at this moment. */
     public Routes routes() {
         return routes.fresh();
@@ -416,68 +416,7 @@ public final class MeshRouter implements Mesh {
         outcome.complete(resolver.errors());
     }
 
-    private void accepted(Wire wire) {
-        String address = AddressText.of(wire.remoteAddress());
-        LOG.log(Level.INFO, "->[" + address + "] connection accepted");
-        begin(new MeshConnection(parts, wire, null, this::progressed));
-    }
-
     private void dial(String target, InetSocketAddress address, boolean mayIntroduce) {
-        dial(new Dial(target, address, mayIntroduce, PasswordAttempt.first(keyring), this::redial));
-    }
-
-    private void redial(Dial dial) {
-        LOG.log(Level.INFO, "->[" + dial.target() + "] retrying " + dial.attempt().description());
-        dial(dial);
-    }
-
-    private void dial(Dial dial) {
-        String target = dial.target();
-        Optional<String> refusal = neighbours.refusal();
-        if (refusal.isPresent()) {
-            attemptFailed(target, refusal.get());
-            return;
-        }
-        LOG.log(Level.INFO, "->[" + target + "] attempting connection");
-        transport.connect(
-                config.host(),
-                dial.address(),
-                new Transport.DialHandler() {
-                    @Override
-                    public void connected(Wire wire) {
-                        begin(new MeshConnection(parts, wire, dial, MeshRouter.this::progressed));
-                    }
-
-                    @Override
-                    public void failed(String reason) {
-                        attemptFailed(target, "dial tcp4 " + target + ": " + reason);
-                    }
-                });
-    }
-
-    private void attemptFailed(String target, String reason) {
-        LOG.log(Level.INFO, "->[" + target + "] error during connection attempt: " + reason);
-        if (!stopped) {
-            connectionMaker.attemptFailed(target, reason);
-        }
-    }
-
-    private void begin(MeshConnection connection) {
-        live.add(connection);
-        if (!connection.outbound()) {
-            acceptor.watch(connection);
-        }
-        connection.start();
-        if (stopped) {
-            connection.close("router stopped");
-        }
-    }
-
-    /** Called when a connection has been introduced, and when it has ended. */
-    private void progressed(MeshConnection connection) {
-        acceptor.unwatch(connection);
-        if (connection.isClosed()) {
-            live.remove(connection);
-        }
+        connector.dial(target, address, mayIntroduce);
     }
 }

@@ -146,7 +146,7 @@ final class MeshStatusBuilder {
     }
 
     private MeshStatus.Connection live(MeshConnection connection) {
-        OverlayStatus overlay = connection.overlayStatus();
+        OverlayStatus overlay = connection.live().status();
         boolean encrypted = connection.authentication().isEncrypted() && !connection.trusted();
         String info =
                 String.format(Locale.ROOT, "%-6s %s", overlay.overlay(), connection.remotePeer());
@@ -161,14 +161,15 @@ final class MeshStatusBuilder {
                         ? MeshStatus.State.ESTABLISHED
                         : MeshStatus.State.PENDING,
                 info,
-                attributes(overlay, encrypted),
+                attributes(overlay, encrypted, connection.path()),
                 connection.remoteName(),
                 connection.isWeaved(),
                 connection.roundTripMicros(),
                 overlay);
     }
 
-    private static Map<String, Object> attributes(OverlayStatus overlay, boolean encrypted) {
+    private static Map<String, Object> attributes(
+            OverlayStatus overlay, boolean encrypted, PathKind path) {
         Map<String, Object> attributes = new LinkedHashMap<>();
         if (encrypted) {
             attributes.put("encrypted", true);
@@ -181,6 +182,9 @@ final class MeshStatusBuilder {
             attributes.put("mtu", overlay.mtu());
         }
         attributes.put("name", overlay.overlay());
+        if (path != PathKind.ORDINARY) {
+            attributes.put("path", path.text());
+        }
         String choice = overlay.details().getOrDefault(OverlaySwitch.CHOICE, "");
         String blocked = overlay.details().get(OverlaySwitch.BLOCKED);
         if (blocked != null) {
@@ -193,6 +197,9 @@ final class MeshStatusBuilder {
     }
 
     private void addTarget(List<MeshStatus.Connection> all, String address, Target target) {
+        if (!target.isWanted()) {
+            return;
+        }
         String error = target.lastError();
         switch (target.state()) {
             case ATTEMPTING -> {

@@ -9,6 +9,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -19,6 +21,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -30,6 +33,11 @@ public final class NettyTransport implements Transport {
     private static final int DIAL_TIMEOUT_MILLIS = 30_000;
     private static final ChannelOption<Integer> TCP_MAXSEG =
             new IntegerUnixChannelOption("TCP_MAXSEG", 6, 2);
+    private static final ChannelOption<Integer> IP_TTL =
+            new IntegerUnixChannelOption("IP_TTL", 0, 2);
+    private static final ChannelOption<Integer> IP_MINTTL =
+            new IntegerUnixChannelOption("IP_MINTTL", 0, 21);
+    private static final int SYSTEM_TTL = -1;
 
     /** Fits a path MTU of 1280, so gossip passes where routers drop long packets without ICMP. */
     private static final int SEGMENT_LENGTH_MAX = 1200;
@@ -99,20 +107,52 @@ public final class NettyTransport implements Transport {
 
     @Override
     public void connect(InetAddress source, InetSocketAddress destination, DialHandler handler) {
-        Bootstrap bootstrap =
-                new Bootstrap()
-                        .group(loop.eventLoop())
-                        .channel(EpollSocketChannel.class)
-                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, DIAL_TIMEOUT_MILLIS)
-                        .option(TCP_MAXSEG, SEGMENT_LENGTH_MAX)
-                        .option(ChannelOption.SO_LINGER, 0)
-                        .option(ChannelOption.TCP_NODELAY, true)
-                        .option(ChannelOption.AUTO_READ, false)
-                        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                        .handler(handing(wire -> {}));
         InetSocketAddress from = source == null ? null : new InetSocketAddress(source, 0);
-        bootstrap
-                .connect(destination, from)
+        dial(dialler().handler(handing(wire -> {})), from, destination, handler);
+    }
+
+    @Override
+    public Cancellable punch(
+            InetSocketAddress source,
+            InetSocketAddress destination,
+            int firstTtl,
+            Runnable sent,
+            DialHandler handler) {
+        Bootstrap bootstrap = dialler().handler(new FirstSyn(handing(wire -> {}), sent));
+        if (firstTtl > 0) {
+            // ICMP's "time exceeded" would abort the attempt. It quotes a TTL of 0 or 1, and the
+            // kernel ignores errors whose quoted TTL is below the minimum.
+            bootstrap.option(IP_TTL, firstTtl).option(IP_MINTTL, 2);
+        }
+        ChannelFuture attempt = dial(bootstrap, source, destination, handler);
+        return () -> {
+            if (!attempt.isSuccess()) {
+                attempt.channel().close();
+            }
+        };
+    }
+
+    /** With SO_REUSEADDR, {@link #punch} can share the port whose NAT mapping a peer has seen. */
+    private Bootstrap dialler() {
+        return new Bootstrap()
+                .group(loop.eventLoop())
+                .channel(EpollSocketChannel.class)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, DIAL_TIMEOUT_MILLIS)
+                .option(TCP_MAXSEG, SEGMENT_LENGTH_MAX)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.SO_LINGER, 0)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.AUTO_READ, false)
+                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
+    }
+
+    private ChannelFuture dial(
+            Bootstrap bootstrap,
+            InetSocketAddress source,
+            InetSocketAddress destination,
+            DialHandler handler) {
+        return bootstrap
+                .connect(destination, source)
                 .addListener((ChannelFuture dialled) -> loop.execute(() -> tell(dialled, handler)));
     }
 
@@ -133,6 +173,35 @@ public final class NettyTransport implements Transport {
                 loop.execute(() -> taker.accept(wire));
             }
         };
+    }
+
+    /** Restores the system's TTL once the first SYN has left, and reports that. */
+    private final class FirstSyn extends ChannelOutboundHandlerAdapter {
+        private final ChannelHandler next;
+        private final Runnable sent;
+
+        FirstSyn(ChannelHandler next, Runnable sent) {
+            this.next = next;
+            this.sent = sent;
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            context.pipeline().addLast(next);
+        }
+
+        @Override
+        public void connect(
+                ChannelHandlerContext context,
+                SocketAddress remote,
+                SocketAddress local,
+                ChannelPromise promise) {
+            context.connect(remote, local, promise);
+            if (context.channel().isOpen()) {
+                context.channel().config().setOption(IP_TTL, SYSTEM_TTL);
+                loop.execute(sent);
+            }
+        }
     }
 
     /**

@@ -75,6 +75,13 @@ final class NettyWire extends ChannelInboundHandlerAdapter implements Wire {
     }
 
     @Override
+    public int descriptor() {
+        return channel instanceof EpollSocketChannel socket && channel.isActive()
+                ? socket.fd().intValue()
+                : -1;
+    }
+
+    @Override
     public boolean writable() {
         return channel.isWritable();
     }

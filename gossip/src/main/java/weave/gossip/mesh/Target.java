@@ -16,6 +16,7 @@ final class Target {
     private final MeshTimes times;
     private State state = State.WAITING;
     private boolean never;
+    private boolean isWanted = true;
     private long tryAtNanos;
     private long intervalNanos;
     private String lastError;
@@ -40,6 +41,15 @@ final class Target {
 
     void state(State next) {
         state = next;
+    }
+
+    /** False while an attempt runs out whose peer has been reached in another way. */
+    boolean isWanted() {
+        return isWanted;
+    }
+
+    void wanted(boolean value) {
+        isWanted = value;
     }
 
     /** Why the last try failed; {@code null} if none did. */

@@ -22,6 +22,24 @@ public interface Transport {
      */
     void connect(InetAddress source, InetSocketAddress destination, DialHandler handler);
 
+    /**
+     * Dials from a given port, which a connection of {@link #connect} may have already. If the
+     * destination dials that port meanwhile, the two attempts become one connection. A transport
+     * that cannot do so never reports an outcome.
+     *
+     * @param firstTtl the TTL of the first SYN; 0 for the system's
+     * @param sent runs when that SYN has left
+     * @return abandons the attempt, but not a connection that {@code handler} has received
+     */
+    default Cancellable punch(
+            InetSocketAddress source,
+            InetSocketAddress destination,
+            int firstTtl,
+            Runnable sent,
+            DialHandler handler) {
+        return () -> {};
+    }
+
     /** Hears how dialling ended, by one call of one method. */
     interface DialHandler {
         void connected(Wire wire);

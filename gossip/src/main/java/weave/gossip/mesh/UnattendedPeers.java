@@ -177,7 +177,7 @@ public final class UnattendedPeers {
         if (isDue && !isCovered) {
             sent = probed;
             sentNanos = now;
-            sender.broadcast(new UnattendedChannel.Names(probed));
+            sender.broadcast(new PeerList(probed));
         }
     }
 }

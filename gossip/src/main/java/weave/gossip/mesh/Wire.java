@@ -40,6 +40,11 @@ public interface Wire {
      */
     boolean writable();
 
+    /** The socket's file descriptor, which stays this wire's; negative if it has none. */
+    default int descriptor() {
+        return -1;
+    }
+
     /** Resets the connection and forgets what is unsent. The listener hears nothing any more. */
     void close();
 }

@@ -1,0 +1,250 @@
+package weave.gossip.mesh;
+
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import weave.core.overlay.FrameTunnel;
+import weave.core.overlay.Overlay;
+import weave.core.overlay.OverlayException;
+import weave.core.overlay.OverlayRequest;
+import weave.core.overlay.OverlayStatus;
+import weave.core.overlay.OverlaySwitch;
+import weave.core.overlay.OverlaySwitchListener;
+import weave.core.overlay.OverlayTraffic;
+import weave.core.overlay.PathFault;
+import weave.core.overlay.Reachability;
+import weave.core.peer.PeerName;
+import weave.gossip.wire.ProtocolMessage;
+
+/**
+ * The part of an admitted connection that carries frames: its overlays, and the TCP tunnel that
+ * replaces them while UDP does not pass. It keeps the topology's established flag in step with
+ * both. Used on the control loop.
+ */
+public final class LiveConnection {
+    /** The name under which status pages show a tunnel. */
+    public static final String TUNNEL = "tcp";
+
+    private final MeshParts parts;
+    private final MeshConnection connection;
+    private final OverlayRequest request;
+    private final LinkInterruption interruption;
+    private final OverlaySwitch overlays;
+    private final long beganNanos;
+
+    /** {@code null} without one. */
+    private FrameTunnel tunnel;
+
+    private OverlayTraffic closedTunnels = OverlayTraffic.NONE;
+    private boolean isTunnelled;
+    private boolean isAnnounced;
+
+    LiveConnection(MeshParts parts, MeshConnection connection, Wire wire, OverlayRequest request)
+            throws OverlayException {
+        this.parts = parts;
+        this.connection = connection;
+        this.request = request;
+        this.beganNanos = parts.loop().nanoTime();
+        this.interruption = new LinkInterruption(parts.times(), parts.loop(), wire, _ -> update());
+        this.overlays = OverlaySwitch.prepare(usableOverlays(), request, new Events());
+    }
+
+    /** VXLAN's source port varies by flow, so it cannot use a punched hole. */
+    private List<Overlay> usableOverlays() {
+        return parts.overlays().stream()
+                .filter(overlay -> path() != PathKind.PUNCHED || overlay.name().equals("sleeve"))
+                .toList();
+    }
+
+    public PeerName remoteName() {
+        return request.remotePeer();
+    }
+
+    /** A number that is the same at both ends. */
+    public long uid() {
+        return request.connectionUid();
+    }
+
+    public PathKind path() {
+        return connection.path();
+    }
+
+    /** Whether this end has the dialler's role. */
+    public boolean outbound() {
+        return request.outbound();
+    }
+
+    public InetSocketAddress localAddress() {
+        return request.local();
+    }
+
+    public InetSocketAddress remoteAddress() {
+        return request.remote();
+    }
+
+    public boolean isWeaved() {
+        return connection.isWeaved();
+    }
+
+    public long ageNanos() {
+        return parts.loop().nanoTime() - beganNanos;
+    }
+
+    /** The address to which sleeve sends, once it is known. */
+    public Optional<InetSocketAddress> udpAddress() {
+        return overlays.udpAddress();
+    }
+
+    /** Whether frames have ever reached the peer over UDP. */
+    public boolean hasCarriedUdp() {
+        return overlays.isEstablished();
+    }
+
+    /** Whether frames reach the peer over UDP now. */
+    public boolean carriesUdp() {
+        return overlays.isEstablished() && !interruption.isInterrupted();
+    }
+
+    /**
+     * Receives frames from a TCP connection to the peer from now on, in place of any earlier one.
+     *
+     * @param wire has no unread bytes; it is closed, and its socket lives on in the dataplane
+     * @param onEnd receives the reason if the TCP connection ends by itself
+     */
+    public void openTunnel(Wire wire, Consumer<String> onEnd) throws OverlayException {
+        try {
+            closeTunnel();
+            tunnel = overlays.tunnel(wire.descriptor(), onEnd);
+        } finally {
+            wire.close();
+        }
+    }
+
+    /** Sends frames through the open tunnel. */
+    public void useTunnel() {
+        if (tunnel != null && !isTunnelled) {
+            isTunnelled = true;
+            tunnel.carry();
+            connection.log("using " + TUNNEL + ": UDP does not pass");
+            update();
+        }
+    }
+
+    /** Sends frames over UDP again. Does nothing without a tunnel. */
+    public void closeTunnel() {
+        if (isTunnelled) {
+            connection.log("using " + overlays.best() + ": the TCP tunnel is closed");
+        }
+        releaseTunnel();
+        update();
+    }
+
+    boolean isEstablished() {
+        return isTunnelled || carriesUdp();
+    }
+
+    OverlaySwitch overlays() {
+        return overlays;
+    }
+
+    OverlayStatus status() {
+        OverlayStatus udp = overlays.status();
+        OverlayTraffic tunnelled =
+                tunnel == null ? closedTunnels : closedTunnels.plus(tunnel.traffic());
+        if (!isTunnelled && tunnelled.equals(OverlayTraffic.NONE)) {
+            return udp;
+        }
+        Map<String, OverlayTraffic> traffic = new LinkedHashMap<>(udp.traffic());
+        traffic.put(TUNNEL, tunnelled);
+        return isTunnelled
+                ? tunnelStatus(udp, traffic)
+                : new OverlayStatus(
+                        udp.overlay(),
+                        udp.established(),
+                        udp.mtu(),
+                        udp.encrypted(),
+                        traffic,
+                        udp.details(),
+                        udp.fault());
+    }
+
+    private OverlayStatus tunnelStatus(OverlayStatus udp, Map<String, OverlayTraffic> traffic) {
+        Map<String, String> details = new LinkedHashMap<>(udp.details());
+        String why = details.getOrDefault(OverlaySwitch.BLOCKED, "UDP does not pass");
+        details.put(OverlaySwitch.BLOCKED, "frames use TCP: " + why);
+        PathFault fault =
+                udp.fault().kind().blocksUdp()
+                        ? udp.fault()
+                        : PathFault.of(PathFault.Kind.BLOCKED_BOTH_WAYS);
+        boolean isEncrypted = request.sessionKey() != null;
+        return new OverlayStatus(TUNNEL, true, 0, isEncrypted, traffic, details, fault);
+    }
+
+    void stop() {
+        interruption.cancel();
+        try {
+            releaseTunnel();
+        } finally {
+            overlays.stop();
+        }
+    }
+
+    private void releaseTunnel() {
+        FrameTunnel open = tunnel;
+        tunnel = null;
+        isTunnelled = false;
+        if (open != null) {
+            closedTunnels = closedTunnels.plus(open.traffic());
+            open.close();
+        }
+    }
+
+    private void update() {
+        connection.guarded(() -> {
+            if (isAnnounced != isEstablished()) {
+                isAnnounced = !isAnnounced;
+                announce();
+            }
+            parts.connectionMaker().changed();
+        });
+    }
+
+    private void announce() {
+        if (isAnnounced) {
+            parts.localPeer().established(connection);
+            parts.handovers().established(connection);
+        } else {
+            parts.localPeer().interrupted(connection);
+        }
+    }
+
+    private final class Events implements OverlaySwitchListener {
+        @Override
+        public void established() {
+            update();
+        }
+
+        @Override
+        public void reachability(Reachability state) {
+            connection.guarded(() -> interruption.update(state));
+        }
+
+        @Override
+        public void switched(String overlay, String reason) {
+            connection.log("using " + overlay + ": " + reason);
+        }
+
+        @Override
+        public void failed(String reason) {
+            connection.close(reason);
+        }
+
+        @Override
+        public void sendProtocolMessage(int tag, byte[] payload) {
+            connection.guarded(() -> connection.send(new ProtocolMessage(tag, payload)));
+        }
+    }
+}

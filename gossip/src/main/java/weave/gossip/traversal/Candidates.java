@@ -1,0 +1,26 @@
+package weave.gossip.traversal;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/**
+ * The addresses at which a peer may be reached.
+ *
+ * @param interfaces its own addresses, with the mesh port
+ * @param advertised addresses that a NAT forwards to it
+ * @param tcp the public address of a port that it can dial from; {@code null} if it knows none
+ * @param udp the public address of its sleeve port; {@code null} exactly if {@code tcp} is
+ */
+record Candidates(
+        List<InetSocketAddress> interfaces,
+        List<InetSocketAddress> advertised,
+        InetSocketAddress tcp,
+        InetSocketAddress udp) {
+    /** The most addresses in each list. */
+    static final int COUNT_MAX = 8;
+
+    Candidates {
+        interfaces = interfaces.stream().limit(COUNT_MAX).toList();
+        advertised = advertised.stream().limit(COUNT_MAX).toList();
+    }
+}
