@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import weave.gossip.mesh.Cancellable;
 import weave.gossip.mesh.Transport;
 import weave.gossip.mesh.Wire;
 
@@ -37,25 +38,36 @@ record ScreenedTransport(Transport inner, Function<Wire, Optional<String>> refus
 
     @Override
     public void connect(InetAddress source, InetSocketAddress destination, DialHandler handler) {
-        inner.connect(
-                source,
-                destination,
-                new DialHandler() {
-                    @Override
-                    public void connected(Wire wire) {
-                        Optional<String> reason = refusal.apply(wire);
-                        if (reason.isEmpty()) {
-                            handler.connected(wire);
-                        } else {
-                            wire.close();
-                            handler.failed(reason.get());
-                        }
-                    }
+        inner.connect(source, destination, screened(handler));
+    }
 
-                    @Override
-                    public void failed(String reason) {
-                        handler.failed(reason);
-                    }
-                });
+    @Override
+    public Cancellable punch(
+            InetSocketAddress source,
+            InetSocketAddress destination,
+            int firstTtl,
+            Runnable sent,
+            DialHandler handler) {
+        return inner.punch(source, destination, firstTtl, sent, screened(handler));
+    }
+
+    private DialHandler screened(DialHandler handler) {
+        return new DialHandler() {
+            @Override
+            public void connected(Wire wire) {
+                Optional<String> reason = refusal.apply(wire);
+                if (reason.isEmpty()) {
+                    handler.connected(wire);
+                } else {
+                    wire.close();
+                    handler.failed(reason.get());
+                }
+            }
+
+            @Override
+            public void failed(String reason) {
+                handler.failed(reason);
+            }
+        };
     }
 }

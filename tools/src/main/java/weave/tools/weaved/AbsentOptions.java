@@ -10,7 +10,6 @@ public final class AbsentOptions {
     @Option(
             names = {
                 "--bufsz",
-                "--advertise-address",
                 "--peer-discovery-url",
                 "--host-root",
                 "--proc-path",

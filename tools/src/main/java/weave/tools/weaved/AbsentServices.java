@@ -19,7 +19,6 @@ public final class AbsentServices {
     private static final Map<String, String> VALUES =
             Map.ofEntries(
                     Map.entry("--bufsz", BUFFERS),
-                    Map.entry("--advertise-address", CLOUD),
                     Map.entry("--peer-discovery-url", CLOUD),
                     Map.entry("--token", CLOUD),
                     Map.entry("--host-root", NO_CONTAINER),

@@ -58,6 +58,8 @@ import weave.tools.mesh.IdentityService;
 import weave.tools.mesh.PeersService;
 import weave.tools.mesh.diagnosis.NeighbourAddresses;
 import weave.tools.mesh.diagnosis.NodeFindings;
+import weave.tools.mesh.traversal.TraversalOptions;
+import weave.tools.mesh.traversal.TraversalService;
 import weave.tools.observe.page.LinksService;
 import weave.tools.observe.page.PageService;
 import weave.tools.observe.trace.PlaceResolver;
@@ -169,6 +171,7 @@ final class NodeServices {
         services.add("proxy", () -> autoAttach.flatMap(this::proxy));
         services.add("docker events", () -> monitor);
         services.add("peers", () -> Optional.of(new PeersService(mesh, store)));
+        services.add(TraversalService.NAME, this::traversal);
         services.require("kubernetes", () -> kubernetes(ipam, translation, findings));
         services.add("probes", () -> attach.map(here -> probes(here, dns, ring)));
         var links = services.add("links", this::links);
@@ -188,6 +191,10 @@ final class NodeServices {
     /** The names of containers, by their MAC addresses. */
     Map<Long, String> namesByMac() {
         return CniService.namesByMac(workloads);
+    }
+
+    private Optional<TraversalService> traversal() {
+        return Optional.of(new TraversalService(config.of(TraversalOptions.class), node, mesh, loop));
     }
 
     private Optional<DiscoveryService> discovery() {

@@ -23,6 +23,7 @@ import weave.tools.docker.plugin.PluginOptions;
 import weave.tools.docker.proxy.ProxyOptions;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.kubernetes.KubernetesOptions;
+import weave.tools.mesh.traversal.TraversalOptions;
 import weave.tools.policy.NodeEgressOptions;
 import weave.tools.policy.PolicyOptions;
 
@@ -54,7 +55,7 @@ import weave.tools.policy.PolicyOptions;
                 + " flag overrides its variable.",
             "",
             "These Weave Net flags are accepted for compatibility and have no effect; the log lists"
-                    + " any that were given, with the reason: --advertise-address, --bufsz,"
+                    + " any that were given, with the reason: --bufsz,"
                     + " --host-root, --peer-discovery-url, --pkt-debug, --proc-path, --profile,"
                     + " --token.",
             "",
@@ -247,6 +248,8 @@ final class WeavedOptions {
     @Mixin IpamOptions ipam = new IpamOptions();
 
     @Mixin DiscoveryOptions discovery = new DiscoveryOptions(ipam);
+
+    @Mixin TraversalOptions traversal = new TraversalOptions();
 
     @Mixin DnsOptions dns = new DnsOptions();
 

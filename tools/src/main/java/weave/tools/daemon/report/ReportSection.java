@@ -9,4 +9,9 @@ public interface ReportSection {
     default String overview(FindingLines findings) {
         return "";
     }
+
+    /** Its lines at the end of {@code weave status connections}. */
+    default String connections() {
+        return "";
+    }
 }

@@ -93,6 +93,7 @@ public final class StatusPage {
                             connection.state(),
                             details(connection)));
         }
+        report.sections().forEach(section -> page.append(section.connections()));
         return page.toString();
     }
 
@@ -221,6 +222,9 @@ public final class StatusPage {
             if (attributes != null && attributes.containsKey(name)) {
                 text.append(name).append('=').append(attributes.get(name));
             }
+        }
+        if (attributes != null && attributes.containsKey("path")) {
+            text.append(text.isEmpty() ? "path=" : " path=").append(attributes.get("path"));
         }
         String trouble = attributes == null ? "" : trouble(attributes.get("why"));
         if (!trouble.isEmpty()) {

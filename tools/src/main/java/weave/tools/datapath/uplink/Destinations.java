@@ -1,10 +1,13 @@
 package weave.tools.datapath.uplink;
 
 import java.net.Inet4Address;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import weave.core.overlay.FrameTunnel;
 import weave.core.overlay.Overlay;
 import weave.core.overlay.OverlayConnection;
 import weave.core.overlay.OverlayException;
@@ -93,6 +96,27 @@ final class Destinations implements Overlay {
         @Override
         public String tooNarrow(int underlayMtu) {
             return connection.tooNarrow(underlayMtu);
+        }
+
+        @Override
+        public void repeatHeartbeat() {
+            connection.repeatHeartbeat();
+        }
+
+        @Override
+        public boolean hasHeard() {
+            return connection.hasHeard();
+        }
+
+        @Override
+        public Optional<InetSocketAddress> udpAddress() {
+            return connection.udpAddress();
+        }
+
+        @Override
+        public Optional<FrameTunnel> tunnel(int socket, Consumer<String> onEnd)
+                throws OverlayException {
+            return connection.tunnel(socket, onEnd);
         }
 
         @Override

@@ -60,7 +60,8 @@ public record ContainerBridges(String bridge, String dockerBridge) {
                 : Optional.empty();
     }
 
-    private boolean has(String name) {
+    /** Whether a link of this name is one of them. */
+    public boolean has(String name) {
         return name.equals(bridge)
                 || name.equals(dockerBridge)
                 || GENERATED.matcher(name).matches();

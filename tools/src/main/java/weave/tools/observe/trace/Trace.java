@@ -4,8 +4,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import weave.core.overlay.OverlayStatus;
+import weave.core.overlay.OverlaySwitch;
 import weave.core.peer.PeerName;
+import weave.gossip.mesh.LiveConnection;
 import weave.gossip.mesh.MeshStatus;
 import weave.gossip.topology.Routes;
 
@@ -48,6 +52,15 @@ public final class Trace {
      * @param path as {@link Routes#path} gives it, not empty
      */
     public String render(List<PeerName> path) {
+        return render(path, _ -> Optional.empty());
+    }
+
+    /**
+     * The same, with the reason why a relayed path that begins or ends here is not direct.
+     *
+     * @param whyRelayed takes the peer at the other end
+     */
+    public String render(List<PeerName> path, Function<PeerName, Optional<String>> whyRelayed) {
         PeerName from = path.getFirst();
         if (path.size() == 1) {
             return label(from) + ": both are here, frames do not leave the host's bridge\n";
@@ -65,7 +78,20 @@ public final class Trace {
                             label(next),
                             link(here, next)));
         }
-        return text.append("    ").append(reason(path)).append('\n').toString();
+        text.append("    ").append(reason(path)).append('\n');
+        boolean startsHere = from.equals(mesh.name());
+        if (path.size() > 2 && (startsHere || path.getLast().equals(mesh.name()))) {
+            PeerName other = startsHere ? path.getLast() : from;
+            whyRelayed
+                    .apply(other)
+                    .or(() -> Optional.ofNullable(connectionTo(other)).flatMap(Trace::whyBlocked))
+                    .ifPresent(why -> text.append("    not direct: ").append(why).append('\n'));
+        }
+        return text.toString();
+    }
+
+    private static Optional<String> whyBlocked(MeshStatus.Connection connection) {
+        return Optional.ofNullable(connection.overlay().details().get(OverlaySwitch.BLOCKED));
     }
 
     private static String reason(List<PeerName> path) {
@@ -99,6 +125,12 @@ public final class Trace {
         if (connection.roundTripMicros() > 0) {
             double millis = connection.roundTripMicros() / MICROS_PER_MILLI;
             text.append(String.format(Locale.ROOT, ", rtt %.3f ms", millis));
+        }
+        if (connection.attributes().get("path") instanceof String path) {
+            text.append(", path ").append(path);
+        }
+        if (overlay.overlay().equals(LiveConnection.TUNNEL)) {
+            whyBlocked(connection).ifPresent(why -> text.append(" (").append(why).append(')'));
         }
         return text.toString();
     }

@@ -35,11 +35,11 @@ final class TraceRoutes {
                                 answer(status, ways, peers.getFirst(), peers.getLast())));
     }
 
-    private static Response answer(MeshStatus status, Routes ways, PeerName start, PeerName end) {
+    private Response answer(MeshStatus status, Routes ways, PeerName start, PeerName end) {
         Trace trace = new Trace(status);
         List<PeerName> path = ways.path(start, end);
         if (!path.isEmpty()) {
-            return Response.text(Response.OK, trace.render(path));
+            return Response.text(Response.OK, trace.render(path, mesh.connector()::whyRelayed));
         }
         StringBuilder body =
                 new StringBuilder("no way from ")

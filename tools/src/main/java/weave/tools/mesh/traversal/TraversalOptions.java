@@ -1,0 +1,71 @@
+package weave.tools.mesh.traversal;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+import weave.gossip.mesh.PeerSyntax;
+import weave.gossip.traversal.Traversal;
+import weave.tools.daemon.config.Arguments;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.FlagGroup;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.config.UsageException;
+
+/** The flags of NAT traversal and the TCP fallback, as they were given. */
+public final class TraversalOptions implements FlagGroup<TraversalSettings> {
+    private static final String ADVERTISE = "--advertise-address";
+    private static final int ADVERTISED_MAX = 8;
+    private static final Pattern ADDRESS =
+            Pattern.compile("([A-Za-z0-9_.-]{1,253})(?::([0-9]{1,5}))?");
+
+    @Option(
+            names = ADVERTISE,
+            paramLabel = "<address>[:<port>],...",
+            description =
+                    "Public IPv4 address or DNS name at which a NAT forwards TCP and UDP to this"
+                            + " host's mesh port.")
+    List<String> advertised = new ArrayList<>();
+
+    @Option(
+            names = "--no-nat-traversal",
+            description =
+                    "Do not try private addresses, advertised addresses or hole punching; relay"
+                            + " instead.")
+    boolean noTraversal;
+
+    @Option(
+            names = "--no-tcp-fallback",
+            description = "Do not carry frames over TCP where UDP is blocked.")
+    boolean noFallback;
+
+    @Override
+    public TraversalSettings settings(NodeConfig node, Environment environment) {
+        List<InetSocketAddress> addresses =
+                advertised.stream()
+                        .flatMap(list -> Arrays.stream(list.split(",", -1)))
+                        .map(String::strip)
+                        .filter(text -> !text.isEmpty())
+                        .map(text -> parse(text, node.port()))
+                        .distinct()
+                        .toList();
+        if (addresses.size() > ADVERTISED_MAX) {
+            throw new UsageException(ADVERTISE + ": at most " + ADVERTISED_MAX + " addresses");
+        }
+        boolean connects = node.discovery() && !noTraversal;
+        return new TraversalSettings(
+                new Traversal.Settings(node.host(), node.port(), connects, !noFallback), addresses);
+    }
+
+    private static InetSocketAddress parse(String text, int meshPort) {
+        Matcher parts = ADDRESS.matcher(text);
+        if (!parts.matches() || !PeerSyntax.isValid(text)) {
+            throw Arguments.wrong(ADVERTISE, text, "an IPv4 address or a name, with optional :port");
+        }
+        int port = parts.group(2) == null ? 0 : Integer.parseInt(parts.group(2));
+        return InetSocketAddress.createUnresolved(parts.group(1), port == 0 ? meshPort : port);
+    }
+}

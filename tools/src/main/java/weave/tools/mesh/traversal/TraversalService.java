@@ -1,0 +1,108 @@
+package weave.tools.mesh.traversal;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import weave.gossip.mesh.ControlLoop;
+import weave.gossip.mesh.MeshRouter;
+import weave.gossip.topology.Peer;
+import weave.gossip.traversal.HostNetwork;
+import weave.gossip.traversal.Traversal;
+import weave.tools.daemon.Service;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.report.Report;
+import weave.tools.host.firewall.ContainerBridges;
+
+/** Runs NAT traversal and the TCP fallback, and reports on them. */
+public final class TraversalService implements Service {
+    public static final String NAME = "nat";
+
+    private static final Duration RESOLVE_INTERVAL = Duration.ofSeconds(30);
+
+    private final MeshRouter mesh;
+    private final ControlLoop loop;
+    private final AdvertisedAddresses advertised;
+    private final Traversal traversal;
+    private final Optional<Thread> resolver;
+
+    /**
+     * @param mesh has not started yet
+     */
+    public TraversalService(
+            TraversalSettings settings, NodeConfig node, MeshRouter mesh, ControlLoop loop) {
+        this.mesh = mesh;
+        this.loop = loop;
+        advertised = new AdvertisedAddresses(settings.advertised());
+        ContainerBridges bridges = new ContainerBridges(node.bridge(), node.dockerBridge());
+        HostNetwork host = new LinuxHostNetwork(bridges, advertised, node.port());
+        traversal = new Traversal(mesh, loop, host, settings.mesh());
+        resolver =
+                Optional.of(Thread.ofVirtual().name("weaved-advertise").unstarted(this::resolve))
+                        .filter(_ -> !settings.advertised().isEmpty());
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public void begin() {
+        resolver.ifPresent(Thread::start);
+    }
+
+    @Override
+    public Optional<String> trouble() {
+        return advertised.trouble();
+    }
+
+    @Override
+    public Report addTo(Report report) {
+        List<String> seen =
+                traversal.publicAddresses().stream().map(InetAddress::getHostAddress).toList();
+        List<String> offered =
+                advertised.current().stream()
+                        .map(one -> one.getAddress().getHostAddress() + ":" + one.getPort())
+                        .toList();
+        List<TraversalReport.Relayed> relayed =
+                mesh.peers().all().stream().flatMap(peer -> relayed(peer).stream()).toList();
+        return seen.isEmpty() && offered.isEmpty() && relayed.isEmpty()
+                ? report
+                : report.with(new TraversalReport(seen, offered, relayed));
+    }
+
+    @Override
+    public void close() {
+        resolver.ifPresent(Thread::interrupt);
+        loop.execute(traversal::stop);
+    }
+
+    private Optional<TraversalReport.Relayed> relayed(Peer peer) {
+        return mesh.connector()
+                .whyRelayed(peer.name())
+                .map(why ->
+                        new TraversalReport.Relayed(
+                                peer.name().toString(), peer.nickName(), firstHop(peer), why));
+    }
+
+    private String firstHop(Peer peer) {
+        return mesh.routes()
+                .nextHop(peer.name())
+                .flatMap(mesh.peers()::find)
+                .map(Peer::toString)
+                .orElse("");
+    }
+
+    private void resolve() {
+        try {
+            while (true) {
+                advertised.resolve();
+                loop.execute(traversal::refresh);
+                Thread.sleep(RESOLVE_INTERVAL);
+            }
+        } catch (InterruptedException _) {
+            // The service is closed.
+        }
+    }
+}
