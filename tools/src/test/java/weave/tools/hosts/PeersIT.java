@@ -90,7 +90,7 @@ class PeersIT {
         Host two = lab.host("two");
         lab.cable(one, two);
         two.namespace().run("iptables", "-A", "INPUT", "-p", "udp", "-j", "DROP").orFail();
-        one.start();
+        one.start("--no-tcp-fallback");
         two.start(one.address());
         one.awaitConnection("pending", "UDP blocked on that host", Host.SOON);
         two.awaitConnection("established", "UDP blocked on this host", Host.SOON);
