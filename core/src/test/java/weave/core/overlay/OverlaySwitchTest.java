@@ -310,6 +310,18 @@ class OverlaySwitchTest {
     }
 
     @Test
+    void shouldReportAnInterruptionWhenTheOnlyEstablishedOverlayIsOnHold() throws Exception {
+        SwitchFixture fixture = SwitchFixture.of("fastdp", "sleeve");
+        fixture.overlay(0).established();
+
+        fixture.overlay(0).unhealthy("no heartbeat");
+        assertEquals(PathFault.Kind.INTERRUPTED, fixture.overlaySwitch.status().fault().kind());
+
+        fixture.overlay(1).established();
+        assertNull(blocked(fixture));
+    }
+
+    @Test
     void shouldAnnounceInOrder() {
         assertEquals(
                 "fastdp sleeve",

@@ -2,6 +2,7 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Alone;
@@ -136,6 +138,30 @@ class NatMatrixIT {
 
         awaitPath(steady, fickle, "sleeve", "punched");
         containers.get(steady).awaitReaches(containers.get(fickle), Host.SOON);
+    }
+
+    @Test
+    @Soak
+    @Tag("released")
+    void shouldPunchWhenThePublicHostAndAThirdRunTheReleasedDaemon() {
+        String distribution = System.getenv("WEAVED_RELEASED");
+        assertNotNull(distribution, "run this with tools/check --soak released");
+        Host left = internet.addSite(Internet.Nat.FILTERED).add(lab.host("left"), 2);
+        Host right = internet.addSite(Internet.Nat.FILTERED).add(lab.host("right"), 3);
+        Host old = internet.addSite(Internet.Nat.FILTERED).add(lab.host("old"), 4);
+        List.of(hub, old).forEach(host -> host.by(distribution + "/bin/weaved"));
+        List.of(hub, old, left, right).forEach(this::start);
+
+        awaitPath(left, right, "sleeve", "punched");
+        left.awaitConnection("relayed", "old via .*older version", Host.SOON);
+        containers.get(left).awaitReaches(containers.get(right), Host.SOON);
+        containers.get(left).awaitReaches(containers.get(old), Host.SOON);
+        for (Host host : List.of(hub, old)) {
+            assertTrue(host.get("/status/peers").contains("punched"));
+            assertEquals(
+                    List.of(),
+                    host.log().stream().filter(line -> line.contains("shutting down")).toList());
+        }
     }
 
     private void runMatrix(Duration limit) throws Exception {

@@ -105,6 +105,22 @@ final class SleeveLinkTest {
     }
 
     @Test
+    void shouldOutlastMissingHeartbeatsWhenItPersists() {
+        SleeveLink link = link(A);
+        link.confirm(0);
+        link.persist(true);
+        while (link.nextDeadlineNanos() < millis(150_000)) {
+            link.onTimer(link.nextDeadlineNanos());
+        }
+        assertTrue(actions.take().stream().allMatch("heartbeat"::equals));
+
+        link.persist(false);
+        link.onTimer(millis(180_000));
+
+        assertDone("failed: timed out waiting for UDP heartbeat");
+    }
+
+    @Test
     void shouldFailOnceWhenTheSystemRefusesToSend() {
         SleeveLink link = established();
         link.sendFailed("ENETUNREACH");
