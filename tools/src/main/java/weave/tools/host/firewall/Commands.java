@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** Programs of the host: whether they are there, and what they answer. */
 public final class Commands {
@@ -35,6 +36,20 @@ public final class Commands {
 
     /** The same; what takes longer than {@code timeout} is ended, with what it has started. */
     public static String run(List<String> command, String input, Duration timeout) {
+        return run(command, input, timeout, UnaryOperator.identity());
+    }
+
+    /**
+     * For a program whose reason for a failure is not at the end of its stderr.
+     *
+     * @param reason extracts it from stderr
+     */
+    static String run(List<String> command, String input, UnaryOperator<String> reason) {
+        return run(command, input, TIMEOUT, reason);
+    }
+
+    private static String run(
+            List<String> command, String input, Duration timeout, UnaryOperator<String> reason) {
         try {
             ProcessBuilder builder = new ProcessBuilder(command);
             builder.environment()
@@ -56,14 +71,8 @@ public final class Commands {
                         command.getFirst() + " timed out after " + timeout.toSeconds() + " s");
             }
             if (process.exitValue() != 0) {
-                String text = errors.join();
-                // nft follows its message with the input and a line of carets.
-                String reason =
-                        command.contains(Nftables.PROGRAM)
-                                ? text.lines().findFirst().orElse("")
-                                : text;
-                throw new FirewallException(
-                        String.join(" ", command) + ": " + lastLine(reason, process));
+                String line = lastLine(reason.apply(errors.join()), process);
+                throw new FirewallException(String.join(" ", command) + ": " + line);
             }
             return output;
         } catch (IOException e) {

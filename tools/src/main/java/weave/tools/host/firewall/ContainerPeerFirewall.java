@@ -29,21 +29,19 @@ public final class ContainerPeerFirewall implements AutoCloseable {
 
     private final ContainerBridges bridges;
     private final int port;
+    private final Backend backend;
     private final RuleNotices notices = new RuleNotices();
     private final Thread thread =
             Thread.ofPlatform().name("weaved-peer-rules").daemon().unstarted(this::watch);
 
-    private List<Iptables> programs = List.of();
     private long mark;
-
-    /** Whether a table from before iptables was installed may be left. */
-    private boolean mayHaveNftTable = true;
 
     private volatile Optional<String> failure = Optional.empty();
 
     private ContainerPeerFirewall(ContainerBridges bridges, int port) {
         this.bridges = bridges;
         this.port = port;
+        this.backend = backend(bridges.bridge());
     }
 
     /** Returns after the first attempt to install the rules; see {@link #failure}. */
@@ -79,14 +77,15 @@ public final class ContainerPeerFirewall implements AutoCloseable {
         try {
             // Read first, so that a change during the installation causes another one.
             mark = RulesMark.now();
-            if (programs.isEmpty() || failure.isPresent()) {
-                programs = programs();
+            if (backend.iptables().isEmpty() || failure.isPresent()) {
+                backend.select();
             }
             if (establish(new ContainerPeerRules(bridges.bridge(), bridges.names(), port))) {
                 // iptables-legacy has the old mark again if these rules are flushed at once.
                 mark = ~mark;
-                String backend = programs.isEmpty() ? Nftables.NAME : "iptables";
-                LOG.log(Level.INFO, backend + ": containers are blocked from the mesh's ports");
+                LOG.log(
+                        Level.INFO,
+                        backend.name() + ": containers are blocked from the mesh's ports");
             }
             failure = Optional.empty();
         } catch (RuntimeException refused) {
@@ -100,29 +99,25 @@ public final class ContainerPeerFirewall implements AutoCloseable {
 
     /** Returns whether rules were written. */
     private boolean establish(ContainerPeerRules rules) {
-        if (programs.isEmpty()) {
-            if (!Nftables.isInstalled()) {
-                throw new FirewallException(Nftables.NEITHER_INSTALLED);
-            }
-            mayHaveNftTable = true;
-            return Nftables.establish(rules.nftTable());
-        }
-        boolean isWritten = false;
-        for (Iptables program : programs) {
-            isWritten |= program.establish(rules.table());
-        }
-        if (mayHaveNftTable) {
-            Nftables.remove(new NftTable(NftTable.Kind.PEERS, rules.bridge()));
-            mayHaveNftTable = false;
-        }
-        return isWritten;
+        List<String> written =
+                backend.establish(rules::nftTable, ipv4 -> establish(ipv4, rules.table()));
+        backend.dropObsoleteTable();
+        return !written.isEmpty();
     }
 
-    /** iptables, and ip6tables if the kernel has IPv6; empty if iptables is not installed. */
-    private static List<Iptables> programs() {
-        return Iptables.ofHost()
-                .map(ipv4 -> Files.exists(IPV6) ? List.of(ipv4, ipv4.forIpv6()) : List.of(ipv4))
-                .orElse(List.of());
+    private static List<String> establish(Iptables ipv4, WantedTable table) {
+        return programs(ipv4).stream()
+                .flatMap(program -> program.establishAll(List.of(table)).stream())
+                .toList();
+    }
+
+    private static Backend backend(String bridge) {
+        return new Backend(NftTable.Kind.PEERS, bridge, Iptables::ofHost);
+    }
+
+    /** iptables, and ip6tables if the kernel has IPv6. */
+    private static List<Iptables> programs(Iptables ipv4) {
+        return Files.exists(IPV6) ? List.of(ipv4, ipv4.forIpv6()) : List.of(ipv4);
     }
 
     /**
@@ -132,15 +127,17 @@ public final class ContainerPeerFirewall implements AutoCloseable {
      * @throws FirewallException if the rules cannot be read or changed
      */
     public static List<String> remove(String bridge) {
-        Nftables.remove(new NftTable(NftTable.Kind.PEERS, bridge));
+        return backend(bridge).remove(ipv4 -> remove(ipv4, bridge));
+    }
+
+    private static List<String> remove(Iptables ipv4, String bridge) {
         ContainerPeerRules rules = new ContainerPeerRules(bridge, List.of(), 0);
         WantedTable table = rules.table();
-        List<Iptables> programs = programs();
         // IPv4 is installed first and removed last, so without it there is nothing to remove.
-        if (programs.isEmpty() || !programs.getFirst().save(table.name()).hasChain(rules.chain())) {
+        if (!ipv4.save(table.name()).hasChain(rules.chain())) {
             return List.of();
         }
-        return programs.reversed().stream()
+        return programs(ipv4).reversed().stream()
                 .flatMap(program -> program.tryRemove(table).stream())
                 .toList();
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import weave.core.fastdp.EspException;
-import weave.kernel.netfilter.RulesetMark;
+import weave.kernel.odp.Flow;
 import weave.kernel.xfrm.EspRules;
 import weave.linux.LinuxException;
 
@@ -22,23 +22,16 @@ public final class EspFirewall implements EspRules {
     private static final Logger LOG = System.getLogger("weaved.fastdp");
 
     private final String bridge;
-    private final Supplier<Optional<Iptables>> programs;
+    private final Backend backend;
     private EspRuleSet rules;
-
-    /** Null if nft is used. */
-    private Iptables iptables;
 
     /** The listing of a predecessor's nftables table. */
     private String leftInNftables = "";
 
-    private long mark;
-
     /** Whether to look at the rules whatever the mark says. */
     private boolean isStale;
 
-    /** Whether to delete the table of a predecessor that ran before iptables was installed. */
-    private boolean dropsNftTable;
-
+    private boolean keepsPredecessors = true;
     private volatile String lastTrouble = "";
 
     /**
@@ -50,7 +43,7 @@ public final class EspFirewall implements EspRules {
 
     EspFirewall(String bridge, Supplier<Optional<Iptables>> programs) {
         this.bridge = bridge;
-        this.programs = programs;
+        this.backend = new Backend(NftTable.Kind.ESP, bridge, programs);
     }
 
     @Override
@@ -63,70 +56,50 @@ public final class EspFirewall implements EspRules {
             restore();
             lastTrouble = "";
         } catch (FirewallException | LinuxException refused) {
-            throw new EspException(backend() + ": " + refused.getMessage());
+            throw new EspException(backend.name() + ": " + refused.getMessage());
         }
     }
 
     /** What predecessors have made stays until {@link #dropPredecessors()}. */
     private void begin() {
-        iptables = programs.get().orElse(null);
+        backend.select();
         Map<String, List<String>> left = new LinkedHashMap<>();
-        if (iptables != null) {
+        Optional<Iptables> iptables = backend.iptables();
+        if (iptables.isPresent()) {
             for (String table : EspRuleSet.TABLES) {
-                left.putAll(EspRuleSet.leftIn(table, iptables.save(table), bridge));
+                left.putAll(EspRuleSet.leftIn(table, iptables.get().save(table), bridge));
             }
-        } else if (Nftables.isInstalled()) {
-            leftInNftables = Nftables.list(nftTable());
-        } else {
-            throw new FirewallException(Nftables.NEITHER_INSTALLED);
         }
+        leftInNftables = backend.nftListing();
         rules = new EspRuleSet(bridge, List.of(), left);
-    }
-
-    private NftTable nftTable() {
-        return new NftTable(NftTable.Kind.ESP, bridge);
-    }
-
-    private String backend() {
-        return iptables == null && !Commands.exist("iptables") ? Nftables.NAME : "iptables";
-    }
-
-    private long currentMark() {
-        return iptables == null ? RulesetMark.ofNftables() : iptables.mark();
     }
 
     private void restore() {
         isStale = true;
-        // Asked before the rules are read: a change in between is then looked at once more.
-        mark = currentMark();
-        if (iptables == null) {
-            isStale = Nftables.establish(NftEspRules.table(bridge, rules.flows(), leftInNftables));
-            return;
-        }
-        boolean written = false;
-        for (WantedTable table : rules.tables()) {
-            written |= iptables.establish(table);
-        }
-        if (dropsNftTable) {
-            Nftables.remove(nftTable());
-            dropsNftTable = false;
+        backend.recordMark();
+        List<String> written =
+                backend.establish(
+                        () -> NftEspRules.table(bridge, rules.flows(), leftInNftables),
+                        iptables -> iptables.establishAll(rules.tables()));
+        if (!keepsPredecessors) {
+            backend.dropObsoleteTable();
         }
         // Who flushes them now would leave what the mark was asked of.
-        isStale = written;
+        isStale = !written.isEmpty();
     }
 
     @Override
     public void dropPredecessors() {
         rules = new EspRuleSet(bridge, rules.flows(), Map.of());
         leftInNftables = "";
-        dropsNftTable = true;
+        keepsPredecessors = false;
         tryRestore();
     }
 
     @Override
     public void look() {
         try {
-            if (!isStale && currentMark() == mark) {
+            if (!isStale && !backend.hasChanged()) {
                 lastTrouble = "";
                 return;
             }
@@ -155,7 +128,7 @@ public final class EspFirewall implements EspRules {
     private void say(String trouble) {
         if (!trouble.equals(lastTrouble) && !Thread.currentThread().isInterrupted()) {
             lastTrouble = trouble;
-            LOG.log(Level.WARNING, "encryption: " + backend() + ": " + trouble);
+            LOG.log(Level.WARNING, "encryption: " + backend.name() + ": " + trouble);
         }
     }
 
@@ -166,15 +139,14 @@ public final class EspFirewall implements EspRules {
      * @throws FirewallException if the rules cannot be read
      */
     public List<String> remove() {
-        Nftables.remove(nftTable());
-        Optional<Iptables> present = programs.get();
-        if (present.isEmpty()) {
-            return List.of();
-        }
+        return backend.remove(this::removeFrom);
+    }
+
+    private List<String> removeFrom(Iptables iptables) {
         List<String> left = new ArrayList<>();
         for (WantedTable table : new EspRuleSet(bridge, List.of(), Map.of()).tables()) {
-            boolean isShared = EspRuleSet.isShared(present.get().save(table.name()), bridge);
-            left.addAll(present.get().tryRemove(isShared ? table.keepingChains() : table));
+            boolean isShared = EspRuleSet.isShared(iptables.save(table.name()), bridge);
+            left.addAll(iptables.tryRemove(isShared ? table.keepingChains() : table));
         }
         return left;
     }

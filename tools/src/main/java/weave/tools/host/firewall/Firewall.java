@@ -15,7 +15,6 @@ import weave.kernel.link.Addresses;
 import weave.kernel.link.Link;
 import weave.kernel.link.LinkAddress;
 import weave.kernel.link.Links;
-import weave.kernel.netfilter.RulesetMark;
 import weave.linux.LinuxException;
 import weave.tools.host.WeaveBridge;
 import weave.tools.host.firewall.HostRules.DockerBridge;
@@ -37,20 +36,14 @@ public final class Firewall {
     private final int controlPort;
     private final String dockerBridge;
     private final int overlayPort;
-    private final Supplier<Optional<Iptables>> programs;
+    private final Backend backend;
     private final Set<String> leftAlone = new HashSet<>();
     private List<ExposedNetwork> exposed = List.of();
     private Supplier<List<String>> callees = List::of;
     private List<String> unmasqueraded = List.of();
-    private volatile Iptables iptables;
-    private volatile boolean usesNftables;
-    private long mark;
 
     /** Whether to look at the rules whatever the mark says. */
     private boolean isStale = true;
-
-    /** Whether a table from before iptables was installed may be left. */
-    private boolean mayHaveNftTable = true;
 
     private volatile String lastTrouble = "";
 
@@ -74,21 +67,17 @@ public final class Firewall {
         this.controlPort = controlPort;
         this.dockerBridge = dockerBridge;
         this.overlayPort = overlayPort;
-        this.programs = programs;
+        this.backend = new Backend(NftTable.Kind.HOST, bridge, programs);
     }
 
     /** Whether rules can be made here at all. */
     public static boolean isAvailable() {
-        return Commands.exist("iptables") || Nftables.isInstalled();
+        return Backend.isInstalled();
     }
 
     /** The programs that rules are made with; empty if none were found yet. Any thread may ask. */
     public String description() {
-        if (usesNftables) {
-            return Nftables.NAME;
-        }
-        Iptables used = iptables;
-        return used == null ? "" : used.toString();
+        return backend.description();
     }
 
     /**
@@ -120,7 +109,7 @@ public final class Firewall {
         try {
             if (isStale || !callees.get().equals(unmasqueraded)) {
                 restore();
-            } else if (currentMark() != mark && !budget.isExhausted()) {
+            } else if (backend.hasChanged() && !budget.isExhausted()) {
                 budget.spend(this::restore);
             }
             lastTrouble = "";
@@ -131,13 +120,9 @@ public final class Firewall {
             // Said once, not every few seconds.
             if (!e.getMessage().equals(lastTrouble)) {
                 lastTrouble = e.getMessage();
-                LOG.log(Level.WARNING, (usesNftables ? "nftables: " : "iptables: ") + lastTrouble);
+                LOG.log(Level.WARNING, backend.name() + ": " + lastTrouble);
             }
         }
-    }
-
-    private long currentMark() {
-        return usesNftables ? RulesetMark.ofNftables() : iptables.mark();
     }
 
     /** Why the rules could not be set at the last look. Any thread may ask. */
@@ -153,16 +138,15 @@ public final class Firewall {
      * @throws FirewallException if the rules cannot be read
      */
     public synchronized List<String> remove() {
-        Optional<Iptables> present = programs.get();
         isStale = true;
-        Nftables.remove(new NftTable(NftTable.Kind.HOST, bridge));
         new PublishedPorts(bridge).clear();
-        if (present.isEmpty()) {
-            return List.of();
-        }
+        return backend.remove(this::removeFrom);
+    }
+
+    private List<String> removeFrom(Iptables iptables) {
         List<WantedTable> unwanted = new ArrayList<>();
         boolean isShared = false;
-        for (String other : HostRules.bridges(present.get().save("filter"))) {
+        for (String other : HostRules.bridges(iptables.save("filter"))) {
             if (!other.equals(bridge) && WeaveBridge.isAtWork(other)) {
                 isShared = true;
             } else if (!other.equals(bridge)) {
@@ -172,7 +156,7 @@ public final class Firewall {
             }
         }
         unwanted.addAll(isShared ? rules().unshared() : rules().tables());
-        return unwanted.stream().flatMap(table -> present.get().tryRemove(table).stream()).toList();
+        return unwanted.stream().flatMap(table -> iptables.tryRemove(table).stream()).toList();
     }
 
     /**
@@ -181,89 +165,57 @@ public final class Firewall {
      * @throws FirewallException if that fails
      */
     public synchronized void restore() {
-        Optional<Iptables> present = programs.get();
-        if (present.isPresent()) {
-            restoreWith(present.get());
-        } else if (Nftables.isInstalled()) {
-            restoreWithNftables();
-        } else {
+        if (!isAvailable()) {
             throw new FirewallException(
-                    Nftables.NEITHER_INSTALLED
+                    Backend.NEITHER_INSTALLED
                             + ": containers reach external networks only if the host's own rules"
                             + " allow it");
         }
-    }
-
-    private void restoreWithNftables() {
-        boolean isFirst = !usesNftables;
-        usesNftables = true;
-        mayHaveNftTable = true;
-        isStale = true;
-        unmasqueraded = callees.get();
-        mark = currentMark();
-        NftTable table = rules().nftTable();
-        boolean isWritten = Nftables.establish(table);
-        if (isFirst) {
-            LOG.log(Level.INFO, "Firewall rules are managed with " + Nftables.NAME);
-        } else if (isWritten) {
-            LOG.log(Level.INFO, "nftables: rules set in table " + table);
-        }
-        isStale = false;
-    }
-
-    private void restoreWith(Iptables present) {
-        boolean isFirst = iptables == null || usesNftables;
-        iptables = present;
-        usesNftables = false;
+        boolean isFirst = backend.select();
         // What fails from here on is tried again at the next look.
         isStale = true;
         unmasqueraded = callees.get();
-        // Asked before the rules are read: a change in between is then looked at once more.
-        mark = iptables.mark();
-        List<String> mended = new ArrayList<>();
+        backend.recordMark();
+        HostRules rules = rules();
+        List<String> written;
+        try {
+            written = backend.establish(rules::nftTable, iptables -> restore(iptables, rules));
+        } finally {
+            if (isFirst) {
+                LOG.log(Level.INFO, "Firewall rules are managed with " + backend.description());
+                backend.iptables().ifPresent(this::removeLeftovers);
+            }
+        }
+        if (!isFirst && !written.isEmpty()) {
+            LOG.log(Level.INFO, backend.name() + ": rules set in " + String.join(", ", written));
+        }
+        backend.dropObsoleteTable();
+        // Who flushes them now would leave what the mark was asked of.
+        isStale = !written.isEmpty();
+    }
+
+    /** Returns the names of the tables that had to be written. */
+    private List<String> restore(Iptables iptables, HostRules rules) {
+        List<String> written = new ArrayList<>();
         FirewallException failure = null;
-        for (WantedTable table : rules().tables()) {
+        for (WantedTable table : rules.tables()) {
             try {
-                if (restore(table)) {
-                    mended.add(table.name());
+                if (restore(iptables, table)) {
+                    written.add(table.name());
                 }
             } catch (FirewallException e) {
                 // The other tables may do.
                 failure = table.essential() ? e : failure;
             }
         }
-        if (isFirst) {
-            LOG.log(Level.INFO, "Firewall rules are managed with " + iptables);
-            removeLeftovers();
-        } else if (!mended.isEmpty()) {
-            LOG.log(Level.INFO, "iptables: rules set in " + String.join(", ", mended));
-        }
         if (failure != null) {
             throw failure;
         }
-        if (mayHaveNftTable) {
-            Nftables.remove(new NftTable(NftTable.Kind.HOST, bridge));
-            mayHaveNftTable = false;
-        }
-        // Who flushes them now would leave what the mark was asked of.
-        isStale = !mended.isEmpty();
-    }
-
-    private void removeLeftovers() {
-        try {
-            if (new PolicyLeftovers(iptables, bridge).remove()) {
-                LOG.log(Level.INFO, "iptables: removed the rules of Weave Net's policies");
-            }
-        } catch (FirewallException refused) {
-            LOG.log(
-                    Level.WARNING,
-                    "iptables: cannot remove the rules of Weave Net's policies: "
-                            + refused.getMessage());
-        }
+        return written;
     }
 
     /** Whether there was something to do. */
-    private boolean restore(WantedTable table) {
+    private boolean restore(Iptables iptables, WantedTable table) {
         if (leftAlone.contains(table.name())) {
             return false;
         }
@@ -273,6 +225,19 @@ public final class Firewall {
             // Adding again and again would fill the table.
             leftAlone.add(table.name());
             throw new FirewallException(e.getMessage() + " is no longer maintained");
+        }
+    }
+
+    private void removeLeftovers(Iptables iptables) {
+        try {
+            if (new PolicyLeftovers(iptables, bridge).remove()) {
+                LOG.log(Level.INFO, "iptables: removed the rules of Weave Net's policies");
+            }
+        } catch (FirewallException refused) {
+            LOG.log(
+                    Level.WARNING,
+                    "iptables: cannot remove the rules of Weave Net's policies: "
+                            + refused.getMessage());
         }
     }
 

@@ -9,9 +9,7 @@ import weave.kernel.link.Namespace;
  * FirewallException} or {@link weave.linux.LinuxException} if they fail.
  */
 final class Nftables {
-    static final String NAME = "nftables";
-    static final String PROGRAM = "nft";
-    static final String NEITHER_INSTALLED = "neither iptables nor nft is installed";
+    private static final String PROGRAM = "nft";
 
     private Nftables() {}
 
@@ -28,7 +26,7 @@ final class Nftables {
         if (isAsWanted(table)) {
             return false;
         }
-        Commands.run(List.of(PROGRAM, "-f", "-"), deletion(table) + table.definition());
+        run(List.of(PROGRAM, "-f", "-"), deletion(table) + table.definition());
         return true;
     }
 
@@ -43,13 +41,13 @@ final class Nftables {
 
     /** The table of this name as nft prints it; empty if there is none. */
     static String list(NftTable table) {
-        return table.exists() ? Commands.run(List.of(PROGRAM, "list table " + table), "") : "";
+        return table.exists() ? run(List.of(PROGRAM, "list table " + table), "") : "";
     }
 
     /** Deletes the table of this name. Needs nft only if there is one. */
     static void remove(NftTable table) {
         if (table.exists()) {
-            Commands.run(List.of(PROGRAM, "-f", "-"), deletion(table));
+            run(List.of(PROGRAM, "-f", "-"), deletion(table));
         }
     }
 
@@ -64,8 +62,12 @@ final class Nftables {
     }
 
     private static void runIn(Namespace namespace, String script) {
-        Commands.run(
-                List.of("nsenter", "--net=" + namespace.path(), "--", PROGRAM, "-f", "-"), script);
+        run(List.of("nsenter", "--net=" + namespace.path(), "--", PROGRAM, "-f", "-"), script);
+    }
+
+    /** nft follows its message with the input and a line of carets. */
+    private static String run(List<String> command, String input) {
+        return Commands.run(command, input, errors -> errors.lines().findFirst().orElse(""));
     }
 
     /** Adding it first lets the deletion succeed where there was none. */

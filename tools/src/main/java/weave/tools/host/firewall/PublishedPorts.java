@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import weave.kernel.link.Links;
-import weave.kernel.netfilter.RulesetMark;
 import weave.linux.LinuxException;
 import weave.tools.host.InterfaceSettings;
 import weave.tools.support.FileTrouble;
@@ -42,15 +41,10 @@ public final class PublishedPorts {
 
     private final String bridge;
     private final Path file;
-    private final Supplier<Optional<Iptables>> programs;
+    private final Backend backend;
 
     /** Like the lines of the file: the name of a container's port, a chain, and a rule. */
     private List<String> entries = List.of();
-
-    /** Null if nft is used. */
-    private Iptables iptables;
-
-    private long mark;
 
     /** Whether the kernel's rules may differ from the entries. */
     private boolean isStale;
@@ -78,7 +72,7 @@ public final class PublishedPorts {
 
     PublishedPorts(String bridge, Supplier<Optional<Iptables>> programs) {
         this.bridge = bridge;
-        this.programs = programs;
+        this.backend = new Backend(NftTable.Kind.PORTS, bridge, programs);
         this.file = Path.of("/run/weave/published-ports-" + bridge);
         if (Files.exists(file)) {
             isStale = true;
@@ -142,7 +136,7 @@ public final class PublishedPorts {
                             .filter(Links::isThere)
                             .toList();
             retain(entries.stream().filter(entry -> present.contains(portOf(entry))).toList());
-            if (isStale || currentMark() != mark) {
+            if (isStale || backend.hasChanged()) {
                 apply();
             } else {
                 // A recreated bridge has lost the setting.
@@ -177,20 +171,14 @@ public final class PublishedPorts {
 
     private void apply() {
         isStale = true;
-        Optional<Iptables> installed = programs.get();
-        if (installed.isEmpty() && !entries.isEmpty() && !Nftables.isInstalled()) {
-            throw new FirewallException(Nftables.NEITHER_INSTALLED);
-        }
-        iptables = installed.orElse(null);
         try {
             if (entries.isEmpty()) {
                 uninstall();
                 Files.deleteIfExists(file);
             } else {
+                backend.select();
                 Path next = file.resolveSibling(file.getFileName() + ".new");
                 Files.move(Files.write(next, entries), file, StandardCopyOption.ATOMIC_MOVE);
-                // Read first, so that a concurrent change is noticed next time.
-                mark = currentMark();
                 install();
                 setRouteLocalnet(true);
             }
@@ -201,25 +189,18 @@ public final class PublishedPorts {
         failure = "";
     }
 
-    private long currentMark() {
-        return iptables == null ? RulesetMark.ofNftables() : iptables.mark();
-    }
-
     private void install() {
-        if (iptables == null) {
-            Nftables.establish(NftPortRules.table(bridge, rules(DNAT), rules(MASQUERADE)));
-        } else {
-            tables().forEach(iptables::establish);
-            Nftables.remove(new NftTable(NftTable.Kind.PORTS, bridge));
-        }
+        backend.recordMark();
+        backend.establish(
+                () -> NftPortRules.table(bridge, rules(DNAT), rules(MASQUERADE)),
+                iptables -> iptables.establishAll(tables()));
+        backend.dropObsoleteTable();
     }
 
     private void uninstall() {
         setRouteLocalnet(false);
-        Nftables.remove(new NftTable(NftTable.Kind.PORTS, bridge));
-        if (iptables != null) {
-            tables().forEach(iptables::remove);
-        }
+        backend.remove(iptables ->
+                tables().stream().flatMap(table -> iptables.remove(table).stream()).toList());
     }
 
     private void setRouteLocalnet(boolean isOn) {
