@@ -43,6 +43,11 @@ final class CableCapture {
         Await.until("there is ESP on the cable", Host.SOON, () -> count("esp") >= count);
     }
 
+    /** The number of ESP packets that a host has sent so far. */
+    long espFrom(Host sender) {
+        return count("esp and src " + sender.address());
+    }
+
     /**
      * Waits until so many packets of VXLAN without ESP that match a filter, too, have been seen.
      */

@@ -14,14 +14,6 @@ import weave.testkit.Privileged;
 /** A daemon on a host that has nft and no iptables. */
 @Privileged
 class NftablesOnlyIT {
-    /** Hides iptables from the daemon alone. */
-    private static final String WITHOUT_IPTABLES =
-            """
-            mkdir -p "$1" && cp -L /usr/sbin/nft /usr/sbin/ip "$1" \\
-                && exec unshare --mount --propagation=slave \\
-                    sh -c 'mount --bind "$1" /usr/sbin && shift && exec "$@"' sh "$@"
-            """;
-
     @RegisterExtension final Lab lab = new Lab();
 
     @Test
@@ -29,9 +21,7 @@ class NftablesOnlyIT {
         Host host = lab.host("one");
         Host outside = lab.host("outside");
         lab.cable(host, outside);
-        String programs = host.folder().resolve("sbin").toString();
-        String weaved = Host.DIST.resolve("bin/weaved").toString();
-        host.by("sh", "-c", WITHOUT_IPTABLES, "sh", programs, weaved)
+        WithoutIptables.prepare(host)
                 .start("--ipalloc-init=consensus=1", "--refuse-container-peers");
         Container container = lab.attached(host);
         NetworkNamespace inside = container.namespace();

@@ -1,0 +1,85 @@
+package weave.tools.hosts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import weave.testkit.Await;
+import weave.testkit.InNewerKernelLab;
+
+/** ESP between a host that has only nft and one with iptables. User-mode Linux cannot run it. */
+@InNewerKernelLab
+class NftablesEspIT {
+    private static final String PASSWORD = "--password=unbreakable";
+    private static final String TABLE = "ip weaved-esp-weave";
+    private static final int TRANSFER_BYTES = 200_000;
+
+    /** A stream of so many full segments is more than heartbeats and probes add meanwhile. */
+    private static final int PACKETS_MIN = TRANSFER_BYTES / Lab.CONTAINER_MTU;
+
+    @RegisterExtension final Lab lab = Lab.vxlan();
+
+    private Host nft;
+    private Host iptables;
+    private Container left;
+    private Container right;
+    private CableCapture cable;
+
+    @Test
+    void shouldCarryTrafficInEspWhenOneHostHasOnlyNft() {
+        nft = WithoutIptables.prepare(lab.host("nft"));
+        iptables = lab.host("iptables");
+        lab.cable(nft, iptables);
+        cable = CableCapture.start(iptables, "eth0");
+        nft.start(PASSWORD);
+        iptables.start(PASSWORD, "--peers=" + nft.address());
+        left = lab.container(nft);
+        right = lab.container(iptables);
+
+        assertCarriedInEsp();
+        assertFalse(rules(nft).contains("WEAVE"), rules(nft));
+        assertTrue(rules(iptables).contains("WEAVE-IPSEC-OUT"), rules(iptables));
+
+        // The paused daemon leaves the kernel without rules while a container sends.
+        nft.pause();
+        nft.namespace().run("nft", "flush", "ruleset").orFail();
+        left.reaches(right);
+        nft.resume();
+
+        assertCarriedInEsp();
+    }
+
+    private void assertCarriedInEsp() {
+        Await.until(
+                () -> "the neighbour's rules: " + rules(nft),
+                Host.SOON,
+                () -> rules(nft).contains(TABLE) && rules(nft).contains(" esp spi "));
+        // On a slow machine sleeve sometimes takes over for a moment.
+        Await.until(
+                () -> "ESP carries a stream: " + nft.get("/status/connections"),
+                Duration.ofMinutes(5),
+                this::carriesStreamInEsp);
+        assertEquals(0, cable.inClear("ip"), "VXLAN in clear");
+    }
+
+    private boolean carriesStreamInEsp() {
+        nft.awaitCarriedBy("fastdp", iptables);
+        left.awaitReaches(right, Host.SOON);
+        long sent = cable.espFrom(nft);
+        long received = cable.espFrom(iptables);
+        try {
+            Traffic.tcpBothWays(left, right, TRANSFER_BYTES);
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+        return cable.espFrom(nft) - sent >= PACKETS_MIN
+                && cable.espFrom(iptables) - received >= PACKETS_MIN;
+    }
+
+    private static String rules(Host host) {
+        return host.namespace().run("nft", "list", "ruleset").orFail();
+    }
+}
