@@ -28,6 +28,9 @@ public final class SleeveLink {
     private static final long HEARTBEAT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long FRAGMENTATION_TEST_NANOS = TimeUnit.MINUTES.toNanos(5);
 
+    /** Longer than {@link PathWatch} rests between two checks. */
+    private static final long UNWATCHED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final SleeveLinkActions actions;
     private final long connectionUid;
     private final int timeScale;
@@ -45,6 +48,8 @@ public final class SleeveLink {
     private boolean established;
     private boolean fragmentationWorks;
     private boolean persists;
+    private boolean hasMtuChanged;
+    private long watchedNanos;
     private boolean stopped;
 
     /**
@@ -166,6 +171,12 @@ public final class SleeveLink {
     /** A datagram has left that was not much shorter than the path allows. */
     public void longDatagramSent(long nowNanos) {
         if (!stopped && established) {
+            // Unwatched, a path may have widened and narrowed again: then the MTU is still right,
+            // but the kernel no longer fragments for it.
+            if (hasMtuChanged && fragmentationWorks && nowNanos - watchedNanos > UNWATCHED_NANOS) {
+                testFragmentation(nowNanos);
+            }
+            watchedNanos = nowNanos;
             watch.longDatagramSent(nowNanos);
         }
     }
@@ -275,6 +286,7 @@ public final class SleeveLink {
     /** Another MTU means another path, and the kernel may still fragment for the old one. */
     private void retestChangedPath(long nowNanos) {
         if (search.takeChange() && established) {
+            hasMtuChanged = true;
             testFragmentation(nowNanos);
         }
     }

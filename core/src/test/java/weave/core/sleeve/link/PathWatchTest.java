@@ -124,6 +124,18 @@ final class PathWatchTest {
     }
 
     @Test
+    void shouldDistrustFragmentsWhenAPathThatHasNarrowedWasIdle() {
+        establish();
+        path.mtu = 1_380;
+        pass(10, true);
+        link.control(SleeveControl.FRAGMENTATION_TEST_RECEIVED, new byte[0], nowNanos);
+        pass(10, false);
+        assertTrue(link.fragmentationWorks());
+        pass(1, true);
+        assertFalse(link.fragmentationWorks());
+    }
+
+    @Test
     void shouldFindItOnALongWay() {
         path.roundTripNanos = TimeUnit.MILLISECONDS.toNanos(300);
         establish();
