@@ -2,7 +2,9 @@ package weave.tools.discovery;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.dns.DefaultDnsRecordDecoder;
+import io.netty.handler.codec.dns.DnsRawRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
+import io.netty.handler.codec.dns.DnsResponseCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -12,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import weave.gossip.dns.server.UpstreamServers;
 import weave.gossip.mesh.PeerSyntax;
-import weave.gossip.text.PlainText;
+import weave.tools.support.dns.DnsQuery;
 
 /**
  * The targets of a name's SRV records, whatever their priority and weight. The mesh resolves them.
@@ -21,6 +23,9 @@ import weave.gossip.text.PlainText;
  */
 record SrvSource(String value, Path resolvConf) implements PeerSource {
     static final String FLAG = "--peers-srv";
+
+    /** The next nameserver, and the next poll, are the retries. */
+    private static final int TRIES = 1;
 
     private static final int PRIORITY_AND_WEIGHT_BYTES = 4;
 
@@ -34,7 +39,7 @@ record SrvSource(String value, Path resolvConf) implements PeerSource {
         String failure = "no nameserver in " + resolvConf;
         for (InetSocketAddress server : nameservers()) {
             try {
-                return peers(DnsQuery.ask(server, value, DnsRecordType.SRV));
+                return peers(DnsQuery.ask(server, value, DnsRecordType.SRV, TRIES));
             } catch (IOException e) {
                 failure = "nameserver " + UpstreamServers.text(server) + ": " + e.getMessage();
             }
@@ -43,21 +48,20 @@ record SrvSource(String value, Path resolvConf) implements PeerSource {
     }
 
     private List<InetSocketAddress> nameservers() throws IOException {
-        if (!Files.exists(resolvConf)) {
-            return List.of();
-        }
-        return PlainText.ofFile(Files.readAllBytes(resolvConf))
-                .lines()
-                .map(line -> line.strip().split("[\\s#;]+", -1))
-                .filter(words -> words.length >= 2 && words[0].equals("nameserver"))
-                .flatMap(words -> UpstreamServers.parse(words[1]).stream())
-                .toList();
+        return Files.exists(resolvConf) ? UpstreamServers.listedIn(resolvConf) : List.of();
     }
 
-    private static List<String> peers(List<ByteBuf> records) throws IOException {
+    private static List<String> peers(DnsQuery.Response response) throws IOException {
+        if (!response.code().equals(DnsResponseCode.NOERROR)) {
+            throw new IOException("error " + response.code());
+        }
         List<String> peers = new ArrayList<>();
         try {
-            for (ByteBuf data : records) {
+            for (DnsRawRecord answer : response.answers()) {
+                if (!answer.type().equals(DnsRecordType.SRV)) {
+                    continue;
+                }
+                ByteBuf data = answer.content();
                 int port = data.skipBytes(PRIORITY_AND_WEIGHT_BYTES).readUnsignedShort();
                 String target = DefaultDnsRecordDecoder.decodeName(data);
                 // RFC 2782: the root as the target means that there is no such service.

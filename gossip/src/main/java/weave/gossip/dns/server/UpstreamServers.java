@@ -138,6 +138,12 @@ public final class UpstreamServers {
     }
 
     private static List<InetSocketAddress> read(Path file) throws IOException {
+        List<InetSocketAddress> listed = listedIn(file);
+        return listed.isEmpty() ? LOCAL : listed;
+    }
+
+    /** The nameservers that a file in the format of {@code resolv.conf(5)} lists, in its order. */
+    public static List<InetSocketAddress> listedIn(Path file) throws IOException {
         List<InetSocketAddress> servers = new ArrayList<>();
         if (Files.size(file) > FILE_LENGTH_MAX) {
             throw new IOException("longer than " + FILE_LENGTH_MAX + " bytes");
@@ -149,7 +155,7 @@ public final class UpstreamServers {
                         .ifPresent(address -> servers.add(new InetSocketAddress(address, PORT)));
             }
         }
-        return servers.isEmpty() ? LOCAL : servers;
+        return servers;
     }
 
     private static Optional<InetAddress> address(String text) {

@@ -1,0 +1,2 @@
+/** A blocking DNS client. COLD. */
+package weave.tools.support.dns;
