@@ -78,6 +78,24 @@ final class Container implements AutoCloseable {
         return namespace.run("ping", "-n", "-c", "1", "-W", "1", other.ip).exit() == 0;
     }
 
+    /**
+     * Pings an address once, and waits a second for the reply.
+     *
+     * @param discovery ping's {@code -M}: {@code do} or {@code want} with DF, {@code dont} without
+     * @param size of the payload
+     */
+    NetworkNamespace.Result ping(String to, String discovery, int size) {
+        return namespace.run("ping", "-nc1", "-W1", "-M", discovery, "-s" + size, to);
+    }
+
+    /** Waits until such a {@link #ping} is answered. */
+    void awaitEcho(String to, String discovery, int size) {
+        Await.until(
+                to + " answers " + size + " bytes",
+                Host.SOON,
+                () -> ping(to, discovery, size).exit() == 0);
+    }
+
     /** Whether one of two is: the first may wait for an answer to ARP. */
     boolean reachesInTwoTries(Container other) {
         return IntStream.range(0, 2).anyMatch(_ -> reaches(other));

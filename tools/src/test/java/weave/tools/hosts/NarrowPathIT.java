@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import weave.testkit.Await;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
 
@@ -26,23 +25,15 @@ class NarrowPathIT {
         one.awaitConnectedTo(two);
         Container left = lab.container(one);
         Container right = lab.container(two);
-        awaitEcho(left, right.ip(), "dont", 1348);
+        left.awaitEcho(right.ip(), "dont", 1348);
         one.awaitConnection("established", "mtu=1438", Host.SOON);
 
         two.namespace().ip("link set eth0 mtu 1380");
 
-        awaitEcho(left, right.ip(), "dont", 1348);
-        awaitEcho(left, right.ipv6(), "want", 1328);
+        left.awaitEcho(right.ip(), "dont", 1348);
+        left.awaitEcho(right.ipv6(), "want", 1328);
         String route = left.namespace().ip("-6 route get " + right.ipv6());
         assertTrue(route.contains(" mtu 13"), route);
         Traffic.tcpBothWays(/* left= */ right, /* right= */ left, left.ipv6(), 2_000_000);
-    }
-
-    private static void awaitEcho(Container from, String to, String discovery, int size) {
-        String[] ping = {"ping", "-nc1", "-W1", "-M", discovery, "-s", Integer.toString(size), to};
-        Await.until(
-                to + " answers " + size + " bytes",
-                Host.SOON,
-                () -> from.namespace().run(ping).exit() == 0);
     }
 }
