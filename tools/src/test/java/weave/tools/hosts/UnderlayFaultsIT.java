@@ -2,10 +2,14 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
@@ -21,11 +25,24 @@ import weave.testkit.Soak;
 @Privileged
 class UnderlayFaultsIT {
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(5);
+    private static final Duration IDLE_RECOVERY_MAX = Duration.ofSeconds(11);
+    private static final Duration MTU_RECOVERY_MAX = Duration.ofSeconds(15);
+
+    /** Below what VXLAN and sleeve need for a container's full packet. */
+    private static final int NARROW_MTU = 1380;
+
+    /** The payload of an echo request that fills a container's MTU. */
+    private static final int FULL_SIZE = Lab.CONTAINER_MTU - 28;
 
     /** Some faults take effect only when the daemon has seen the new rule, after up to 2 s. */
     private static final Duration STEADY = Duration.ofSeconds(3);
 
-    /** In the commands, PEER is the other host's address and ALIAS a second one of this host. */
+    /** The route cache holds the path MTUs that ICMP has reported. */
+    private static final String REPAIR =
+            "iptables -F && iptables -t nat -F && ip route flush proto 99 && ip route flush cache"
+                    + " && conntrack -F";
+
+    /** In the commands, HERE and PEER are the hosts' addresses, and ALIAS a second one of HERE. */
     private enum Fault {
         VXLAN_DROPPED("iptables -A INPUT -s PEER -p udp --dport 6784 -j DROP"),
         UDP_DROPPED_INBOUND("iptables -A INPUT -s PEER -p udp -j DROP"),
@@ -35,59 +52,118 @@ class UnderlayFaultsIT {
         VXLAN_TRANSLATED("iptables -t nat -A POSTROUTING -p udp --dport 6784 -j SNAT --to ALIAS"),
         BLACK_HOLE("ip route add blackhole PEER/32 proto 99"),
         /** No path is left. */
-        ALL_UDP_DROPPED("iptables -A INPUT -p udp -j DROP");
+        ALL_UDP_DROPPED("iptables -A INPUT -p udp -j DROP"),
+        ONE_WAY_LOSS(Kind.LOSS, "iptables -A FORWARD -s HERE -j DROP"),
+        ONE_WAY_UDP_LOSS(Kind.LOSS, "iptables -A FORWARD -s HERE -p udp -j DROP"),
+        NARROW_WITH_ICMP(
+                Kind.MTU,
+                "for to in HERE PEER; do ip route add $to dev port4 proto 99 mtu lock "
+                        + NARROW_MTU
+                        + "; done"),
+        /** A veth drops longer frames silently. */
+        NARROW_WITHOUT_ICMP(Kind.MTU, "ip link set port4 mtu " + NARROW_MTU);
 
+        private final Kind kind;
         private final String command;
 
         Fault(String command) {
+            this(Kind.HOST, command);
+        }
+
+        Fault(Kind kind, String command) {
+            this.kind = kind;
             this.command = command;
         }
+    }
+
+    /** All but the first are faults of a router between the two hosts, which no daemon can see. */
+    private enum Kind {
+        HOST,
+        LOSS,
+        MTU
     }
 
     @RegisterExtension final Lab lab = Lab.vxlan();
     private final List<Host> hosts = new ArrayList<>();
     private final List<Container> containers = new ArrayList<>();
+    private Host router;
+    private final Random random = new Random(Seed.next(UnderlayFaultsIT.class));
 
     @Test
     void shouldConvergeWhenFaultsAreRandom() {
-        assertEquals(List.of(), run(3, Host.SOON));
+        start();
+        Map<Kind, Fault> oneOfEach = new EnumMap<>(Kind.class);
+        shuffledFaults().forEach(fault -> oneOfEach.put(fault.kind, fault));
+        run(List.of(oneOfEach.get(Kind.HOST), oneOfEach.get(Kind.MTU)), Host.SOON);
     }
 
     @Test
     @Alone
     @Soak
-    void shouldRecoverInTimeWhenFaultsAreRandom() {
-        assertEquals(List.of(), run(3 * Fault.values().length, RECOVERY_MAX));
+    void shouldRecoverInTimeWhenAllPathsCarryTraffic() {
+        start();
+        for (int i = 0; i < hosts.size(); i++) {
+            String next = containers.get((i + 1) % hosts.size()).ip();
+            Path log = lab.folder().resolve("ping.log");
+            containers.get(i).namespace().start(log, "ping", "-nq", "-i0.1", next);
+        }
+        assertEquals(List.of(), run(shuffledFaults(), RECOVERY_MAX));
     }
 
-    /** Returns the steps that took longer than the limit. */
-    private List<String> run(int steps, Duration limit) {
+    /** An idle path has fewer heartbeats and probes. */
+    @Test
+    @Alone
+    @Soak
+    void shouldRecoverInTimeWhenPathsAreIdleBetweenFaults() {
         start();
-        Random random = new Random(Seed.next(UnderlayFaultsIT.class));
+        List<Fault> faults = shuffledFaults();
+        faults.addAll(shuffledFaults());
+        assertEquals(List.of(), run(faults, IDLE_RECOVERY_MAX));
+    }
+
+    private List<Fault> shuffledFaults() {
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
         Collections.shuffle(faults, random);
+        return faults;
+    }
+
+    /** Returns the steps that took longer than the limit; MTU faults have their own. */
+    private List<String> run(Collection<Fault> faults, Duration limit) {
         List<String> slow = new ArrayList<>();
-        for (int step = 0; step < steps; step++) {
-            Fault fault = faults.get(step % faults.size());
+        for (Fault fault : faults) {
             int here = random.nextInt(hosts.size());
             int there = (here + 1 + random.nextInt(hosts.size() - 1)) % hosts.size();
             awaitHealth();
+            List<Integer> logged = hosts.stream().map(host -> host.log().size()).toList();
             Duration took = inject(fault, here, there);
             String line =
                     fault + " on " + here + " against " + there + ": " + took.toMillis() + " ms";
             System.out.println(line);
-            if (took.compareTo(limit) > 0) {
+            if (took.compareTo(fault.kind == Kind.MTU ? MTU_RECOVERY_MAX : limit) > 0) {
                 slow.add(line);
+                printLogsSince(logged);
             }
-            shell(hosts.get(here), "iptables -F && iptables -t nat -F && ip route flush proto 99");
-            hosts.get(here).namespace().run("conntrack", "-F").orFail();
+            repair(here, there);
         }
         return slow;
     }
 
+    private void printLogsSince(List<Integer> lines) {
+        for (int i = 0; i < hosts.size(); i++) {
+            String prefix = "  " + i + ": ";
+            hosts.get(i).log().stream()
+                    .skip(lines.get(i))
+                    .forEach(line -> System.out.println(prefix + line));
+        }
+    }
+
     private void start() {
         List.of("one", "two", "three").forEach(name -> hosts.add(lab.host(name)));
-        lab.network(Lab.ETHERNET_MTU, hosts.toArray(Host[]::new));
+        router = lab.host("router");
+        lab.network(Lab.ETHERNET_MTU, hosts.get(0), hosts.get(1), hosts.get(2), router);
+        shell(router, "sysctl -qw net.ipv4.ip_forward=1");
+        shell(router, "sysctl -qw net.ipv4.conf.all.send_redirects=0");
+        shell(router, "sysctl -qw net.ipv4.conf.port4.send_redirects=0");
         for (int i = 0; i < hosts.size(); i++) {
             Host host = hosts.get(i);
             shell(host, "ip address add " + alias(i) + "/32 dev lo");
@@ -112,7 +188,17 @@ class UnderlayFaultsIT {
     private Duration inject(Fault fault, int here, int there) {
         Host host = hosts.get(here);
         Host peer = hosts.get(there);
-        shell(host, fault.command.replace("PEER", peer.address()).replace("ALIAS", alias(here)));
+        if (fault.kind != Kind.HOST) {
+            String via = " via " + router.address() + " proto 99";
+            shell(host, "ip route add " + peer.address() + via);
+            shell(peer, "ip route add " + host.address() + via);
+        }
+        shell(
+                fault.kind == Kind.HOST ? host : router,
+                fault.command
+                        .replace("HERE", host.address())
+                        .replace("PEER", peer.address())
+                        .replace("ALIAS", alias(here)));
         host.namespace().run("conntrack", "-F").orFail();
         if (fault != Fault.ALL_UDP_DROPPED) {
             return longestOutage(containers.get(there), containers.get(here), fault);
@@ -120,6 +206,15 @@ class UnderlayFaultsIT {
         long begin = System.nanoTime();
         peer.awaitConnection("pending", Pattern.quote("(" + host.nickname() + ")"), Host.SOON);
         return Duration.ofNanos(System.nanoTime() - begin);
+    }
+
+    private void repair(int here, int there) {
+        for (Host host : List.of(hosts.get(here), hosts.get(there), router)) {
+            shell(host, REPAIR);
+        }
+        router.namespace().ip("link set port4 mtu " + Lab.ETHERNET_MTU);
+        containers.get(here).namespace().ip("route flush cache");
+        containers.get(there).namespace().ip("route flush cache");
     }
 
     /** Pings until traffic has been steady for a while. */
@@ -132,7 +227,8 @@ class UnderlayFaultsIT {
                 "traffic is steady after " + fault,
                 Host.SOON,
                 () -> {
-                    boolean isReached = from.reaches(to);
+                    boolean isReached =
+                            fault.kind == Kind.MTU ? carriesFullSize(from, to) : from.reaches(to);
                     long now = System.nanoTime();
                     if (isReached) {
                         longest.accumulateAndGet(now - lastReply.getAndSet(now), Math::max);
@@ -142,6 +238,12 @@ class UnderlayFaultsIT {
                     return now - lastLoss.get() > STEADY.toNanos();
                 });
         return Duration.ofNanos(longest.get());
+    }
+
+    /** With and without DF. */
+    private static boolean carriesFullSize(Container from, Container to) {
+        return from.ping(to.ip(), "dont", FULL_SIZE).exit() == 0
+                && from.ping(to.ip(), "want", FULL_SIZE).exit() == 0;
     }
 
     private static String alias(int host) {
