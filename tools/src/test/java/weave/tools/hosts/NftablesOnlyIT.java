@@ -10,6 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** A daemon on a host that has nft and no iptables. */
 @Privileged
@@ -47,6 +48,20 @@ class NftablesOnlyIT {
         host.weave("reset", "--force").orFail();
         host.awaitExit();
         assertEquals("", tables(host.namespace()));
+    }
+
+    @Test
+    @Soak
+    void shouldDeleteAContainersTableWhenIptablesIsInstalledLater() {
+        Host host = lab.host("one");
+        WithoutIptables.prepare(host).start();
+        Container container = lab.attached(host);
+        host.terminate();
+
+        host.by(Host.DIST.resolve("bin/weaved").toString()).start();
+        container.detach(host);
+
+        assertFalse(tables(container.namespace()).contains("weaved-multicast"));
     }
 
     private static boolean reaches(NetworkNamespace from, String address) {

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import weave.kernel.link.Namespace;
+import weave.linux.LinuxException;
 
 /**
  * Rules inside a container: multicast is for the members of its subnets alone.
@@ -47,7 +48,12 @@ public final class MulticastRules {
             }
             List<String> present = iptables.get().save(TABLE).rules(CHAIN);
             script(present, link, subnets).ifPresent(iptables.get()::restore);
-        } catch (FirewallException e) {
+            // A table from before iptables was installed would drop the multicast of new subnets.
+            NftTable obsolete = new NftTable(NftTable.Kind.MULTICAST, link);
+            if (Nftables.isInstalled() && container.call(obsolete::exists)) {
+                Nftables.removeIn(container, obsolete);
+            }
+        } catch (FirewallException | LinuxException e) {
             LOG.log(
                     Level.WARNING,
                     "cannot block multicast from other subnets to "
