@@ -29,6 +29,7 @@ public final class HostCheckup {
         String used = daemon.bridge().orElse(bridge);
         List<CheckLine> all =
                 new ArrayList<>(new KernelChecks(Path.of("/"), used, ForwardRules::listed).all());
+        ForwardRules.droppingChains(used).forEach(chain -> all.add(dropping(chain, used)));
         all.addAll(LinkChecks.down(used, port));
         all.addAll(NetworkChecks.mtus(used));
         all.addAll(NetworkChecks.ports(port, daemon.answers()));
@@ -37,5 +38,12 @@ public final class HostCheckup {
         all.addAll(daemon.advisories());
         all.forEach(finding -> out.println(finding.line()));
         return all.stream().noneMatch(finding -> finding.level() == CheckLine.Level.FAIL);
+    }
+
+    private static CheckLine dropping(String chain, String bridge) {
+        return CheckLine.warn(
+                "nftables",
+                "chain " + chain + " has a drop policy, and no rule names the bridge " + bridge,
+                "add iifname \"" + bridge + "\" accept to it, and a rule for replies");
     }
 }

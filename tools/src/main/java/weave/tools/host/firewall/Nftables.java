@@ -41,7 +41,12 @@ final class Nftables {
 
     /** The table of this name as nft prints it; empty if there is none. */
     static String list(NftTable table) {
-        return table.exists() ? run(List.of(PROGRAM, "list table " + table), "") : "";
+        return table.exists() ? list(table.toString()) : "";
+    }
+
+    /** Any table, given by family and name, as nft prints it. */
+    static String list(String table) {
+        return run(List.of(PROGRAM, "list table " + table), "");
     }
 
     /** Deletes the table of this name. Needs nft only if there is one. */

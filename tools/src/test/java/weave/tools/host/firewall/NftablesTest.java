@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -135,6 +136,18 @@ class NftablesTest {
             in(ports::clear);
         }
         assertEquals("", rules());
+    }
+
+    @Test
+    void shouldNameAForwardChainWhenItDropsAndIgnoresTheBridge() throws Exception {
+        Callable<List<String>> chains = () -> ForwardRules.droppingChains("weave");
+        host.run("iptables-nft -P FORWARD DROP");
+        host.nft("add table inet own");
+        host.nft("add chain inet own c { type filter hook forward priority 0; policy drop; }");
+        assertEquals(List.of("inet own c"), host.namespace.call(chains));
+
+        host.nft("add rule inet own c iifname weave accept");
+        assertEquals(List.of(), host.namespace.call(chains));
     }
 
     @Test
