@@ -55,7 +55,9 @@ record CommandSource(Path program, Duration timeout) implements PeerSource {
             return builder.start();
         } catch (IOException e) {
             Throwable reason = e.getCause() == null ? e : e.getCause();
-            throw new IOException("cannot start it: " + reason.getMessage(), e);
+            // The JDK wraps the system's text: "Exec failed, error: 13 (Permission denied) ".
+            String text = String.valueOf(reason.getMessage()).replaceFirst(".*\\((.+)\\) *$", "$1");
+            throw new IOException("cannot start it: " + text, e);
         }
     }
 
