@@ -20,6 +20,22 @@ class NftablesEspIT {
     /** A stream of so many full segments is more than heartbeats and probes add meanwhile. */
     private static final int PACKETS_MIN = TRANSFER_BYTES / Lab.CONTAINER_MTU;
 
+    /** An operator's firewall, with the rules that docs/operating/containers.md asks for. */
+    private static final String FIREWALL =
+            """
+            flush ruleset
+            table inet own {
+                chain input {
+                    type filter hook input priority 0; policy drop;
+                    iif lo accept
+                    ct state established,related accept
+                    tcp dport 6783 accept
+                    udp dport 6783-6784 accept
+                    meta l4proto esp accept
+                }
+            }
+            """;
+
     @RegisterExtension final Lab lab = Lab.vxlan();
 
     private Host nft;
@@ -34,6 +50,7 @@ class NftablesEspIT {
         iptables = lab.host("iptables");
         lab.cable(nft, iptables);
         cable = CableCapture.start(iptables, "eth0");
+        nft.namespace().run("nft", FIREWALL).orFail();
         nft.start(PASSWORD);
         iptables.start(PASSWORD, "--peers=" + nft.address());
         left = lab.container(nft);
@@ -43,9 +60,9 @@ class NftablesEspIT {
         assertFalse(rules(nft).contains("WEAVE"), rules(nft));
         assertTrue(rules(iptables).contains("WEAVE-IPSEC-OUT"), rules(iptables));
 
-        // The paused daemon leaves the kernel without rules while a container sends.
+        // Reloading the firewall flushes all tables. A container sends before they are back.
         nft.pause();
-        nft.namespace().run("nft", "flush", "ruleset").orFail();
+        nft.namespace().run("nft", FIREWALL).orFail();
         left.reaches(right);
         nft.resume();
 
