@@ -105,7 +105,7 @@ final class Backend {
         return usesNft ? Nftables.list(emptyTable) : "";
     }
 
-    /** Deletes the table from before iptables was installed. Call it once iptables has the rules. */
+    /** Deletes the table from before iptables was installed, once iptables has the rules. */
     void dropObsoleteTable() {
         if (!usesNft && mayHaveNftTable) {
             Nftables.remove(emptyTable);

@@ -26,7 +26,8 @@ class DnsQueryTest {
     private static final int HEADER_BYTES = 12;
 
     /** An A record whose name points to the question's. */
-    private static final byte[] ANSWER = HexFormat.of().parseHex("c00c000100010000003c0004c0000201");
+    private static final byte[] ANSWER =
+            HexFormat.of().parseHex("c00c000100010000003c0004c0000201");
 
     private DatagramSocket server;
 
