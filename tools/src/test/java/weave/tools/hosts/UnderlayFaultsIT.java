@@ -51,8 +51,10 @@ class UnderlayFaultsIT {
         LOW_SOURCE_PORTS_DROPPED("iptables -A INPUT -p udp --sport 0:1023 -j DROP"),
         VXLAN_TRANSLATED("iptables -t nat -A POSTROUTING -p udp --dport 6784 -j SNAT --to ALIAS"),
         BLACK_HOLE("ip route add blackhole PEER/32 proto 99"),
-        /** No path is left. */
+        /** Frames fall back to TCP. */
         ALL_UDP_DROPPED("iptables -A INPUT -p udp -j DROP"),
+        /** No path is left. */
+        ALL_DROPPED("iptables -A INPUT ! -i lo -j DROP"),
         ONE_WAY_LOSS(Kind.LOSS, "iptables -A FORWARD -s HERE -j DROP"),
         ONE_WAY_UDP_LOSS(Kind.LOSS, "iptables -A FORWARD -s HERE -p udp -j DROP"),
         NARROW_WITH_ICMP(
@@ -200,7 +202,7 @@ class UnderlayFaultsIT {
                         .replace("PEER", peer.address())
                         .replace("ALIAS", alias(here)));
         host.namespace().run("conntrack", "-F").orFail();
-        if (fault != Fault.ALL_UDP_DROPPED) {
+        if (fault != Fault.ALL_DROPPED) {
             return longestOutage(containers.get(there), containers.get(here), fault);
         }
         long begin = System.nanoTime();
