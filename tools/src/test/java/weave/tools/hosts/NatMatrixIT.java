@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Alone;
+import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
@@ -157,7 +158,10 @@ class NatMatrixIT {
         containers.get(left).awaitReaches(containers.get(right), Host.SOON);
         containers.get(left).awaitReaches(containers.get(old), Host.SOON);
         for (Host host : List.of(hub, old)) {
-            assertTrue(host.get("/status/peers").contains("punched"));
+            Await.until(
+                    () -> "the topology: " + host.get("/status/peers"),
+                    Host.SOON,
+                    () -> host.get("/status/peers").contains("punched"));
             assertEquals(
                     List.of(),
                     host.log().stream().filter(line -> line.contains("shutting down")).toList());
