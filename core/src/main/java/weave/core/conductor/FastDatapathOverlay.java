@@ -35,6 +35,7 @@ public final class FastDatapathOverlay implements Overlay {
 
     private static final String QUICK = "quick-heartbeats";
     private static final String QUIET = "quiet-heartbeats";
+    private static final String REPEATING = "repeated-heartbeats";
     private static final String RENEWING = "renewed-keys";
     private static final String IN_USER_SPACE = "user-space";
     private static final String PROBES = "path-probes";
@@ -96,6 +97,7 @@ public final class FastDatapathOverlay implements Overlay {
         List<String> extensions = new ArrayList<>();
         extensions.add(QUICK);
         extensions.add(QUIET);
+        extensions.add(REPEATING);
         if (tunnels != null && tunnels.isWorking()) {
             extensions.add(RENEWING);
         }
@@ -237,6 +239,9 @@ public final class FastDatapathOverlay implements Overlay {
         if (!request.offers(EXTENSIONS, QUICK)) {
             return FastPace.SLOW;
         }
-        return request.offers(EXTENSIONS, QUIET) ? FastPace.QUIET : FastPace.QUICK;
+        if (!request.offers(EXTENSIONS, QUIET)) {
+            return FastPace.QUICK;
+        }
+        return request.offers(EXTENSIONS, REPEATING) ? FastPace.REPEATING : FastPace.QUIET;
     }
 }

@@ -78,6 +78,10 @@ final class TunnelFrames {
         if (!events.offer(EventRing.FAST_HEARTBEAT, 0, length, uid, from)) {
             counters.increment(DataplaneCounter.EVENT_OVERFLOW);
         }
-        conductor.ringBefore(state, System.nanoTime() + HEED_NANOS);
+        if (FastHeartbeat.isRequest(length)) {
+            conductor.ring(state);
+        } else {
+            conductor.ringBefore(state, System.nanoTime() + HEED_NANOS);
+        }
     }
 }

@@ -16,6 +16,12 @@ public final class FastHeartbeat {
     /** Bytes of the shortest heartbeat. */
     public static final int LENGTH_MIN = 24;
 
+    /** Bytes of a heartbeat that requests a short one. */
+    static final int LENGTH_REQUEST = 25;
+
+    /** Bytes of a heartbeat that requests a short one and one of full length. */
+    static final int LENGTH_FULL_REQUEST = 26;
+
     /** Bytes of a short heartbeat that says that fewer will follow. */
     public static final int LENGTH_QUIET = 32;
 
@@ -38,6 +44,11 @@ public final class FastHeartbeat {
         return length >= LENGTH_MIN
                 && (buffer.getShort(offset + LENGTH_OFFSET, ByteOrder.BIG_ENDIAN) & LENGTH_MASK)
                         == (length & LENGTH_MASK);
+    }
+
+    /** Whether a heartbeat of this length asks for an immediate response. */
+    public static boolean isRequest(int length) {
+        return length == LENGTH_REQUEST || length == LENGTH_FULL_REQUEST;
     }
 
     /** The UID of the connection that a heartbeat is about. */

@@ -24,8 +24,10 @@ import weave.core.sleeve.link.Deadline;
  * the length of the longest frame, which proves that the path carries it.
  *
  * <p>While nothing but heartbeats goes by the path, peers that both announce that, too, become
- * <em>quiet</em>: they beat every 1.5 s, so that an idle host sleeps. The length of the short
+ * <em>quiet</em>: they beat every 3 s, so that an idle host sleeps. The length of the short
  * heartbeats says so, a few times before it happens.
+ *
+ * <p>Peers that announce it request an overdue heartbeat again: see {@link HeartbeatRequests}.
  *
  * <p>A host that was paused finds its neighbours silent although they are not. So it waits a moment
  * longer, once, before it says that something is wrong.
@@ -37,14 +39,17 @@ public final class FastLink {
     private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long SLOW_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+    static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
     private static final long QUICK_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** Leaves at least 350 ms for {@link HeartbeatRequests}. */
+    private static final long REPEATING_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
 
     /** The other side must know before we become quiet, although two heartbeats may be lost. */
     private static final int QUIET_ANNOUNCED = 3;
 
     /** How often a heartbeat has the full length once the path is established. */
-    private static final long FULL_NANOS = QUICK_NANOS * 20;
+    static final long FULL_NANOS = QUICK_NANOS * 20;
 
     /** How long heartbeats of full length may be missing: two may be lost. */
     private static final long FULL_TIMEOUT_NANOS = FULL_NANOS * 3;
@@ -74,6 +79,7 @@ public final class FastLink {
 
     private final Deadline timeout = new Deadline();
     private final Deadline fullTimeout = new Deadline();
+    private final HeartbeatRequests requests;
 
     private int remoteIp;
     private long intervalNanos;
@@ -110,6 +116,9 @@ public final class FastLink {
     /** Whether the probes that travel like container frames get no response. */
     private boolean probesLost;
 
+    /** Why the frame counts speak against this path; empty if they do not. */
+    private String mismatch = "";
+
     private boolean unhealthy;
 
     /**
@@ -133,6 +142,7 @@ public final class FastLink {
         this.pace = pace;
         quick = pace != FastPace.SLOW;
         this.timeScale = timeScale;
+        requests = new HeartbeatRequests(actions);
     }
 
     /**
@@ -193,9 +203,14 @@ public final class FastLink {
         if (length >= fullLength) {
             fullMissed = false;
             fullTimeout.set(nowNanos + FULL_TIMEOUT_NANOS);
+        } else if (pace == FastPace.REPEATING && FastHeartbeat.isRequest(length)) {
+            repeat(length == FastHeartbeat.LENGTH_FULL_REQUEST);
         } else {
             quickThere = quick;
-            quietThere = pace == FastPace.QUIET && length >= FastHeartbeat.LENGTH_QUIET;
+            quietThere = mayBeQuiet() && length >= FastHeartbeat.LENGTH_QUIET;
+        }
+        if (pace == FastPace.REPEATING) {
+            requests.received(length >= fullLength, quickThere && !quietThere, nowNanos);
         }
         listen(nowNanos);
         if (first || quick && missedBefore && !isMissed()) {
@@ -208,6 +223,14 @@ public final class FastLink {
     public void probesLost(boolean areLost, long nowNanos) {
         if (!stopped) {
             probesLost = areLost;
+            judge(nowNanos);
+        }
+    }
+
+    /** Takes the verdict of the frame counts. The link is unhealthy unless the reason is empty. */
+    public void mismatch(String reason, long nowNanos) {
+        if (!stopped) {
+            mismatch = reason;
             judge(nowNanos);
         }
     }
@@ -226,7 +249,7 @@ public final class FastLink {
             return Deadline.NEVER;
         }
         long silence = Math.min(timeout.atNanos(), quick ? fullTimeout.atNanos() : Deadline.NEVER);
-        return Math.min(heartbeat.atNanos(), silence);
+        return Math.min(Math.min(heartbeat.atNanos(), requests.deadlineNanos()), silence);
     }
 
     /** Does everything that is due; harmless if nothing is. */
@@ -239,9 +262,11 @@ public final class FastLink {
         }
         if (timeout.fires(nowNanos)) {
             silence = String.format(Locale.ROOT, "no heartbeat for %.1f s", patienceNanos() / 1e9);
+            requests.giveUp();
             miss(nowNanos);
         }
-        if (quick && fullTimeout.fires(nowNanos)) {
+        if (requests.onTimer(nowNanos) || quick && fullTimeout.fires(nowNanos)) {
+            fullTimeout.clear();
             fullMissed = true;
             miss(nowNanos);
         }
@@ -271,7 +296,7 @@ public final class FastLink {
             return;
         }
         boolean isFull = full.fires(nowNanos);
-        boolean isQuiet = pace == FastPace.QUIET && !unhealthy && !actions.isUsed();
+        boolean isQuiet = mayBeQuiet() && !unhealthy && !actions.isUsed();
         if (!isQuiet) {
             quietAnnounced = 0;
         } else if (!isFull && quietAnnounced < QUIET_ANNOUNCED) {
@@ -285,6 +310,21 @@ public final class FastLink {
         } else {
             actions.sendHeartbeat(isQuiet ? FastHeartbeat.LENGTH_QUIET : FastHeartbeat.LENGTH_MIN);
         }
+    }
+
+    /** The short heartbeat tells a narrow path from a silent one. */
+    private void repeat(boolean withFull) {
+        if (established) {
+            actions.sendHeartbeat(
+                    quietAnnounced > 0 ? FastHeartbeat.LENGTH_QUIET : FastHeartbeat.LENGTH_MIN);
+            if (withFull) {
+                actions.sendHeartbeat(fullLength);
+            }
+        }
+    }
+
+    private boolean mayBeQuiet() {
+        return pace == FastPace.QUIET || pace == FastPace.REPEATING;
     }
 
     private long nextBeat(long nowNanos) {
@@ -302,7 +342,10 @@ public final class FastLink {
         if (!quickThere) {
             return SLOW_TIMEOUT_NANOS;
         }
-        return quietThere ? FULL_TIMEOUT_NANOS : QUICK_TIMEOUT_NANOS;
+        if (quietThere) {
+            return FULL_TIMEOUT_NANOS;
+        }
+        return pace == FastPace.REPEATING ? REPEATING_TIMEOUT_NANOS : QUICK_TIMEOUT_NANOS;
     }
 
     private void excuse(long nowNanos) {
@@ -327,7 +370,7 @@ public final class FastLink {
     }
 
     private void judge(long nowNanos) {
-        boolean bad = isMissed() || missedThere || probesLost;
+        boolean bad = isMissed() || missedThere || probesLost || !mismatch.isEmpty();
         if (bad == unhealthy) {
             return;
         }
@@ -354,7 +397,9 @@ public final class FastLink {
             return silence;
         }
         if (!fullMissed && !missedThere) {
-            return "heartbeats arrive, but probes on the path of container frames are lost";
+            return probesLost
+                    ? "heartbeats arrive, but probes on the path of container frames are lost"
+                    : mismatch;
         }
         return fullMissed
                 ? "no heartbeat of " + fullLength + " bytes received"

@@ -6,6 +6,9 @@ public enum FastPace {
     SLOW,
     /** Every 150 ms. */
     QUICK,
-    /** Every 150 ms while frames go by the path, and every 1.5 s while none do. */
-    QUIET
+    /** Every 150 ms while frames go by the path, and every 3 s while none do. */
+    QUIET,
+
+    /** Also on request, when one is overdue. */
+    REPEATING
 }

@@ -104,7 +104,7 @@ class UserSpaceOverlayTest {
     @Test
     void shouldSayThatItIsInUserSpaceAndLeaveThoseToSleeveWhoAreToo() {
         assertEquals(
-                Map.of(FEATURE, "quick-heartbeats quiet-heartbeats user-space"),
+                Map.of(FEATURE, "quick-heartbeats quiet-heartbeats repeated-heartbeats user-space"),
                 overlay.features());
         assertDeclined(
                 "sleeve is more efficient",

@@ -1,0 +1,191 @@
+package weave.core.fastdp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Random;
+import java.util.function.IntPredicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import weave.core.sleeve.link.Deadline;
+
+/** Two links on a virtual clock, joined by a path that loses heartbeats. */
+class HeartbeatRequestsTest {
+    private static final int FULL = 1390;
+    private static final long MILLI = 1_000_000;
+    private static final long SECOND = 1_000 * MILLI;
+
+    private record Event(long atNanos, long order, Runnable action) {}
+
+    private final PriorityQueue<Event> events =
+            new PriorityQueue<>(
+                    Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::order));
+    private final List<String> reasons = new ArrayList<>();
+    private final List<End> ends = new ArrayList<>();
+    private IntPredicate isLost = _ -> false;
+    private long latencyNanos = MILLI;
+    private boolean isUsed = true;
+    private int requests;
+    private long order;
+    private long now;
+
+    private final class End implements FastLinkActions {
+        private final long clockOffset;
+        private FastLink link;
+        private End other;
+
+        End(long clockOffset) {
+            this.clockOffset = clockOffset;
+        }
+
+        long time() {
+            return now + clockOffset;
+        }
+
+        long deadline() {
+            long deadline = link.nextDeadlineNanos();
+            return deadline == Deadline.NEVER ? deadline : deadline - clockOffset;
+        }
+
+        @Override
+        public void sendHeartbeat(int length) {
+            requests += FastHeartbeat.isRequest(length) ? 1 : 0;
+            if (!isLost.test(length)) {
+                deliver(() -> other.link.heartbeatReceived(1, length, 1, other.time()));
+            }
+        }
+
+        @Override
+        public boolean isUsed() {
+            return isUsed;
+        }
+
+        @Override
+        public void sendControl(int tag) {
+            deliver(() -> other.link.control(tag, other.time()));
+        }
+
+        @Override
+        public void established() {}
+
+        @Override
+        public void unhealthy(String reason) {
+            reasons.add(reason);
+        }
+
+        @Override
+        public void recovered() {}
+
+        @Override
+        public void remoteIp(int ip) {}
+    }
+
+    private void deliver(Runnable action) {
+        events.add(new Event(now + latencyNanos, order++, action));
+    }
+
+    private void connect(FastPace pace) {
+        ends.addAll(List.of(new End(0), new End(1_234 * MILLI)));
+        for (End end : ends) {
+            end.other = ends.get(1 - ends.indexOf(end));
+            end.link = new FastLink(end, 1, 1, FULL, pace, 1);
+            end.link.confirm(end.time());
+        }
+        run(20 * SECOND);
+    }
+
+    private void run(long nanos) {
+        long until = now + nanos;
+        while (true) {
+            End due = Collections.min(ends, Comparator.comparingLong(End::deadline));
+            long arrival = events.isEmpty() ? Deadline.NEVER : events.peek().atNanos();
+            now = Math.min(until, Math.min(arrival, due.deadline()));
+            if (now == until) {
+                return;
+            } else if (now == arrival) {
+                events.remove().action().run();
+            } else {
+                due.link.onTimer(due.time());
+            }
+        }
+    }
+
+    private void loseTenPercentFor(int minutes) {
+        Random random = new Random(1);
+        isLost = _ -> random.nextInt(10) == 0;
+        for (int minute = 0; minute < minutes; minute++) {
+            isUsed = minute % 2 == 0;
+            run(60 * SECOND);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50})
+    void shouldStayHealthyForADayWhenTenPercentAreLost(int latencyMillis) {
+        latencyNanos = latencyMillis * MILLI;
+        connect(FastPace.REPEATING);
+        loseTenPercentFor(24 * 60);
+        assertEquals(List.of(), reasons);
+    }
+
+    @Test
+    void shouldSendNoRequestWhenTheNeighbourDoesNotRepeat() {
+        connect(FastPace.QUIET);
+        loseTenPercentFor(60);
+        assertEquals(0, requests);
+        assertFalse(reasons.isEmpty(), "this loss is enough for a timeout");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSendNoRequestWhenNothingIsLost(boolean used) {
+        isUsed = used;
+        connect(FastPace.REPEATING);
+        requests = 0;
+        run(60 * SECOND);
+        assertEquals(0, requests);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNoticeWithinSixSecondsWhenThePathNarrows(boolean used) {
+        isUsed = used;
+        connect(FastPace.REPEATING);
+        isLost = length -> length == FULL;
+        run(5_400 * MILLI);
+        assertEquals("no heartbeat of 1390 bytes received", reasons.getFirst());
+
+        isLost = _ -> false;
+        run(3_100 * MILLI);
+        assertTrue(ends.stream().allMatch(end -> end.link.isHealthy()));
+    }
+
+    @Test
+    void shouldReportSilenceAndStopRequestingWhenThePathIsCut() {
+        connect(FastPace.REPEATING);
+        isLost = _ -> true;
+        run(700 * MILLI);
+        assertEquals("no heartbeat for 0.7 s", reasons.getFirst());
+
+        run(10 * SECOND);
+        requests = 0;
+        run(60 * SECOND);
+        assertEquals(0, requests);
+    }
+
+    @Test
+    void shouldNotBlameTheMtuWhenAnIdlePathIsCut() {
+        isUsed = false;
+        connect(FastPace.REPEATING);
+        isLost = _ -> true;
+        run(9 * SECOND);
+        assertEquals("no heartbeat for 9.0 s", reasons.getFirst());
+    }
+}
