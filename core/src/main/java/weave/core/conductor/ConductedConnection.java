@@ -3,12 +3,15 @@ package weave.core.conductor;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import weave.core.engine.EngineQueue;
 import weave.core.engine.SleeveConnection;
 import weave.core.engine.TcpTunnels;
+import weave.core.fastdp.FrameCounts;
 import weave.core.overlay.FrameCipher;
 import weave.core.overlay.OverlayRequest;
+import weave.core.overlay.OverlayStatus;
 import weave.core.overlay.Reachability;
 import weave.core.sleeve.SleeveLayout;
 import weave.core.sleeve.SpecialFrame;
@@ -24,7 +27,8 @@ import weave.linux.call.CallState;
  * mesh. After construction it is used on the conductor's thread only, but for {@link
  * #isEstablished}.
  */
-final class ConductedConnection implements Conducted, SleeveLinkActions, DeliveryWatch.Actions {
+final class ConductedConnection
+        implements Conducted, SleeveLinkActions, DeliveryWatch.Actions, CountExchange.Actions {
     private static final Logger LOG = System.getLogger("weaved.sleeve");
 
     /** Five minutes before the hour at which a new key is wanted, in case the timer is late. */
@@ -50,6 +54,12 @@ final class ConductedConnection implements Conducted, SleeveLinkActions, Deliver
 
     /** Checks on the control thread whether the open tunnel has ended; {@code null} without one. */
     private Runnable tunnelCheck;
+
+    /** {@code null} unless the neighbour exchanges counts. */
+    private CountExchange counts;
+
+    private long specialsReceived;
+    private boolean isCarrying;
 
     private boolean tooBig;
     private boolean stopped;
@@ -85,6 +95,25 @@ final class ConductedConnection implements Conducted, SleeveLinkActions, Deliver
     /** To be called before anything else, for a neighbour that responds to echoes. */
     void watchDelivery() {
         delivery = new DeliveryWatch(this);
+    }
+
+    /** To be called before anything else, for a neighbour that exchanges counts. */
+    void measureLoss() {
+        counts = new CountExchange(this);
+    }
+
+    /** See {@link LossAverage#perMille}. May be called on any thread. */
+    int lossPerMille(long nowNanos) {
+        return counts == null ? OverlayStatus.LOSS_UNKNOWN : counts.lossPerMille(nowNanos);
+    }
+
+    /** Without special frames, because MTU probes are meant to be lost. */
+    @Override
+    public Optional<CountExchange.Counts> counts() {
+        long received = Math.max(0, datagramsReceived() - specialsReceived);
+        FrameCounts datagrams =
+                new FrameCounts(trafficSent(), received, sleeve.counters().bytesReceived());
+        return Optional.of(new CountExchange.Counts(datagrams, 0, 0));
     }
 
     @Override
@@ -131,9 +160,13 @@ final class ConductedConnection implements Conducted, SleeveLinkActions, Deliver
         if (delivery != null) {
             delivery.control(tag, payload);
         }
+        if (counts != null) {
+            counts.control(tag, payload, nowNanos);
+        }
     }
 
     void carry(boolean carries, long nowNanos) {
+        isCarrying = carries;
         if (delivery != null) {
             delivery.carry(carries, nowNanos);
         }
@@ -158,14 +191,17 @@ final class ConductedConnection implements Conducted, SleeveLinkActions, Deliver
 
     void heartbeat(long uid, long from, long nowNanos) {
         heard = true;
+        specialsReceived++;
         link.heartbeatReceived(uid, UdpAddress.unpack(from), nowNanos);
     }
 
     void fragmentationTestArrived() {
+        specialsReceived++;
         link.fragmentationTestReceived();
     }
 
     void probeArrived(int frameLength) {
+        specialsReceived++;
         if (delivery == null || !delivery.takes(frameLength)) {
             link.probeReceived(frameLength);
         }
@@ -193,11 +229,15 @@ final class ConductedConnection implements Conducted, SleeveLinkActions, Deliver
     @Override
     public long deadlineNanos() {
         long own = Math.min(renewKeyAtNanos, delivery == null ? NEVER : delivery.deadlineNanos());
-        return tooBig ? Long.MIN_VALUE : Math.min(link.nextDeadlineNanos(), own);
+        boolean isDue = tooBig || counts != null && counts.isAsked();
+        return isDue ? Long.MIN_VALUE : Math.min(link.nextDeadlineNanos(), own);
     }
 
     @Override
     public void onTimer(long nowNanos) {
+        if (counts != null) {
+            counts.poll(isCarrying, nowNanos);
+        }
         if (tooBig) {
             tooBig = false;
             askPathMtu(nowNanos);

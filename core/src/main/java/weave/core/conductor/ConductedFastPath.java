@@ -3,14 +3,17 @@ package weave.core.conductor;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import weave.core.engine.Engine;
 import weave.core.engine.EngineQueue;
 import weave.core.engine.FastPath;
 import weave.core.fastdp.FastLink;
 import weave.core.fastdp.FastLinkActions;
 import weave.core.fastdp.FastPace;
+import weave.core.fastdp.FrameCounts;
 import weave.core.fastdp.ProbeListener;
 import weave.core.overlay.OverlayRequest;
+import weave.core.overlay.OverlayStatus;
 import weave.core.sleeve.link.Deadline;
 import weave.core.udp.UdpAddress;
 import weave.linux.call.CallState;
@@ -52,6 +55,12 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     /** {@code null} unless both ends have probes. */
     private ProbeListener probes;
 
+    /** {@code null} unless both ends count frames. */
+    private FastCountWatch counts;
+
+    private long heartbeatsSent;
+    private long heartbeatsReceived;
+
     /**
      * @param path already has the address to begin with
      * @param pace of the heartbeats that both sides know
@@ -84,6 +93,24 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     /** Has the carrier probe the neighbour. To be called before {@link #confirm}. */
     void probeWith(ProbeListener listener) {
         probes = listener;
+    }
+
+    /** Compares the frame counts with the neighbour's. To be called before {@link #confirm}. */
+    void compareCounts(PathLadder ladder, BooleanSupplier hasSleeve) {
+        counts = new FastCountWatch(this, carrier, messenger, ladder, hasSleeve);
+    }
+
+    /** See {@link LossAverage#perMille}. May be called on any thread. */
+    int lossPerMille(long nowNanos) {
+        return counts == null ? OverlayStatus.LOSS_UNKNOWN : counts.lossPerMille(nowNanos);
+    }
+
+    CountExchange.Counts withHeartbeats(FrameCounts frames) {
+        return new CountExchange.Counts(frames, heartbeatsSent, heartbeatsReceived);
+    }
+
+    String logName() {
+        return logName;
     }
 
     /** What encrypts the frames; {@code null} if they go in clear. May be called on any thread. */
@@ -141,6 +168,8 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         carrier.neighbour(path.remotePeer(), path.remoteAddress(), path.sourceIp(), tunnel != null);
         if (probes != null) {
             carrier.probe(path.remotePeer(), probes);
+        } else {
+            carrier.stopProbing(path.remotePeer());
         }
         link.confirm(nowNanos);
     }
@@ -149,8 +178,15 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         link.probesLost(areLost, nowNanos);
     }
 
-    void control(int tag, long nowNanos) {
+    void mismatch(String reason, long nowNanos) {
+        link.mismatch(reason, nowNanos);
+    }
+
+    void control(int tag, byte[] payload, long nowNanos) {
         link.control(tag, nowNanos);
+        if (counts != null) {
+            counts.control(tag, payload, nowNanos);
+        }
     }
 
     void heartbeat(int length, int fromIp, long nowNanos) {
@@ -158,6 +194,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
             return; // Only what comes from that address is encrypted.
         }
         heard = true;
+        heartbeatsReceived++;
         link.heartbeatReceived(connectionUid, length, fromIp, nowNanos);
     }
 
@@ -172,6 +209,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
 
     @Override
     public long deadlineNanos() {
+        if (counts != null && counts.isAsked()) {
+            return Long.MIN_VALUE;
+        }
         return Math.min(link.nextDeadlineNanos(), inherited.atNanos());
     }
 
@@ -179,6 +219,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     public void onTimer(long nowNanos) {
         if (inherited.fires(nowNanos) && !path.carries()) {
             carry(false);
+        }
+        if (counts != null) {
+            counts.poll(nowNanos);
         }
         link.onTimer(nowNanos);
     }
@@ -206,6 +249,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
 
     @Override
     public void sendHeartbeat(int length) {
+        heartbeatsSent++;
         if (!carrier.isUserSpace()) {
             engine.sendHeartbeat(path, length, connectionUid);
             return;

@@ -119,6 +119,12 @@ public final class Conductor implements Agent {
                 fastPaths.values().stream().anyMatch(other -> other.path().remotePeer() == peer));
     }
 
+    /** Whether sleeve to a neighbour is established. Called on the conductor's thread. */
+    boolean hasSleeve(long peer) {
+        return conducted.values().stream()
+                .anyMatch(one -> one.sleeve().remotePeer() == peer && one.isEstablished());
+    }
+
     @Override
     public int doWork() {
         int workCount = commands.drain(Runnable::run);
@@ -219,7 +225,7 @@ public final class Conductor implements Agent {
         for (Conducted connection : fastPaths.values()) {
             untilNanos = Math.min(untilNanos, connection.deadlineNanos());
         }
-        long sleepNanos = Math.max(untilNanos - nowNanos, 0);
+        long sleepNanos = Math.max(untilNanos, nowNanos) - nowNanos;
         // Rounded up, so that the conductor does not wake just before the time.
         return (int) (sleepNanos / 1_000_000) + 1;
     }

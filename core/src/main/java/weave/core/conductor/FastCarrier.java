@@ -1,5 +1,7 @@
 package weave.core.conductor;
 
+import java.util.Optional;
+import weave.core.fastdp.FrameCounts;
 import weave.core.fastdp.ProbeListener;
 import weave.core.overlay.OverlayTraffic;
 
@@ -46,6 +48,25 @@ public interface FastCarrier {
 
     /** Probes a neighbour on the path of container frames, until {@link #forget}. */
     default void probe(long peer, ProbeListener listener) {}
+
+    /** Stops probing a neighbour that does not respond to probes, and lets it use the bypass. */
+    default void stopProbing(long peer) {}
+
+    /** Keeps a probed neighbour off the bypass for this reason; an empty reason ends that. */
+    default void holdPlainPath(long peer, String reason) {}
+
+    /** Whether it has {@link #counts}. */
+    default boolean hasCounts() {
+        return false;
+    }
+
+    /**
+     * The current counts of the frames that the agents do not count; empty while they are unknown.
+     * Does not block.
+     */
+    default Optional<FrameCounts> counts(long peer) {
+        return Optional.empty();
+    }
 
     /** Tells that the connection to a neighbour is gone. */
     void forget(long peer);

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -13,6 +14,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import weave.core.control.ForwardingTable;
+import weave.core.fastdp.FrameCounts;
 import weave.core.fastdp.KernelDatapath;
 import weave.core.fastdp.ProbeListener;
 import weave.core.fastdp.UnattendedPeer;
@@ -118,6 +120,26 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     @Override
     public void probe(long peer, ProbeListener listener) {
         tell(() -> kernel.probe(peer, listener));
+    }
+
+    @Override
+    public void stopProbing(long peer) {
+        tell(() -> kernel.stopProbing(peer));
+    }
+
+    @Override
+    public void holdPlainPath(long peer, String reason) {
+        tell(() -> kernel.holdPlainPath(peer, reason));
+    }
+
+    @Override
+    public boolean hasCounts() {
+        return kernel.hasCounts();
+    }
+
+    @Override
+    public Optional<FrameCounts> counts(long peer) {
+        return kernel.counts(peer);
     }
 
     @Override

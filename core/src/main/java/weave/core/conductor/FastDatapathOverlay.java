@@ -39,6 +39,7 @@ public final class FastDatapathOverlay implements Overlay {
     private static final String RENEWING = "renewed-keys";
     private static final String IN_USER_SPACE = "user-space";
     private static final String PROBES = "path-probes";
+    private static final String COUNTS = "frame-counts";
     private static final int ETHERNET_HEADER_LENGTH = 14;
 
     private final CallState state = new CallState();
@@ -107,6 +108,9 @@ public final class FastDatapathOverlay implements Overlay {
         if (carrier.hasProbes()) {
             extensions.add(PROBES);
         }
+        if (carrier.hasCounts()) {
+            extensions.add(COUNTS);
+        }
         return Map.of(EXTENSIONS, String.join(" ", extensions));
     }
 
@@ -133,11 +137,17 @@ public final class FastDatapathOverlay implements Overlay {
         if (request.sessionKey() != null) {
             conducted.encryptBy(tunnel(request, path, messenger, conducted));
         }
-        if (carrier.hasProbes() && request.offers(EXTENSIONS, PROBES)) {
+        boolean probes = carrier.hasProbes() && request.offers(EXTENSIONS, PROBES);
+        if (probes) {
             CallState ringer = new CallState();
             conducted.probeWith(areLost ->
                     conductor.command(
                             ringer, () -> conducted.probesLost(areLost, System.nanoTime())));
+        }
+        if (carrier.hasCounts() && request.offers(EXTENSIONS, COUNTS)) {
+            // Encrypted frames are on the plain kernel path already.
+            PathLadder ladder = new PathLadder(probes && request.sessionKey() == null, timeScale);
+            conducted.compareCounts(ladder, () -> conductor.hasSleeve(path.remotePeer()));
         }
         ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);
         return new FastOverlayConnection(commands, conducted, carrier, mtu);

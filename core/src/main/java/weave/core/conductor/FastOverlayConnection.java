@@ -45,7 +45,7 @@ final class FastOverlayConnection implements OverlayConnection {
         }
         EspTunnel tunnel = conducted.tunnel();
         if (tag != FastControl.SECURITY_ASSOCIATION) {
-            commands.tell(() -> conducted.control(tag, System.nanoTime()));
+            commands.tell(() -> conducted.control(tag, payload, System.nanoTime()));
         } else if (tunnel != null) {
             tunnel.parameters(payload);
         }
@@ -100,8 +100,15 @@ final class FastOverlayConnection implements OverlayConnection {
         if (encrypted) {
             details.put("cipher", "esp-aes-256-gcm");
         }
-        return new OverlayStatus(
-                "fastdp", conducted.isEstablished(), mtu, encrypted, traffic(path), details);
+        OverlayStatus status =
+                new OverlayStatus(
+                        "fastdp",
+                        conducted.isEstablished(),
+                        mtu,
+                        encrypted,
+                        traffic(path),
+                        details);
+        return status.withLoss(conducted.lossPerMille(System.nanoTime()));
     }
 
     private OverlayTraffic traffic(FastPath path) {

@@ -37,6 +37,7 @@ public final class SleeveOverlay implements Overlay {
 
     private static final String ECHO = "echo";
     private static final String ECN = "ecn";
+    private static final String COUNTS = "datagram-counts";
 
     private final CallState state = new CallState();
     private final PeerName self;
@@ -83,7 +84,7 @@ public final class SleeveOverlay implements Overlay {
     @Override
     public Map<String, String> features() {
         Map<String, String> features = new HashMap<>(ciphers.features());
-        features.put(EXTENSIONS, String.join(" ", ECHO, ECN));
+        features.put(EXTENSIONS, String.join(" ", ECHO, ECN, COUNTS));
         if (offloads) {
             features.put(OFFLOADS, PARTIAL_CHECKSUM);
         }
@@ -111,6 +112,9 @@ public final class SleeveOverlay implements Overlay {
         // Without the list of overlays, the tags of the count messages would be those of gossip.
         if (request.offers(EXTENSIONS, ECHO) && request.offers(OverlaySwitch.FEATURE, name())) {
             conducted.watchDelivery();
+            if (request.offers(EXTENSIONS, COUNTS)) {
+                conducted.measureLoss();
+            }
         }
         ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);
         return new SleeveOverlayConnection(commands, conducted, cipher);

@@ -97,13 +97,15 @@ final class SleeveOverlayConnection implements OverlayConnection {
         if (cipher != null) {
             details.put("cipher", cipher.name());
         }
-        return new OverlayStatus(
-                "sleeve",
-                conducted.isEstablished(),
-                sleeve.mtu(),
-                cipher != null,
-                traffic(sleeve.counters()),
-                details);
+        OverlayStatus status =
+                new OverlayStatus(
+                        "sleeve",
+                        conducted.isEstablished(),
+                        sleeve.mtu(),
+                        cipher != null,
+                        traffic(sleeve.counters()),
+                        details);
+        return status.withLoss(conducted.lossPerMille(System.nanoTime()));
     }
 
     private static OverlayTraffic traffic(ConnectionCounters counters) {

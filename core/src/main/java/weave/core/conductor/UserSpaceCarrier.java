@@ -1,5 +1,7 @@
 package weave.core.conductor;
 
+import java.util.Optional;
+import weave.core.fastdp.FrameCounts;
 import weave.core.overlay.OverlayTraffic;
 
 /**
@@ -40,6 +42,16 @@ public final class UserSpaceCarrier implements FastCarrier {
 
     @Override
     public void forget(long peer) {}
+
+    @Override
+    public boolean hasCounts() {
+        return true;
+    }
+
+    @Override
+    public Optional<FrameCounts> counts(long peer) {
+        return Optional.of(FrameCounts.NONE);
+    }
 
     /** Always true: what our agents carry is counted together with the heartbeats. */
     @Override

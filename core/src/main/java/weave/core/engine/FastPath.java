@@ -2,6 +2,7 @@ package weave.core.engine;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicLong;
 import weave.core.udp.UdpAddress;
 
 /**
@@ -18,6 +19,9 @@ public final class FastPath implements NeighbourConnection {
     private final int frameLengthMax;
     private final boolean encrypted;
     private final ConnectionCounters counters;
+    private final AtomicLong framesSent = new AtomicLong();
+    private final AtomicLong framesReceived = new AtomicLong();
+    private final AtomicLong bytesReceived = new AtomicLong();
     private boolean carriesEcn;
 
     @SuppressWarnings("unused") // used through REMOTE_ADDRESS
@@ -83,6 +87,32 @@ public final class FastPath implements NeighbourConnection {
 
     public ConnectionCounters counters() {
         return counters;
+    }
+
+    /** Counts a frame that entered the overlay at this host. Called by egress. */
+    void frameSent() {
+        framesSent.setRelease(framesSent.getPlain() + 1);
+    }
+
+    /** Counts a frame that entered the overlay at the neighbour. Called by ingress. */
+    void frameReceived(int segments, int length) {
+        framesReceived.setRelease(framesReceived.getPlain() + segments);
+        bytesReceived.setRelease(bytesReceived.getPlain() + length);
+    }
+
+    /** The {@link weave.core.fastdp.FrameCounts#sent} of the agents. */
+    public long framesSent() {
+        return framesSent.getAcquire();
+    }
+
+    /** The {@link weave.core.fastdp.FrameCounts#received} of the agents. */
+    public long framesReceived() {
+        return framesReceived.getAcquire();
+    }
+
+    /** The bytes of the {@link #framesReceived}. */
+    public long bytesReceived() {
+        return bytesReceived.getAcquire();
     }
 
     /** Publishes where the neighbour receives VXLAN, a packed {@link UdpAddress}. */

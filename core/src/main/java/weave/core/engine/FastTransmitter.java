@@ -64,6 +64,9 @@ final class FastTransmitter {
         int at = claim(source, destination, length);
         sender.buffer().putBytes(at + VxlanLayout.HEADER_LENGTH, buffer, offset, length);
         submit(path, at, length);
+        if (source == snapshot.self()) {
+            path.frameSent();
+        }
     }
 
     /** Packs the segments of a super-frame that came from our bridge. */
@@ -73,6 +76,7 @@ final class FastTransmitter {
             int at = claim(snapshot.self(), destination, length);
             cutter.write(i, sender.buffer(), at + VxlanLayout.HEADER_LENGTH);
             submit(path, at, length);
+            path.frameSent();
         }
     }
 

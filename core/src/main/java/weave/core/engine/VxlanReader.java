@@ -52,6 +52,8 @@ final class VxlanReader {
     /** The paths to hosts that have sent lately, by a hash of the host's address. */
     private final FastPath[] recent = new FastPath[1 << RECENT_BITS];
 
+    private ForwardingSnapshot snapshot;
+
     VxlanReader(AgentParts parts) {
         frames = new TunnelFrames(parts);
         paths = parts.fastPathsOfAll();
@@ -65,6 +67,7 @@ final class VxlanReader {
 
     /** Begins a duty cycle. */
     void begin(ForwardingSnapshot current, long nowNanos) {
+        snapshot = current;
         frames.begin(current);
         arrivalsOfCut.begin(current, nowNanos);
         for (int queue = 0; queue < tables.size(); queue++) {
@@ -122,12 +125,29 @@ final class VxlanReader {
         }
         int tunnelId = VxlanLayout.tunnelId(buffer, offset);
         boolean left = LeftChecksum.complete(buffer, frame, frameLength);
-        if (left && uncut.wrap(buffer, frame, frameLength, localMtu)) {
+        boolean isUncut = left && uncut.wrap(buffer, frame, frameLength, localMtu);
+        if (!SpecialFrame.isSpecial(buffer, frame, frameLength)) {
+            count(path, tunnelId, isUncut ? uncut.count() : 1, frameLength);
+        }
+        if (isUncut) {
             // Frames that came before must be delivered before.
             arrivals.flush();
             acceptCut(tunnelId, ip);
         } else {
             frames.accept(arrivals, buffer, tunnelId, ip, frame, frameLength);
+        }
+    }
+
+    /** Counts a frame for its source, if that is a neighbour at the sender's address. */
+    private void count(FastPath sender, int tunnelId, int segments, int length) {
+        long source = snapshot.principal(VxlanLayout.sourceShortId(tunnelId));
+        FastPath path = sender.remotePeer() == source ? sender : null;
+        // Several neighbours may share the address of a NAT.
+        for (int queue = 0; path == null && queue < tables.size(); queue++) {
+            path = tables.get(queue).byNeighbour(source);
+        }
+        if (path != null && leadsTo(path, UdpAddress.ip(sender.remoteAddress()))) {
+            path.frameReceived(segments, length);
         }
     }
 

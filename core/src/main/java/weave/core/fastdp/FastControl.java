@@ -14,5 +14,8 @@ public final class FastControl {
      */
     public static final int HEARTBEAT_MISSED = 2;
 
+    /** Tells the neighbour whether to avoid the bypass for our frames, in one byte: 1 or 0. */
+    public static final int PLAIN_PATH = 3;
+
     private FastControl() {}
 }

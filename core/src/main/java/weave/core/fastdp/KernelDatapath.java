@@ -1,6 +1,7 @@
 package weave.core.fastdp;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import weave.core.control.ForwardingSnapshot;
@@ -95,6 +96,25 @@ public interface KernelDatapath extends AutoCloseable {
 
     /** Probes a neighbour on the path of container frames, until {@link #forget}. */
     default void probe(long peer, ProbeListener listener) {}
+
+    /** Stops probing a neighbour that does not respond to probes, and lets it use the bypass. */
+    default void stopProbing(long peer) {}
+
+    /** Keeps a probed neighbour off the bypass for this reason; an empty reason ends that. */
+    default void holdPlainPath(long peer, String reason) {}
+
+    /** Whether it has {@link #counts}. May be called on any thread. */
+    default boolean hasCounts() {
+        return false;
+    }
+
+    /**
+     * The current counts of the frames that the agents do not count; empty while they are unknown.
+     * Does not block, and may be called on any thread.
+     */
+    default Optional<FrameCounts> counts(long peer) {
+        return Optional.empty();
+    }
 
     /** Tells neighbours, once this process has ended, that no successor is expected. */
     default void retire() {}

@@ -16,6 +16,7 @@ import java.util.Map;
  * @param details further facts for humans, in the order to be shown (remote UDP address, reasons)
  * @param fault what is wrong with the path; set by the {@link OverlaySwitch}, which sees all
  *     overlays
+ * @param lossPerMille of the packets recently sent to the peer, or {@link #LOSS_UNKNOWN}
  */
 public record OverlayStatus(
         String overlay,
@@ -24,10 +25,25 @@ public record OverlayStatus(
         boolean encrypted,
         Map<String, OverlayTraffic> traffic,
         Map<String, String> details,
-        PathFault fault) {
+        PathFault fault,
+        int lossPerMille) {
+    /** The peer does not report counts, or too little was sent lately. */
+    public static final int LOSS_UNKNOWN = -1;
     public OverlayStatus {
         traffic = Collections.unmodifiableMap(new LinkedHashMap<>(traffic));
         details = Collections.unmodifiableMap(new LinkedHashMap<>(details));
+    }
+
+    /** Without a loss figure. */
+    public OverlayStatus(
+            String overlay,
+            boolean established,
+            int mtu,
+            boolean encrypted,
+            Map<String, OverlayTraffic> traffic,
+            Map<String, String> details,
+            PathFault fault) {
+        this(overlay, established, mtu, encrypted, traffic, details, fault, LOSS_UNKNOWN);
     }
 
     /** Without a fault. */
@@ -50,5 +66,11 @@ public record OverlayStatus(
             OverlayTraffic traffic,
             Map<String, String> details) {
         this(overlay, established, mtu, encrypted, Map.of(overlay, traffic), details);
+    }
+
+    /** The same with a loss figure. */
+    public OverlayStatus withLoss(int perMille) {
+        return new OverlayStatus(
+                overlay, established, mtu, encrypted, traffic, details, fault, perMille);
     }
 }

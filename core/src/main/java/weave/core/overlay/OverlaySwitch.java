@@ -233,7 +233,8 @@ public final class OverlaySwitch {
                 status.encrypted(),
                 traffic,
                 details,
-                fault);
+                fault,
+                status.lossPerMille());
     }
 
     /** The overlays that both ends have, in our order. */

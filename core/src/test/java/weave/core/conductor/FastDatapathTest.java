@@ -106,7 +106,7 @@ class FastDatapathTest {
     void shouldTellWhatTheOverlaySwitchHasChosen() {
         ConductedFastPath connection = connection();
         connection.confirm(0);
-        connection.control(FastControl.HEARTBEAT_RECEIVED, 0);
+        connection.control(FastControl.HEARTBEAT_RECEIVED, new byte[0], 0);
         connection.carry(true);
         connection.onTimer(4 * SECOND);
         connection.heartbeat(FRAME_LENGTH, IP + 1, 4 * SECOND);

@@ -1,5 +1,6 @@
 package weave.gossip.links;
 
+import weave.core.overlay.OverlayStatus;
 import weave.core.peer.PeerName;
 
 /**
@@ -12,6 +13,7 @@ import weave.core.peer.PeerName;
  * @param roundTripMicros between the hosts; 0 if unknown
  * @param received bytes a second
  * @param sent bytes a second
+ * @param lossPerMille of the packets sent to the neighbour, or {@link OverlayStatus#LOSS_UNKNOWN}
  */
 public record Link(
         PeerName neighbour,
@@ -20,7 +22,28 @@ public record Link(
         String why,
         long roundTripMicros,
         long received,
-        long sent) {
+        long sent,
+        int lossPerMille) {
+    /** Without a loss figure. */
+    public Link(
+            PeerName neighbour,
+            Way way,
+            boolean isClear,
+            String why,
+            long roundTripMicros,
+            long received,
+            long sent) {
+        this(
+                neighbour,
+                way,
+                isClear,
+                why,
+                roundTripMicros,
+                received,
+                sent,
+                OverlayStatus.LOSS_UNKNOWN);
+    }
+
     /** The ways that frames can go; a message has the number. */
     public enum Way {
         /** Through the kernel. */

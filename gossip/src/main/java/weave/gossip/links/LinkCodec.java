@@ -25,10 +25,15 @@ final class LinkCodec {
     private static final GobField<Long> RECEIVED = new GobField<>("Received", GobType.UINT);
     private static final GobField<Long> SENT = new GobField<>("Sent", GobType.UINT);
 
+    /** Per mille plus one, so that the 0 of a missing field stands for unknown. */
+    private static final GobField<Long> LOSS = new GobField<>("Loss", GobType.UINT);
+
+    private static final int LOSS_MAX = 1_000;
+
     private static final GobType<Link> LINK =
             GobType.struct(
                     "Link",
-                    List.of(PEER, WAY, CLEAR, WHY, ROUND_TRIP, RECEIVED, SENT),
+                    List.of(PEER, WAY, CLEAR, WHY, ROUND_TRIP, RECEIVED, SENT, LOSS),
                     row ->
                             new Link(
                                     SharedCodec.peer(row.get(PEER)),
@@ -37,7 +42,8 @@ final class LinkCodec {
                                     shortened(row.get(WHY)),
                                     figure(row.get(ROUND_TRIP)),
                                     figure(row.get(RECEIVED)),
-                                    figure(row.get(SENT))),
+                                    figure(row.get(SENT)),
+                                    (int) Math.min(figure(row.get(LOSS)) - 1, LOSS_MAX)),
                     (row, link) ->
                             row.set(PEER, link.neighbour().value())
                                     .set(WAY, (long) link.way().ordinal())
@@ -45,7 +51,8 @@ final class LinkCodec {
                                     .set(WHY, shortened(link.why()))
                                     .set(ROUND_TRIP, link.roundTripMicros())
                                     .set(RECEIVED, link.received())
-                                    .set(SENT, link.sent()));
+                                    .set(SENT, link.sent())
+                                    .set(LOSS, link.lossPerMille() + 1L));
 
     private static final GobField<Long> EVERY = new GobField<>("Every", GobType.UINT);
     private static final GobField<Long> FOR = new GobField<>("For", GobType.UINT);

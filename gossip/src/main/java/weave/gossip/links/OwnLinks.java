@@ -65,7 +65,8 @@ public final class OwnLinks {
                 connection.attributes().getOrDefault(WHY, "").toString(),
                 rounded(connection.roundTripMicros()),
                 perSecond(since.bytesReceived(), nanos),
-                perSecond(since.bytesSent(), nanos));
+                perSecond(since.bytesSent(), nanos),
+                (int) rounded(connection.overlay().lossPerMille()));
     }
 
     private static Link.Way way(MeshStatus.Connection connection) {

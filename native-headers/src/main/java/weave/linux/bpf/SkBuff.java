@@ -90,6 +90,9 @@ public final class SkBuff {
     /** Where the packet's linear part ends, as an address. */
     public static final int DATA_END_OFFSET = (int) Layouts.offset(LAYOUT, "data_end");
 
+    /** The number of segments, if the packet is to be cut; 0 if a guest or NIC has not said. */
+    public static final int GSO_SEGS_OFFSET = (int) Layouts.offset(LAYOUT, "gso_segs");
+
     /** The payload of each segment, if the packet is to be cut; 0 if not. */
     public static final int GSO_SIZE_OFFSET = (int) Layouts.offset(LAYOUT, "gso_size");
 

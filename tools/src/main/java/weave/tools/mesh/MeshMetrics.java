@@ -14,6 +14,7 @@ public final class MeshMetrics implements MetricGroup {
     private static final double MICROS = 1e-6;
     private static final String[] OF_CONNECTION = {"peer", "nickname", "overlay"};
 
+    private static final double PER_MILLE = 1_000;
     private static final Series CONNECTIONS =
             Series.gauge(
                     "weave_connections",
@@ -29,6 +30,11 @@ public final class MeshMetrics implements MetricGroup {
             Series.gauge(
                     "weave_connection_rtt_seconds",
                     "Smoothed round-trip time of the TCP control connection.",
+                    OF_CONNECTION);
+    private static final Series LOSS =
+            Series.gauge(
+                    "weave_connection_loss_ratio",
+                    "Share of recently sent packets that the neighbour did not receive, if known.",
                     OF_CONNECTION);
     private static final Series MTU =
             Series.gauge(
@@ -95,6 +101,9 @@ public final class MeshMetrics implements MetricGroup {
         String[] labels = {connection.remote().toString(), nickName, overlay.overlay()};
         if (connection.roundTripMicros() > 0) {
             samples.add(RTT, connection.roundTripMicros() * MICROS, labels);
+        }
+        if (overlay.lossPerMille() != OverlayStatus.LOSS_UNKNOWN) {
+            samples.add(LOSS, overlay.lossPerMille() / PER_MILLE, labels);
         }
         samples.add(MTU, overlay.mtu(), labels);
         overlay.traffic()

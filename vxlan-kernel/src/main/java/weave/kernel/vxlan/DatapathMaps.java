@@ -31,10 +31,13 @@ import weave.linux.bpf.BpfMapDescription;
  *   host        [0]           | peer name (8) | state in probe responses (4) | password (4) |
  *   probes      [short id]    | token (4) | state (4) | peer name (8) | of the last response
  *   trial       [0]           a neighbour's entry, for the probe that tries its other path
+ *   probed      [short id]    | index of this neighbour, or 0 (4) |
+ *   counts      [index]       | frames sent (8) |
+ *               [short id]                      | frames received (8) | their bytes (8) |
  * </pre>
  *
  * A MAC address as a key is its six bytes, followed by two zero bytes. Each processor counts
- * traffic for itself. The last five maps are not adopted: each process creates its own.
+ * traffic for itself. The last seven maps are not adopted: each process creates its own.
  */
 final class DatapathMaps implements AutoCloseable {
     static final int SELF = 0;
@@ -141,6 +144,11 @@ final class DatapathMaps implements AutoCloseable {
     static final int RECEIVED_FRAMES = 16;
     static final int RECEIVED_BYTES = 24;
     static final int TRAFFIC_LENGTH = 32;
+
+    static final int COUNT_SENT = 0;
+    static final int COUNT_RECEIVED = 8;
+    static final int COUNT_BYTES = 16;
+    static final int COUNT_LENGTH = 24;
 
     /** The number of possible short ids, which have 12 bits. */
     static final int PEERS = 4096;
@@ -255,6 +263,14 @@ final class DatapathMaps implements AutoCloseable {
         return byName.get("trial");
     }
 
+    BpfMap probed() {
+        return byName.get("probed");
+    }
+
+    BpfMap counts() {
+        return byName.get("counts");
+    }
+
     @Override
     public void close() {
         byName.values().forEach(BpfMap::close);
@@ -286,6 +302,13 @@ final class DatapathMaps implements AutoCloseable {
                         new Spec("flood", BPF_MAP_TYPE_ARRAY, Integer.BYTES, FloodList.LENGTH, 1),
                         new Spec("host", BPF_MAP_TYPE_ARRAY, Integer.BYTES, HOST_LENGTH, 1),
                         new Spec("trial", BPF_MAP_TYPE_ARRAY, Integer.BYTES, NEIGHBOUR_LENGTH, 1),
+                        new Spec("probed", BPF_MAP_TYPE_ARRAY, Integer.BYTES, Integer.BYTES, PEERS),
+                        new Spec(
+                                "counts",
+                                BPF_MAP_TYPE_PERCPU_ARRAY,
+                                Integer.BYTES,
+                                COUNT_LENGTH,
+                                PEERS),
                         new Spec("probes", BPF_MAP_TYPE_ARRAY, Integer.BYTES, PROBE_LENGTH, PEERS));
 
         static Optional<Spec> of(BpfMapDescription map) {

@@ -29,6 +29,7 @@ final class DeliveryProgram {
         Snippets.macKind(asm, R7, "kind");
         asm.load32(R9, R0, DatapathMaps.MAC_TARGET);
         Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
+        CountCode.received(asm, maps, R8);
         PortDelivery.fromVxlan(asm, maps, guard, "drop");
         ProbeCode.receive(asm.label("unknown"), maps, daemon, keyLength, "drop");
         return asm.label("drop").mov(R0, TC_ACT_SHOT).exit().assemble();

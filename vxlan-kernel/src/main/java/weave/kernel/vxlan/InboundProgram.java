@@ -120,7 +120,12 @@ final class InboundProgram {
                 .or(R1, R2)
                 .jumpIf(R1, NOT_EQUAL, 0, "no heartbeat");
         ProbeCode.recognise(asm, 0, "upcall");
-        asm.label("no heartbeat")
+        asm.jump("frame or probe")
+                .label("no heartbeat")
+                .mov(R8, R7)
+                .and(R8, VxlanLayout.SHORT_ID_MASK);
+        CountCode.received(asm, maps, R8);
+        asm.label("frame or probe")
                 .mov(R8, R7)
                 .and(R8, VxlanLayout.SHORT_ID_MASK)
                 .store64(R10, SAVED_SOURCE, R8)

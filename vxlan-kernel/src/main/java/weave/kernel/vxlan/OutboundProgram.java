@@ -50,10 +50,10 @@ final class OutboundProgram {
         // The bridge forwards no frame without a source address, so containers cannot send probes.
         ProbeCode.recognise(asm, 0, "flood");
         ProbeCode.loadTarget(asm, R8);
-        Snippets.findNextHop(asm, maps, R8, "drop");
         ProbeCode.loadPath(asm, R1);
-        asm.jumpIf(R1, EQUAL, ProbeFrame.CURRENT_PATH, "addressed")
-                .loadMapValue(R9, maps.trial(), 0);
+        asm.loadMapValue(R9, maps.trial(), 0)
+                .jumpIf(R1, NOT_EQUAL, ProbeFrame.CURRENT_PATH, "addressed");
+        Snippets.findNextHop(asm, maps, R8, "drop");
         send(asm.label("addressed"), maps, keyLength);
         // A probe that could not be sent is not for user space.
         ProbeCode.recognise(asm, 0, "done");
@@ -148,6 +148,7 @@ final class OutboundProgram {
 
     private static BpfAssembler count(BpfAssembler asm, DatapathMaps maps) {
         Snippets.count(asm, maps, R6, R8, DatapathMaps.SENT_FRAMES, "counted");
+        CountCode.sent(asm, maps, R8);
         return asm;
     }
 

@@ -1,7 +1,6 @@
 package weave.kernel.vxlan;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -47,6 +46,12 @@ final class PathMonitor {
         boolean isPending;
         OverlayTraffic traffic = OverlayTraffic.NONE;
 
+        /** Why the frame counts rule out the bypass; empty if they do not. */
+        String mismatch = "";
+
+        /** The short id under which {@link DatapathMaps#probed} names this neighbour. */
+        int listedId = ForwardingSnapshot.NO_SHORT_ID;
+
         Target(long peer, ProbeListener listener, boolean isPlain) {
             this.peer = peer;
             this.listener = listener;
@@ -80,17 +85,39 @@ final class PathMonitor {
     }
 
     void watch(long peer, ProbeListener listener) {
+        forget(peer);
         targets.put(peer, new Target(peer, listener, peers.isPlain(peer)));
         describe();
         schedule(RESPONSE_MILLIS, true);
     }
 
     void forget(long peer) {
-        targets.remove(peer);
-        describe();
+        Target target = targets.remove(peer);
+        if (target != null) {
+            unlist(target);
+            describe();
+        }
     }
 
-    /** One line for each neighbour that does not use the bypass because of lost probes. */
+    /** Without probes nothing would ever end a plain path that the neighbour has inherited. */
+    void stopProbing(long peer) {
+        forget(peer);
+        if (peers.isPlain(peer)) {
+            peers.usePlainPath(peer, false);
+        }
+    }
+
+    /** See {@link weave.core.fastdp.KernelDatapath#holdPlainPath}. */
+    void holdPlainPath(long peer, String reason) {
+        Target target = targets.get(peer);
+        if (target != null) {
+            target.mismatch = reason;
+            apply(target);
+            describe();
+        }
+    }
+
+    /** One line for each neighbour that does not use the bypass because of lost probes or frames. */
     List<String> list() {
         return steppedDown;
     }
@@ -124,6 +151,7 @@ final class PathMonitor {
         boolean wasLost = health.isLost();
         int shortId = peers.probeIdOf(target.peer);
         boolean canProbe = shortId != ForwardingSnapshot.NO_SHORT_ID;
+        listAs(target, shortId);
         if (!canProbe) {
             health.suspend();
         } else if (target.isPending || wasLost) {
@@ -143,14 +171,44 @@ final class PathMonitor {
         if (target.isPending || response != Response.NONE) {
             target.health.record(response);
         }
-        boolean isPlain = target.health.isPlain();
+        apply(target);
+    }
+
+    private void apply(Target target) {
+        boolean isPlain = target.health.isPlain() || !target.mismatch.isEmpty();
         if (isPlain != peers.isPlain(target.peer)) {
             peers.usePlainPath(target.peer, isPlain);
             describe();
             String name = PeerName.format(target.peer);
-            String line =
-                    isPlain ? plainLine(target.peer) : "the bypass to " + name + " works again";
+            String line = isPlain ? plainLine(target) : "using the bypass to " + name + " again";
             LOG.log(Level.INFO, "fast datapath: " + line);
+        }
+    }
+
+    /** Has the programs respond directly to the neighbour's probes. */
+    private void listAs(Target target, int shortId) {
+        if (shortId != target.listedId) {
+            unlist(target);
+            if (shortId != ForwardingSnapshot.NO_SHORT_ID) {
+                writeProbed(shortId, peers.indexOf(target.peer));
+                target.listedId = shortId;
+            }
+        }
+    }
+
+    private void unlist(Target target) {
+        int shortId = target.listedId;
+        target.listedId = ForwardingSnapshot.NO_SHORT_ID;
+        if (shortId != ForwardingSnapshot.NO_SHORT_ID
+                && targets.values().stream().noneMatch(other -> other.listedId == shortId)) {
+            writeProbed(shortId, 0);
+        }
+    }
+
+    private void writeProbed(int shortId, int index) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment key = arena.allocateFrom(JAVA_INT, shortId);
+            maps.probed().update(key, arena.allocateFrom(JAVA_INT, index));
         }
     }
 
@@ -159,37 +217,39 @@ final class PathMonitor {
         PathHealth health = target.health;
         target.token += 2;
         if (health.wantsTrial() && !health.isPlain()) {
-            sendTrial(target, shortId, ProbeFrame.PLAIN_PATH);
+            sendBy(target, shortId, true, target.token + 1);
         }
-        sender.accept(ProbeFrame.request(shortId, target.token));
+        if (peers.snapshot().nextHop(target.peer) == target.peer) {
+            sender.accept(ProbeFrame.request(shortId, target.token));
+        } else {
+            // Frames take a detour, and only a direct probe can tell when they may return.
+            sendBy(target, shortId, peers.isPlain(target.peer), target.token);
+        }
         if (health.isPlain()) {
-            sendTrial(target, shortId, ProbeFrame.BYPASS_PATH);
+            sendBy(target, shortId, false, target.token + 1);
         }
         target.isPending = true;
     }
 
-    private void sendTrial(Target target, int shortId, int path) {
-        peers.prepareTrial(target.peer, path == ProbeFrame.PLAIN_PATH);
-        sender.accept(ProbeFrame.request(shortId, target.token + 1, path));
+    private void sendBy(Target target, int shortId, boolean isPlain, int token) {
+        peers.prepareTrial(target.peer, isPlain);
+        int path = isPlain ? ProbeFrame.PLAIN_PATH : ProbeFrame.BYPASS_PATH;
+        sender.accept(ProbeFrame.request(shortId, token, path));
     }
 
     private Response response(Target target, int shortId) {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment entry = arena.allocate(DatapathMaps.PROBE_LENGTH, Long.BYTES);
-            maps.probes().lookup(arena.allocateFrom(JAVA_INT, shortId), entry);
-            int token = entry.get(JAVA_INT, DatapathMaps.PROBE_TOKEN);
-            boolean isNew =
-                    token != target.lastResponse
-                            && entry.get(JAVA_LONG, DatapathMaps.PROBE_NAME) == target.peer
-                            && Integer.compareUnsigned(
-                                            target.token - (token & ~1), 2 * ROUNDS_LATE_MAX)
-                                    <= 0;
-            target.lastResponse = token;
-            if (!isNew) {
-                return Response.NONE;
-            }
-            return (token & 1) == 0 ? Response.CURRENT : Response.TRIAL;
+        ProbeResponse last = ProbeResponse.last(maps, shortId);
+        int token = last.token();
+        int age = target.token - (token & ~1);
+        boolean isNew =
+                token != target.lastResponse
+                        && last.name() == target.peer
+                        && Integer.compareUnsigned(age, 2 * ROUNDS_LATE_MAX) <= 0;
+        target.lastResponse = token;
+        if (!isNew) {
+            return Response.NONE;
         }
+        return (token & 1) == 0 ? Response.CURRENT : Response.TRIAL;
     }
 
     private boolean isBusy(Target target) {
@@ -204,14 +264,15 @@ final class PathMonitor {
 
     private void describe() {
         steppedDown =
-                targets.keySet().stream()
-                        .filter(peers::isPlain)
-                        .sorted()
+                targets.values().stream()
+                        .filter(target -> peers.isPlain(target.peer))
                         .map(PathMonitor::plainLine)
+                        .sorted()
                         .toList();
     }
 
-    private static String plainLine(long peer) {
-        return "plain kernel path to " + PeerName.format(peer) + ": probes by the bypass are lost";
+    private static String plainLine(Target target) {
+        String why = target.mismatch.isEmpty() ? "probes by the bypass are lost" : target.mismatch;
+        return "plain kernel path to " + PeerName.format(target.peer) + ": " + why;
     }
 }

@@ -1,23 +1,23 @@
 package weave.kernel.vxlan;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import weave.core.control.ForwardingSnapshot;
+import weave.core.fastdp.FrameCounts;
 import weave.core.fastdp.UnattendedPeer;
 import weave.core.overlay.OverlayTraffic;
-import weave.linux.bpf.BpfMap;
 
 /**
  * The maps that tell the programs which peers there are and by which neighbours they are reached.
- * Only entries that change are written. Used by one thread, except {@link #trafficOf}.
+ * Only entries that change are written. Used by one thread, except {@link #trafficOf} and
+ * {@link #countsOf}.
  */
 final class PeerEntries implements AutoCloseable {
     private static final int NOBODY = 0;
@@ -27,7 +27,8 @@ final class PeerEntries implements AutoCloseable {
     private final MemorySegment key = arena.allocate(JAVA_INT);
     private final MemorySegment value = arena.allocate(DatapathMaps.NEIGHBOUR_LENGTH, Long.BYTES);
     private final DatapathMaps maps;
-    private final Map<Long, NeighbourEntry> neighbours = new HashMap<>();
+    private final Map<Long, NeighbourEntry> neighbours = new ConcurrentHashMap<>();
+    private final MapCounters counters;
     private final BitSet freeIndexes = new BitSet(DatapathMaps.NEIGHBOURS);
 
     /**
@@ -59,6 +60,7 @@ final class PeerEntries implements AutoCloseable {
 
     PeerEntries(DatapathMaps maps, ForwardingSnapshot first) {
         this.maps = maps;
+        counters = new MapCounters(maps);
         snapshot = first;
         freeIndexes.set(1, DatapathMaps.NEIGHBOURS);
         programmed = new PeerMap(maps, arena);
@@ -158,13 +160,16 @@ final class PeerEntries implements AutoCloseable {
         maps.trial().update(key, value);
     }
 
-    /** A neighbour's short id, if the programs would send a probe with it directly there. */
+    int indexOf(long peer) {
+        return neighbours.get(peer).index;
+    }
+
+    /** A neighbour's short id, if it can be probed. */
     int probeIdOf(long peer) {
         NeighbourEntry neighbour = neighbours.get(peer);
         boolean isReached =
                 neighbour != null
                         && neighbour.carries != 0
-                        && snapshot.nextHop(peer) == peer
                         && shortIdOf(snapshot.self()) != ForwardingSnapshot.NO_SHORT_ID;
         return isReached ? shortIdOf(peer) : ForwardingSnapshot.NO_SHORT_ID;
     }
@@ -325,6 +330,7 @@ final class PeerEntries implements AutoCloseable {
         held.stream().forEach(shortId -> ours[programmed.nextHop(shortId)] = true);
         for (int index = 1; index < DatapathMaps.NEIGHBOURS; index++) {
             if (!ours[index]) {
+                programmed.setPlain(index, false);
                 freeIndexes.set(index);
             }
         }
@@ -458,38 +464,20 @@ final class PeerEntries implements AutoCloseable {
         return snapshot;
     }
 
-    /**
-     * Returns the traffic that only the kernel has seen, with whoever has had this short id since
-     * there are these maps.
-     */
-    synchronized OverlayTraffic trafficOf(int shortId) {
-        try (Arena own = Arena.ofConfined()) {
-            BpfMap traffic = maps.traffic();
-            MemorySegment index = own.allocate(JAVA_INT);
-            index.set(JAVA_INT, 0, shortId);
-            MemorySegment counts = own.allocate(traffic.valueLength(), Long.BYTES);
-            int processors = traffic.valueLength() / DatapathMaps.TRAFFIC_LENGTH;
-            if (!traffic.lookup(index, counts)) {
-                return OverlayTraffic.NONE;
-            }
-            return new OverlayTraffic(
-                    sum(counts, processors, DatapathMaps.SENT_FRAMES),
-                    sum(counts, processors, DatapathMaps.SENT_BYTES),
-                    sum(counts, processors, DatapathMaps.RECEIVED_FRAMES),
-                    sum(counts, processors, DatapathMaps.RECEIVED_BYTES));
-        }
+    OverlayTraffic trafficOf(int shortId) {
+        return counters.traffic(shortId);
     }
 
-    private static long sum(MemorySegment counts, int processors, int offset) {
-        long sum = 0;
-        for (int i = 0; i < processors; i++) {
-            sum += counts.get(JAVA_LONG, (long) i * DatapathMaps.TRAFFIC_LENGTH + offset);
-        }
-        return sum;
+    Optional<FrameCounts> countsOf(long peer) {
+        int shortId = shortIdOf(peer);
+        return Optional.ofNullable(neighbours.get(peer))
+                .filter(_ -> shortId != ForwardingSnapshot.NO_SHORT_ID)
+                .map(neighbour -> counters.frames(neighbour.index, shortId));
     }
 
     @Override
     public void close() {
+        counters.close();
         arena.close();
     }
 }

@@ -1,10 +1,5 @@
 package weave.kernel.vxlan;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.security.SecureRandom;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -53,14 +48,10 @@ final class PeerProber {
      */
     Map<Integer, Long> collect(BitSet targets, long nowNanos) {
         unattended.keySet().removeIf(shortId -> !targets.get(shortId));
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment key = arena.allocate(JAVA_INT);
-            MemorySegment response = arena.allocate(DatapathMaps.PROBE_LENGTH, Long.BYTES);
-            for (int shortId : targets.stream().toArray()) {
-                key.set(JAVA_INT, 0, shortId);
-                if (maps.probes().lookup(key, response) && isNew(shortId, response)) {
-                    accept(shortId, response, nowNanos);
-                }
+        for (int shortId : targets.stream().toArray()) {
+            ProbeResponse response = ProbeResponse.last(maps, shortId);
+            if (isNew(shortId, response.token())) {
+                accept(shortId, response, nowNanos);
             }
         }
         unattended.values().removeIf(sighting -> nowNanos - sighting.atNanos() > HOLD_NANOS);
@@ -69,18 +60,16 @@ final class PeerProber {
         return names;
     }
 
-    private boolean isNew(int shortId, MemorySegment response) {
-        int echoed = response.get(JAVA_INT, DatapathMaps.PROBE_TOKEN);
+    private boolean isNew(int shortId, int echoed) {
         Integer before = lastTokens.put(shortId, echoed);
         return Integer.compareUnsigned(token - echoed, ROUNDS_LATE_MAX) <= 0
                 && (before == null || before != echoed);
     }
 
-    private void accept(int shortId, MemorySegment response, long nowNanos) {
-        long name = response.get(JAVA_LONG, DatapathMaps.PROBE_NAME);
-        int state = response.get(JAVA_INT, DatapathMaps.PROBE_STATE);
+    private void accept(int shortId, ProbeResponse response, long nowNanos) {
+        long name = response.name();
         boolean isName = name != ForwardingSnapshot.NONE && name >>> 48 == 0 && name != self;
-        if (state == ProbeFrame.UNATTENDED && isName) {
+        if (response.state() == ProbeFrame.UNATTENDED && isName) {
             unattended.put(shortId, new Sighting(name, nowNanos));
         }
     }

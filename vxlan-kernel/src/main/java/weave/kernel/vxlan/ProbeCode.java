@@ -124,9 +124,14 @@ final class ProbeCode {
                 .jumpIf(R0, NOT_EQUAL, 0, "drop");
     }
 
+    /** A connected neighbour gets its response directly, even while frames to it are relayed. */
     private static void respond(BpfAssembler asm, DatapathMaps maps, int keyLength) {
+        Snippets.element(asm, maps.probed(), R8, "by route");
+        asm.load32(R9, R0, 0).jumpIf(R9, EQUAL, 0, "by route");
+        Snippets.element(asm, maps.neighbours(), R9, "drop");
+        asm.mov(R9, R0).jump("respond").label("by route");
         Snippets.findNextHop(asm, maps, R8, "drop");
-        Snippets.tunnelIdTo(asm, maps, R8, R8);
+        Snippets.tunnelIdTo(asm.label("respond"), maps, R8, R8);
         Snippets.send(asm, maps, R6, R9, R8, keyLength, "drop");
     }
 }

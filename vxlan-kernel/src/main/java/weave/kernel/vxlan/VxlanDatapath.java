@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.EspKernel;
+import weave.core.fastdp.FrameCounts;
 import weave.core.fastdp.KernelDatapath;
 import weave.core.fastdp.KernelDatapathStatus;
 import weave.core.fastdp.ProbeListener;
@@ -243,6 +244,26 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     @Override
     public void probe(long peer, ProbeListener listener) {
         paths.watch(peer, listener);
+    }
+
+    @Override
+    public void stopProbing(long peer) {
+        paths.stopProbing(peer);
+    }
+
+    @Override
+    public void holdPlainPath(long peer, String reason) {
+        paths.holdPlainPath(peer, reason);
+    }
+
+    @Override
+    public boolean hasCounts() {
+        return true;
+    }
+
+    @Override
+    public Optional<FrameCounts> counts(long peer) {
+        return peers.countsOf(peer);
     }
 
     @Override

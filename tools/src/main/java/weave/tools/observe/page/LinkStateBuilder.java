@@ -18,9 +18,6 @@ import weave.gossip.mesh.MeshStatus;
 final class LinkStateBuilder {
     static final String SLEEVE = "sleeve";
 
-    /** Packet loss is not measured. */
-    private static final long LOSS_UNKNOWN = -1;
-
     private final MeshHistory history;
 
     /** By host. Each report is converted only once, because 300 hosts report 90,000 links. */
@@ -129,7 +126,7 @@ final class LinkStateBuilder {
                                     link.roundTripMicros(),
                                     link.received(),
                                     link.sent(),
-                                    LOSS_UNKNOWN));
+                                    (long) link.lossPerMille()));
         }
     }
 
