@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Faults that heartbeats do not show, or that another host can route around. */
 @Privileged
@@ -88,6 +89,39 @@ class PathHealthIT {
     }
 
     @Test
+    @Soak
+    void shouldStayRelayedWhenOnlyHeartbeatsPass() {
+        String from = "iptables -A INPUT -p udp -s " + one.address();
+        on(two, from + " --dport 6783 -j DROP");
+        on(two, from + " --dport 6784 -m length --length 69:1400 -j DROP");
+        one.awaitConnection("pending", Pattern.quote("(two)"), Host.SOON);
+        left.awaitReaches(right, Host.SOON);
+        long before = interruptions();
+        String pings = left.namespace().run("ping", "-qi", "0.2", "-c", "100", right.ip()).stdout();
+        assertTrue(pings.contains(" 0% packet loss"), pings);
+        assertEquals(before, interruptions());
+
+        // Sleeve stays blocked, so only a probe can end the detour.
+        on(two, "iptables -D INPUT 2");
+        one.awaitCarriedBy("fastdp", two);
+        left.awaitReaches(right, Host.SOON);
+    }
+
+    @Test
+    @Soak
+    void shouldKeepThePlainPathWhenTheDaemonRestarts() {
+        on(two, "iptables -A INPUT -p udp --sport 0 -s " + one.address() + " -j DROP");
+        awaitPlain(true);
+        long switches = lines(two, PLAIN);
+        two.terminate();
+        two.start("--peers=" + one.address());
+        one.awaitCarriedBy("fastdp", two);
+        assertTrue(two.get("/status/dataplane").contains(PLAIN + one.peerName()));
+        assertEquals(switches, lines(two, PLAIN), "inherited, not found out again");
+        left.awaitReaches(right, Host.SOON);
+    }
+
+    @Test
     void shouldKeepTheConnectionWhenTheNeighbourIsOnlyStalled() {
         long before = interruptions();
         two.pause();
@@ -105,7 +139,11 @@ class PathHealthIT {
     }
 
     private long interruptions() {
-        return one.log().stream().filter(line -> line.contains("connection interrupted")).count();
+        return lines(one, "connection interrupted");
+    }
+
+    private static long lines(Host host, String text) {
+        return host.log().stream().filter(line -> line.contains(text)).count();
     }
 
     private void awaitPlain(boolean isPlain) {

@@ -3,6 +3,7 @@ package weave.kernel.vxlan;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -85,6 +86,32 @@ class PeerEntriesTest {
                         neighbour.get(JAVA_INT, DatapathMaps.NEIGHBOUR_CARRIES) == 0
                                 ? " not yet"
                                 : "");
+    }
+
+    private void restartOnThePlainPath() {
+        begin();
+        peers.usePlainPath(NEIGHBOUR, true);
+        peers.close();
+        peers = new PeerEntries(maps, ForwardingSnapshot.alone(SELF));
+    }
+
+    @Test
+    void shouldInheritThePlainPathUntilTheNeighbourTurnsOutToHaveNoProbes() {
+        restartOnThePlainPath();
+        begin();
+        assertTrue(peers.isPlain(NEIGHBOUR));
+
+        new PathMonitor(maps, peers, new KernelTasks(), new Refusals(), _ -> {})
+                .stopProbing(NEIGHBOUR);
+        assertFalse(peers.isPlain(NEIGHBOUR));
+    }
+
+    @Test
+    void shouldNotInheritThePlainPathWhenTheAdoptedEntryHasExpired() {
+        restartOnThePlainPath();
+        peers.dropAdopted();
+        begin();
+        assertFalse(peers.isPlain(NEIGHBOUR));
     }
 
     @Test
