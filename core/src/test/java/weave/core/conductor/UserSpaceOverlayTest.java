@@ -104,7 +104,10 @@ class UserSpaceOverlayTest {
     @Test
     void shouldSayThatItIsInUserSpaceAndLeaveThoseToSleeveWhoAreToo() {
         assertEquals(
-                Map.of(FEATURE, "quick-heartbeats quiet-heartbeats repeated-heartbeats user-space frame-counts"),
+                Map.of(
+                        FEATURE,
+                        "quick-heartbeats quiet-heartbeats repeated-heartbeats user-space"
+                                + " frame-counts"),
                 overlay.features());
         assertDeclined(
                 "sleeve is more efficient",

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipData;
@@ -95,7 +96,7 @@ class LinkExchangeTest {
     }
 
     private static Link fast(PeerName to, long received) {
-        return new Link(to, Link.Way.KERNEL, false, "", 100, received, 0);
+        return new Link(to, Link.Way.KERNEL, false, "", 100, received, 0, 0);
     }
 
     private static Link slow(PeerName to) {
@@ -107,6 +108,16 @@ class LinkExchangeTest {
             at.look(Set.of(closely), all);
             loop.runSeconds(1);
         }
+    }
+
+    @Test
+    void shouldTellUnknownLossFromNoLoss() throws Exception {
+        List<Link> told =
+                IntStream.of(-1, 0, 1_000)
+                        .mapToObj(loss -> new Link(TWO, Link.Way.KERNEL, false, "", 1, 2, 3, loss))
+                        .toList();
+        Message message = new Message.Tell(true, told);
+        assertEquals(message, LinkCodec.decode(LinkCodec.encode(message)));
     }
 
     @Test

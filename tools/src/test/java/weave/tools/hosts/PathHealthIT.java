@@ -91,9 +91,10 @@ class PathHealthIT {
     @Test
     @Soak
     void shouldStayRelayedWhenOnlyHeartbeatsPass() {
-        String from = "iptables -A INPUT -p udp -s " + one.address();
-        on(two, from + " --dport 6783 -j DROP");
-        on(two, from + " --dport 6784 -m length --length 69:1400 -j DROP");
+        String from = "INPUT -p udp -s " + one.address();
+        String probes = from + " --dport 6784 -m length --length 69:1400 -j DROP";
+        on(two, "iptables -A " + from + " --dport 6783 -j DROP");
+        on(two, "iptables -A " + probes);
         one.awaitConnection("pending", Pattern.quote("(two)"), Host.SOON);
         left.awaitReaches(right, Host.SOON);
         long before = interruptions();
@@ -102,7 +103,7 @@ class PathHealthIT {
         assertEquals(before, interruptions());
 
         // Sleeve stays blocked, so only a probe can end the detour.
-        on(two, "iptables -D INPUT 2");
+        on(two, "iptables -D " + probes);
         one.awaitCarriedBy("fastdp", two);
         left.awaitReaches(right, Host.SOON);
     }

@@ -117,7 +117,7 @@ final class PathMonitor {
         }
     }
 
-    /** One line for each neighbour that does not use the bypass because of lost probes or frames. */
+    /** One line for each neighbour that avoids the bypass because of lost probes or frames. */
     List<String> list() {
         return steppedDown;
     }

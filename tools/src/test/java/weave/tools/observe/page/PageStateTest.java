@@ -301,8 +301,8 @@ class PageStateTest {
     void shouldTellOfOthersConnectionsWhatTheySayThemselves() {
         Map<String, Object> now = tell();
         assertTrue(json(now, "links/" + name(2)).contains("\"partial\":true"));
-        Link slow =
-                new Link(FakeMesh.name(3), Link.Way.USER_SPACE, true, "UDP blocked", 900, 0, 70);
+        PeerName three = FakeMesh.name(3);
+        Link slow = new Link(three, Link.Way.USER_SPACE, true, "UDP blocked", 900, 0, 70, 25);
         mesh.heard.put(FakeMesh.name(2), new LinkExchange.Heard(false, List.of(slow), 0));
         mesh.heard.put(FakeMesh.name(4), new LinkExchange.Heard(true, List.of(slow), 0));
         now = tellLater(2);
@@ -310,6 +310,6 @@ class PageStateTest {
                 "{\"sleeve\":[3],\"clear\":[3],\"why\":{\"3\":\"UDP blocked\"}}",
                 json(now, "links/" + name(2)));
         assertFalse(now.containsKey("rates/" + name(2)), "nobody looks at it closely");
-        assertEquals("{\"3\":[900,0,70,-1]}", json(now, "rates/" + name(4)));
+        assertEquals("{\"3\":[900,0,70,25]}", json(now, "rates/" + name(4)));
     }
 }
