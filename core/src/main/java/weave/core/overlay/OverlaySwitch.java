@@ -314,6 +314,9 @@ public final class OverlaySwitch {
         if (!established && !stopped) {
             established = true;
             listener.established();
+            if (!stopped && !best.isEstablished()) {
+                reconsider();
+            }
         }
     }
 

@@ -97,10 +97,11 @@ class PathHealthIT {
         on(two, "iptables -A " + probes);
         one.awaitConnection("pending", Pattern.quote("(two)"), Host.SOON);
         left.awaitReaches(right, Host.SOON);
-        long before = interruptions();
-        String pings = left.namespace().run("ping", "-qi", "0.2", "-c", "100", right.ip()).stdout();
-        assertTrue(pings.contains(" 0% packet loss"), pings);
-        assertEquals(before, interruptions());
+        long connections = lines(one, "(two)]: connection added");
+        // Sleeve times out after a minute and ends the connection; the next one must not carry.
+        String pings = left.namespace().run("ping", "-qi", "0.2", "-c", "400", right.ip()).stdout();
+        assertTrue(pings.contains(" 0% packet loss"), pings + one.log());
+        assertTrue(lines(one, "(two)]: connection added") > connections, one.log().toString());
 
         // Sleeve stays blocked, so only a probe can end the detour.
         on(two, "iptables -D " + probes);

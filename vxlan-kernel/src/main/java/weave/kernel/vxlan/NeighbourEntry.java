@@ -18,6 +18,9 @@ final class NeighbourEntry {
     /** Whether it was forgotten so lately that no other route to it is trusted. */
     boolean awaited;
 
+    /** Whether its probes were lost when its last connection ended. */
+    boolean wasLost;
+
     int timesForgotten;
 
     NeighbourEntry(int index) {

@@ -15,9 +15,6 @@ final class PathHealth {
     /** The responses in a row that a path needs before frames move to it. */
     static final int TRIALS_NEEDED = 3;
 
-    /** 7 to 12 s, in which the heartbeats of a quiet link time out too. */
-    static final int SUSPENDED_ROUNDS_MAX = 14;
-
     /** The response that was recorded last in a round. */
     enum Response {
         NONE,
@@ -32,7 +29,6 @@ final class PathHealth {
     private boolean hasResponded;
     private int misses;
     private int trials;
-    private int suspendedRounds;
 
     PathHealth(boolean isPlain) {
         this.isPlain = isPlain;
@@ -40,7 +36,6 @@ final class PathHealth {
 
     /** Takes the result of a round. */
     void record(Response response) {
-        suspendedRounds = 0;
         boolean isProof = response == Response.CURRENT || (isPlain && response == Response.TRIAL);
         if (isProof) {
             misses = 0;
@@ -63,14 +58,14 @@ final class PathHealth {
         }
     }
 
-    /**
-     * Takes a round in which the neighbour cannot be probed, and forgets all misses. A lost path
-     * stays lost for a while: frames were routed around it for that reason, and would return.
-     */
+    /** Takes over the verdict of the previous connection, until a probe gets a response. */
+    void assumeLost() {
+        isLost = true;
+        misses = MISSES_MAX;
+    }
+
+    /** Forgets all misses, because the neighbour cannot be probed at present. */
     void suspend() {
-        if (isLost && ++suspendedRounds < SUSPENDED_ROUNDS_MAX) {
-            return;
-        }
         isLost = false;
         hasResponded = false;
         misses = 0;

@@ -86,7 +86,13 @@ final class PathMonitor {
 
     void watch(long peer, ProbeListener listener) {
         forget(peer);
-        targets.put(peer, new Target(peer, listener, peers.isPlain(peer)));
+        Target target = new Target(peer, listener, peers.isPlain(peer));
+        targets.put(peer, target);
+        // Heartbeats alone would establish the new connection, and frames would be lost again.
+        if (peers.entryOf(peer).filter(entry -> entry.wasLost).isPresent()) {
+            target.health.assumeLost();
+            listener.probesLost(true);
+        }
         describe();
         schedule(RESPONSE_MILLIS, true);
     }
@@ -94,6 +100,7 @@ final class PathMonitor {
     void forget(long peer) {
         Target target = targets.remove(peer);
         if (target != null) {
+            peers.entryOf(peer).ifPresent(entry -> entry.wasLost = target.health.isLost());
             unlist(target);
             describe();
         }
@@ -190,7 +197,7 @@ final class PathMonitor {
         if (shortId != target.listedId) {
             unlist(target);
             if (shortId != ForwardingSnapshot.NO_SHORT_ID) {
-                writeProbed(shortId, peers.indexOf(target.peer));
+                writeProbed(shortId, peers.entryOf(target.peer).orElseThrow().index);
                 target.listedId = shortId;
             }
         }

@@ -160,8 +160,8 @@ final class PeerEntries implements AutoCloseable {
         maps.trial().update(key, value);
     }
 
-    int indexOf(long peer) {
-        return neighbours.get(peer).index;
+    Optional<NeighbourEntry> entryOf(long peer) {
+        return Optional.ofNullable(neighbours.get(peer));
     }
 
     /** A neighbour's short id, if it can be probed. */
@@ -470,7 +470,7 @@ final class PeerEntries implements AutoCloseable {
 
     Optional<FrameCounts> countsOf(long peer) {
         int shortId = shortIdOf(peer);
-        return Optional.ofNullable(neighbours.get(peer))
+        return entryOf(peer)
                 .filter(_ -> shortId != ForwardingSnapshot.NO_SHORT_ID)
                 .map(neighbour -> counters.frames(neighbour.index, shortId));
     }

@@ -43,17 +43,6 @@ class PathHealthTest {
     }
 
     @Test
-    void shouldStayLostForAWhileWhenFramesAreRoutedAroundThePath() {
-        record(Response.NONE, PathHealth.FIRST_MISSES_MAX);
-        for (int round = 1; round < PathHealth.SUSPENDED_ROUNDS_MAX; round++) {
-            health.suspend();
-            assertTrue(health.isLost());
-        }
-        health.suspend();
-        assertFalse(health.isLost());
-    }
-
-    @Test
     void shouldWaitLongerWhenTheNeighbourHasNeverResponded() {
         record(Response.NONE, PathHealth.FIRST_MISSES_MAX - 1);
         assertFalse(health.isLost());
