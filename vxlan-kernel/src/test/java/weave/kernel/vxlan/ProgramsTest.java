@@ -25,12 +25,12 @@ class ProgramsTest {
                 TapBypass tap = new TapBypass();
                 GuardCall guard = new GuardCall()) {
             assertEquals(
-                    9,
+                    10,
                     mapsOf(OutboundProgram.assembleForPort(maps, daemon, tap, guard, keyLength)));
-            assertEquals(8, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
-            assertEquals(8, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
+            assertEquals(9, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
+            assertEquals(9, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
             assertEquals(
-                    12, mapsOf(InboundProgram.assemble(maps, daemon, guard, UDP_PORT, keyLength)));
+                    13, mapsOf(InboundProgram.assemble(maps, daemon, guard, UDP_PORT, keyLength)));
         }
     }
 
@@ -42,7 +42,7 @@ class ProgramsTest {
             try (BpfProgram program = load(SteeringProgram.assemble(maps, UDP_PORT))) {
                 assertEquals(3, program.description().mapIds().size());
             }
-            assertEquals(11, mapsOf(DeliveryProgram.assemble(maps, daemon, guard, KEY_LENGTH)));
+            assertEquals(12, mapsOf(DeliveryProgram.assemble(maps, daemon, guard, KEY_LENGTH)));
         }
     }
 
