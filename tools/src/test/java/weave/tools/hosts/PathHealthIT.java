@@ -107,6 +107,12 @@ class PathHealthIT {
         on(two, "iptables -D " + probes);
         one.awaitCarriedBy("fastdp", two);
         left.awaitReaches(right, Host.SOON);
+
+        // The other tests need sleeve, which this connection has yet to establish.
+        on(two, "iptables -F INPUT");
+        on(two, "iptables -A " + probes);
+        one.awaitCarriedBy("sleeve", two);
+        left.awaitReaches(right, Host.SOON);
     }
 
     @Test
