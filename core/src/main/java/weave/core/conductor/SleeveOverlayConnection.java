@@ -77,7 +77,9 @@ final class SleeveOverlayConnection implements OverlayConnection {
     @Override
     public Optional<InetSocketAddress> udpAddress() {
         long remote = conducted.sleeve().remoteAddress();
-        return remote == UdpAddress.NONE ? Optional.empty() : Optional.of(UdpAddress.unpack(remote));
+        return remote == UdpAddress.NONE
+                ? Optional.empty()
+                : Optional.of(UdpAddress.unpack(remote));
     }
 
     @Override

@@ -88,9 +88,11 @@ final class SleeveTunnel implements FrameTunnel {
     /** Every supported kernel has these options, and a socket that refuses them is broken. */
     private static void configure(CallState state, int fd) {
         int tcp = SocketConstants.IPPROTO_TCP;
-        Sockets.setsockoptInt(state, fd, SocketConstants.SOL_SOCKET, SocketConstants.SO_KEEPALIVE, 1);
+        Sockets.setsockoptInt(
+                state, fd, SocketConstants.SOL_SOCKET, SocketConstants.SO_KEEPALIVE, 1);
         Sockets.setsockoptInt(state, fd, tcp, TcpConstants.TCP_KEEPIDLE, KEEPALIVE_IDLE_SECONDS);
-        Sockets.setsockoptInt(state, fd, tcp, TcpConstants.TCP_KEEPINTVL, KEEPALIVE_INTERVAL_SECONDS);
+        Sockets.setsockoptInt(
+                state, fd, tcp, TcpConstants.TCP_KEEPINTVL, KEEPALIVE_INTERVAL_SECONDS);
         Sockets.setsockoptInt(state, fd, tcp, TcpConstants.TCP_USER_TIMEOUT, TIMEOUT_MILLIS);
         Sockets.setsockoptInt(state, fd, tcp, TcpConstants.TCP_NOTSENT_LOWAT, UNSENT_MAX);
     }

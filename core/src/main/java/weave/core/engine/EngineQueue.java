@@ -225,7 +225,9 @@ public final class EngineQueue implements AutoCloseable {
 
     /** How many milliseconds egress may sleep now. Called on egress's thread. */
     public int egressSleepMillisMax() {
-        return sender.isUnsent() || tunnelWriter.isUnsent() ? Limits.SLEEP_MILLIS_UNSENT : Limits.SLEEP_MILLIS_MAX;
+        return sender.isUnsent() || tunnelWriter.isUnsent()
+                ? Limits.SLEEP_MILLIS_UNSENT
+                : Limits.SLEEP_MILLIS_MAX;
     }
 
     public Doorbell egressDoorbell() {

@@ -13,8 +13,8 @@ import weave.linux.call.Pollfd;
 import weave.linux.call.Polling;
 
 /**
- * Reads the datagrams of one queue's {@link TcpTunnel}s, from each in turn. Without a tunnel it makes
- * no system call. Used by ingress only.
+ * Reads the datagrams of one queue's {@link TcpTunnel}s, from each in turn. Without a tunnel it
+ * makes no system call. Used by ingress only.
  */
 final class TcpTunnelReader implements DatagramSource {
     private static final int BUFFER_LENGTH = 256 << 10;

@@ -11,7 +11,8 @@ import weave.linux.socket.SocketConstants;
 
 /** Writes sealed datagrams to the {@link TcpTunnel}s of one queue. Used by egress only. */
 final class TcpTunnelWriter {
-    private static final int SEND_FLAGS = SocketConstants.MSG_DONTWAIT | SocketConstants.MSG_NOSIGNAL;
+    private static final int SEND_FLAGS =
+            SocketConstants.MSG_DONTWAIT | SocketConstants.MSG_NOSIGNAL;
 
     private final TcpTunnelSet tunnels;
     private final CallState state;
@@ -97,7 +98,8 @@ final class TcpTunnelWriter {
         }
         UnsafeBuffer unsent = tunnel.unsent;
         int sent =
-                Datagrams.sendto(state, tunnel.fd, unsent.addressOffset(), length, SEND_FLAGS, 0, 0);
+                Datagrams.sendto(
+                        state, tunnel.fd, unsent.addressOffset(), length, SEND_FLAGS, 0, 0);
         if (sent > 0) {
             unsent.putBytes(0, unsent, sent, length - sent);
             tunnel.unsentLength = length - sent;

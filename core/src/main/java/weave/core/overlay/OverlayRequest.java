@@ -44,7 +44,16 @@ public record OverlayRequest(
             InetSocketAddress remote,
             byte[] sessionKey,
             Map<String, String> features) {
-        this(remotePeer, nickName, connectionUid, outbound, local, remote, sessionKey, features, null);
+        this(
+                remotePeer,
+                nickName,
+                connectionUid,
+                outbound,
+                local,
+                remote,
+                sessionKey,
+                features,
+                null);
     }
 
     /**

@@ -29,6 +29,7 @@ public record OverlayStatus(
         int lossPerMille) {
     /** The peer does not report counts, or too little was sent lately. */
     public static final int LOSS_UNKNOWN = -1;
+
     public OverlayStatus {
         traffic = Collections.unmodifiableMap(new LinkedHashMap<>(traffic));
         details = Collections.unmodifiableMap(new LinkedHashMap<>(details));

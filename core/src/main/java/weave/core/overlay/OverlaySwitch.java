@@ -143,7 +143,8 @@ public final class OverlaySwitch {
     /** Opens a {@linkplain OverlayConnection#tunnel tunnel} for the first overlay that has them. */
     public FrameTunnel tunnel(int socket, Consumer<String> onEnd) throws OverlayException {
         for (SwitchedOverlay member : members) {
-            Optional<FrameTunnel> tunnel = stopped ? Optional.empty() : member.tunnel(socket, onEnd);
+            Optional<FrameTunnel> tunnel =
+                    stopped ? Optional.empty() : member.tunnel(socket, onEnd);
             if (tunnel.isPresent()) {
                 return tunnel.get();
             }

@@ -63,7 +63,8 @@ class TcpTunnelTest {
             }
             byte[] stream = read(fromA.fd());
             for (int at = 0; at < stream.length; ) {
-                int next = Math.min(stream.length, at + 1 + random.nextInt(1 << random.nextInt(13)));
+                int next =
+                        Math.min(stream.length, at + 1 + random.nextInt(1 << random.nextInt(13)));
                 write(intoB.fd(), Arrays.copyOfRange(stream, at, next));
                 b.work();
                 at = next;

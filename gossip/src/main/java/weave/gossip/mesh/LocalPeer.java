@@ -87,8 +87,9 @@ final class LocalPeer {
     }
 
     /**
-     * An arranged connection has the name of its kind for an address. Other peers dial the addresses
-     * in the topology without a proof, and a private one may be a stranger's at their site.
+     * An arranged connection has the name of its kind for an address. Other peers dial the
+     * addresses in the topology without a proof, and a private one may be a stranger's at their
+     * site.
      */
     private static ConnectionRecord record(MeshConnection connection) {
         PathKind path = connection.path();

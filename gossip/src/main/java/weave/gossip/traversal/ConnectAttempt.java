@@ -208,8 +208,8 @@ final class ConnectAttempt {
 
     /**
      * Both ends believe that they have dialled, so their names assign the roles. UDP is primed in
-     * the order that has just worked for TCP: a datagram that reaches a NAT too early can occupy the
-     * port there for as long as heartbeats follow it.
+     * the order that has just worked for TCP: a datagram that reaches a NAT too early can occupy
+     * the port there for as long as heartbeats follow it.
      */
     private void punched(Wire wire, boolean isPrimer) {
         InetAddress source = wire.localAddress().getAddress();
@@ -243,7 +243,8 @@ final class ConnectAttempt {
                 && parts.host().isOnUnderlay(address.getAddress())
                 && parts.connector()
                         .connectionTo(peer)
-                        .filter(one -> one.remoteAddress().getAddress().equals(address.getAddress()))
+                        .filter(one ->
+                                one.remoteAddress().getAddress().equals(address.getAddress()))
                         .isEmpty();
     }
 }

@@ -1,6 +1,5 @@
 package weave.gossip.traversal;
 
-import weave.gossip.topology.Peer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import weave.core.peer.PeerName;
 import weave.gossip.mesh.Cancellable;
 import weave.gossip.mesh.LiveConnection;
 import weave.gossip.mesh.PathKind;
+import weave.gossip.topology.Peer;
 import weave.gossip.topology.Peers;
 
 /**
@@ -177,7 +177,10 @@ final class DirectPaths {
         boolean isOutranked = running != null && running.awaitsAnswer() && parts.precedes(source);
         boolean isWelcome =
                 offer.isUpgrade()
-                        ? parts.connector().connectionTo(source).filter(this::mayUpgrade).isPresent()
+                        ? parts.connector()
+                                .connectionTo(source)
+                                .filter(this::mayUpgrade)
+                                .isPresent()
                         : parts.connector().hasRoom();
         if (peer.isEmpty() || isOutranked || !isWelcome || attempts.size() >= ATTEMPTS_MAX) {
             return;

@@ -8,9 +8,9 @@ import weave.gossip.mesh.Transport;
 import weave.gossip.mesh.Wire;
 
 /**
- * Opens one TCP connection through two NATs. One end, the primer, dials first, with a TTL that takes
- * its SYN through its own NAT but not to the other, which might reset it. The other end then dials
- * normally. In a second round the two swap roles.
+ * Opens one TCP connection through two NATs. One end, the primer, dials first, with a TTL that
+ * takes its SYN through its own NAT but not to the other, which might reset it. The other end then
+ * dials normally. In a second round the two swap roles.
  */
 final class HolePunch {
     static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
@@ -47,7 +47,9 @@ final class HolePunch {
         this.listener = listener;
     }
 
-    /** The TTL for an attempt, counted from 0. It varies, because a NAT may be several hops away. */
+    /**
+     * The TTL for an attempt, counted from 0. It varies, because a NAT may be several hops away.
+     */
     static int ttl(int attempt) {
         return TTL_MIN + attempt % TTL_COUNT;
     }

@@ -34,7 +34,10 @@ record Proofs(ControlLoop loop, Secret secret, PeerName self, PeerName peer) {
 
     /** The acceptor's part: replies to the first connection that brings the peer's proof. */
     Cancellable invite(
-            Invitations invitations, String label, Predicate<Wire> mayUse, Consumer<Wire> onProved) {
+            Invitations invitations,
+            String label,
+            Predicate<Wire> mayUse,
+            Consumer<Wire> onProved) {
         return invitations.expect(
                 preamble(label, peer),
                 mayUse,

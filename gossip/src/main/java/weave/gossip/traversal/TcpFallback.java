@@ -121,7 +121,8 @@ final class TcpFallback {
         for (LiveConnection connection : connector.connections()) {
             if (connection.isWeaved()) {
                 links.computeIfAbsent(
-                        connection.remoteName(), _ -> new Link(connection, parts.loop().nanoTime()));
+                        connection.remoteName(),
+                        _ -> new Link(connection, parts.loop().nanoTime()));
             }
         }
     }

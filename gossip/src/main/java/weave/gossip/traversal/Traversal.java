@@ -95,7 +95,8 @@ public final class Traversal {
         if (message instanceof Message.Query) {
             parts.connector()
                     .connectionTo(source)
-                    .map(connection -> new Message.Observation(connection.udpAddress().orElse(null)))
+                    .map(connection ->
+                            new Message.Observation(connection.udpAddress().orElse(null)))
                     .ifPresent(observation -> parts.send(source, observation));
         } else {
             paths.ifPresent(known -> known.receive(source, message));

@@ -1,6 +1,5 @@
 package weave.gossip.traversal;
 
-import weave.gossip.topology.Peer;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
@@ -14,6 +13,7 @@ import weave.gossip.mesh.ControlLoop;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.Transport;
 import weave.gossip.mesh.Wire;
+import weave.gossip.topology.Peer;
 
 /** What the classes of this package share. */
 record TraversalParts(

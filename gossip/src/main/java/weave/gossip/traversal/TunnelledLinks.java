@@ -1,7 +1,5 @@
 package weave.gossip.traversal;
 
-import weave.gossip.topology.Connections;
-import weave.gossip.topology.Peer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -13,6 +11,8 @@ import weave.core.peer.PeerName;
 import weave.gossip.mesh.LiveConnection;
 import weave.gossip.mesh.PeerList;
 import weave.gossip.topology.ConnectionRecord;
+import weave.gossip.topology.Connections;
+import weave.gossip.topology.Peer;
 import weave.gossip.topology.Peers;
 
 /**

@@ -61,7 +61,11 @@ class TraversalTest {
         assertEquals(1, dialled.stream().filter(forwarded::contains).count());
         assertEquals(
                 "advertised",
-                hub.peers().find(two.name()).orElseThrow().connection(three.name()).orElseThrow()
+                hub.peers()
+                        .find(two.name())
+                        .orElseThrow()
+                        .connection(three.name())
+                        .orElseThrow()
                         .address());
     }
 
@@ -72,7 +76,8 @@ class TraversalTest {
 
         loop.runSeconds(3_600);
 
-        assertTrue(three.connector().whyRelayed(two.name()).orElseThrow().contains("hole punching"));
+        assertTrue(
+                three.connector().whyRelayed(two.name()).orElseThrow().contains("hole punching"));
         long attempts = dialled.stream().filter(address(1, 2)::equals).count();
         assertTrue(attempts > 5 && attempts < 25, attempts + " attempts in an hour");
 
@@ -198,7 +203,8 @@ class TraversalTest {
         }
 
         @Override
-        public void connect(InetAddress source, InetSocketAddress destination, DialHandler handler) {
+        public void connect(
+                InetAddress source, InetSocketAddress destination, DialHandler handler) {
             InetAddress ip = destination.getAddress();
             dialled.add(ip);
             if (ip.equals(address(0, 1)) || forwarded.contains(ip)) {

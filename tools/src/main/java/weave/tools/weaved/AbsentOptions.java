@@ -8,13 +8,7 @@ import weave.tools.daemon.config.UsageException;
 /** The flags of {@link AbsentServices}, and one that would change what all others mean. */
 public final class AbsentOptions {
     @Option(
-            names = {
-                "--bufsz",
-                "--peer-discovery-url",
-                "--host-root",
-                "--proc-path",
-                "--profile"
-            },
+            names = {"--bufsz", "--peer-discovery-url", "--host-root", "--proc-path", "--profile"},
             hidden = true)
     List<String> values = new ArrayList<>();
 

@@ -194,7 +194,8 @@ final class NodeServices {
     }
 
     private Optional<TraversalService> traversal() {
-        return Optional.of(new TraversalService(config.of(TraversalOptions.class), node, mesh, loop));
+        return Optional.of(
+                new TraversalService(config.of(TraversalOptions.class), node, mesh, loop));
     }
 
     private Optional<DiscoveryService> discovery() {

@@ -86,7 +86,8 @@ class NatMatrixIT {
             }
         }
         awaitPath(here, there, "sleeve", "punched");
-        assertFalse(hub.get("/status/peers").contains("192.168."), "no private address is gossiped");
+        assertFalse(
+                hub.get("/status/peers").contains("192.168."), "no private address is gossiped");
     }
 
     @Test

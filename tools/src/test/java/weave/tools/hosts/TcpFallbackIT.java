@@ -146,7 +146,8 @@ class TcpFallbackIT {
                 "only the mesh's own TCP connection is left",
                 Host.SOON,
                 () -> sockets(one) == 1 && sockets(two) == 1);
-        assertEquals(1, two.log().stream().filter(line -> line.contains("connection added")).count());
+        assertEquals(
+                1, two.log().stream().filter(line -> line.contains("connection added")).count());
         String reports = one.get("/report") + two.get("/report");
         assertFalse(DAMAGE.matcher(reports).find(), reports);
     }

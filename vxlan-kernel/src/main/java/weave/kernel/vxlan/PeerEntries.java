@@ -16,8 +16,8 @@ import weave.core.overlay.OverlayTraffic;
 
 /**
  * The maps that tell the programs which peers there are and by which neighbours they are reached.
- * Only entries that change are written. Used by one thread, except {@link #trafficOf} and
- * {@link #countsOf}.
+ * Only entries that change are written. Used by one thread, except {@link #trafficOf} and {@link
+ * #countsOf}.
  */
 final class PeerEntries implements AutoCloseable {
     private static final int NOBODY = 0;

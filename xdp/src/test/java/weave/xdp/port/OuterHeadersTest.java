@@ -56,7 +56,8 @@ class OuterHeadersTest {
                 model.destination(),
                 length,
                 model.identification(),
-                dontFragment, 0);
+                dontFragment,
+                0);
         OuterHeaders.putUdp(
                 buffer,
                 offset,

@@ -189,7 +189,8 @@ class UplinkTest {
                                         0,
                                         pair.destination(),
                                         0,
-                                        1, 0);
+                                        1,
+                                        0);
                                 target.flush();
                                 source.receive();
                             });

@@ -96,7 +96,8 @@ class XdpCardsTest {
                         0,
                         pair.destination(),
                         0,
-                        1, 0);
+                        1,
+                        0);
         return bytes;
     }
 

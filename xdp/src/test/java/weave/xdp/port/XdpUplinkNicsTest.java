@@ -199,7 +199,8 @@ class XdpUplinkNicsTest {
                 0,
                 UdpAddress.pack(RIGHT, PORT),
                 0,
-                1, 0);
+                1,
+                0);
         target.flush();
     }
 

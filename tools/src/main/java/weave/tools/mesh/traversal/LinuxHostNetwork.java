@@ -27,7 +27,8 @@ record LinuxHostNetwork(ContainerBridges bridges, AdvertisedAddresses advertised
             return ownAddresses().stream()
                     .filter(own -> !own.address().isLoopbackAddress())
                     .filter(own -> !own.address().isLinkLocalAddress())
-                    .filter(own -> links.byIndex(own.linkIndex()).filter(this::isUplink).isPresent())
+                    .filter(own ->
+                            links.byIndex(own.linkIndex()).filter(this::isUplink).isPresent())
                     .map(LinkAddress::address)
                     .toList();
         } catch (LinuxException refused) {

@@ -63,7 +63,8 @@ public final class TraversalOptions implements FlagGroup<TraversalSettings> {
     private static InetSocketAddress parse(String text, int meshPort) {
         Matcher parts = ADDRESS.matcher(text);
         if (!parts.matches() || !PeerSyntax.isValid(text)) {
-            throw Arguments.wrong(ADVERTISE, text, "an IPv4 address or a name, with optional :port");
+            throw Arguments.wrong(
+                    ADVERTISE, text, "an IPv4 address or a name, with optional :port");
         }
         int port = parts.group(2) == null ? 0 : Integer.parseInt(parts.group(2));
         return InetSocketAddress.createUnresolved(parts.group(1), port == 0 ? meshPort : port);

@@ -18,7 +18,9 @@ import weave.tools.weaved.Flags;
 
 class TraversalOptionsTest {
     private static TraversalSettings read(String... flags) {
-        return Flags.parse(flags).config(new Environment(Map.of(), "host")).of(TraversalOptions.class);
+        return Flags.parse(flags)
+                .config(new Environment(Map.of(), "host"))
+                .of(TraversalOptions.class);
     }
 
     @Test

@@ -43,25 +43,27 @@ class DnsQueryTest {
 
     @Test
     void shouldSkipDatagramsWhenTheyDoNotMatchTheQuery() throws Exception {
-        DnsQuery.Response response = ask(query -> {
-            byte[] otherId = response(query, 0);
-            otherId[0]++;
-            byte[] otherName = response(query, 0);
-            otherName[HEADER_BYTES + 1]++;
-            return List.of(new byte[3], query, otherId, otherName, response(query, 1));
-        });
+        DnsQuery.Response response =
+                ask(query -> {
+                    byte[] otherId = response(query, 0);
+                    otherId[0]++;
+                    byte[] otherName = response(query, 0);
+                    otherName[HEADER_BYTES + 1]++;
+                    return List.of(new byte[3], query, otherId, otherName, response(query, 1));
+                });
 
         assertEquals(1, response.answers().size());
     }
 
     @Test
     void shouldReturnTheCodeWhenAnErrorOmitsTheQuestion() throws Exception {
-        DnsQuery.Response response = ask(query -> {
-            byte[] refusal = Arrays.copyOf(response(query, 0), HEADER_BYTES);
-            refusal[3] = (byte) DnsResponseCode.REFUSED.intValue();
-            refusal[5] = 0;
-            return List.of(refusal);
-        });
+        DnsQuery.Response response =
+                ask(query -> {
+                    byte[] refusal = Arrays.copyOf(response(query, 0), HEADER_BYTES);
+                    refusal[3] = (byte) DnsResponseCode.REFUSED.intValue();
+                    refusal[5] = 0;
+                    return List.of(refusal);
+                });
 
         assertEquals(DnsResponseCode.REFUSED, response.code());
     }
