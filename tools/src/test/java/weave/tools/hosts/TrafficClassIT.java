@@ -57,11 +57,6 @@ class TrafficClassIT {
         {0, 0, 0, DROP}, {1, 1, 1, 3}, {2, 1, 2, 3}, {3, 3, 3, 3}
     };
 
-    private static final IntUnaryOperator COPIED = inner -> inner;
-
-    /** Linux's VXLAN device sends ECT(0) for CE. */
-    private static final IntUnaryOperator BY_DEVICE = inner -> (inner & 3) == 3 ? inner - 1 : inner;
-
     @RegisterExtension final Lab lab = new Lab();
 
     private Host one;
@@ -82,7 +77,7 @@ class TrafficClassIT {
     @Test
     void shouldFollowRfc6040WhenSleeveCarries() {
         connect("sleeve", "--datapath=sleeve");
-        assertEncapsulates(ALL_TAGS, COPIED);
+        assertEncapsulates(ALL_TAGS, IntUnaryOperator.identity());
         assertDecapsulates();
         assertEquals(2L * ALL_TAGS.size(), two.counter("ReceiveCeNotEct"));
     }
@@ -90,7 +85,7 @@ class TrafficClassIT {
     @Test
     void shouldFollowRfc6040WhenVxlanCarries() {
         connect("fastdp", "--datapath=vxlan", "--no-bypass");
-        assertEncapsulates(ONE_TAG_MAX, BY_DEVICE);
+        assertEncapsulates(ONE_TAG_MAX, TrafficClassIT::byDevice);
         assertDecapsulates();
     }
 
@@ -98,7 +93,7 @@ class TrafficClassIT {
     @Soak
     void shouldFollowRfc6040WhenVxlanBypassesTheDevice() {
         connect("fastdp", "--datapath=vxlan");
-        assertEncapsulates(UNTAGGED, COPIED);
+        assertEncapsulates(UNTAGGED, IntUnaryOperator.identity());
         assertDecapsulates();
     }
 
@@ -107,7 +102,7 @@ class TrafficClassIT {
     @Soak
     void shouldFollowRfc6040WhenAfXdpCarries(String overlay, String from, String to) {
         connect(overlay, List.of("--datapath=" + from), List.of("--datapath=" + to));
-        assertEncapsulates(from.equals("xdp") ? ALL_TAGS : UNTAGGED, COPIED);
+        assertEncapsulates(from.equals("xdp") ? ALL_TAGS : UNTAGGED, IntUnaryOperator.identity());
         assertDecapsulates();
     }
 
@@ -124,7 +119,8 @@ class TrafficClassIT {
     @Soak
     void shouldMarkHeartbeatsTooWhenTheDscpIsFixed(String overlay, String datapath) {
         connect(overlay, "--datapath=" + datapath, "--no-bypass", "--dscp=10");
-        IntUnaryOperator ecn = overlay.equals("sleeve") ? COPIED : BY_DEVICE;
+        IntUnaryOperator ecn =
+                overlay.equals("sleeve") ? IntUnaryOperator.identity() : TrafficClassIT::byDevice;
         assertEncapsulates(UNTAGGED, ecn.andThen(outer -> 10 << 2 | (outer & 3)));
         assertEquals(
                 List.of(10),
@@ -147,7 +143,7 @@ class TrafficClassIT {
     @InKernelLab
     void shouldHideTheDscpWhenEspCarries() {
         connect("fastdp", "--datapath=vxlan", PASSWORD);
-        assertEncapsulates(UNTAGGED, BY_DEVICE.andThen(outer -> outer & 3));
+        assertEncapsulates(UNTAGGED, inner -> byDevice(inner) & 3);
         assertDecapsulates();
     }
 
@@ -156,7 +152,7 @@ class TrafficClassIT {
     @InKernelLab
     void shouldSendAFixedDscpWhenOpenVswitchCarries() {
         connect("fastdp", "--datapath=odp", "--dscp=10");
-        assertEncapsulates(UNTAGGED, BY_DEVICE.andThen(outer -> 10 << 2 | (outer & 3)));
+        assertEncapsulates(UNTAGGED, inner -> 10 << 2 | (byDevice(inner) & 3));
         assertDecapsulates();
     }
 
@@ -214,6 +210,11 @@ class TrafficClassIT {
                 .toList();
     }
 
+    /** Linux's VXLAN device sends ECT(0) for CE. */
+    private static int byDevice(int inner) {
+        return (inner & 3) == 3 ? inner - 1 : inner;
+    }
+
     /** The rule also sets a DSCP, which must not reach the container. */
     private void assertDecapsulates() {
         for (int code = 0; code < DECAPSULATED.length; code++) {
@@ -225,8 +226,9 @@ class TrafficClassIT {
                     add chain bridge path marks { type filter hook forward priority 0; }
                     add rule bridge path marks ip protocol != tcp ip length %s ip dscp set 63 \
                     ip ecn set %d
-                    """;
-            hub.run("nft", rules.formatted(OUTER_LENGTHS, outer)).orFail();
+                    """
+                            .formatted(OUTER_LENGTHS, outer);
+            hub.run("nft", rules).orFail();
             assertArrive(
                     samples(ALL_TAGS, (_, inner) -> inner),
                     samples(ALL_TAGS, (tags, inner) -> decapsulated(tags, inner, outer)));
