@@ -172,6 +172,12 @@ final class ConductedConnection
         }
     }
 
+    void checkDelivery(long nowNanos) {
+        if (delivery != null) {
+            delivery.check(nowNanos);
+        }
+    }
+
     void tunnelOpened(Runnable check) {
         tunnelCheck = check;
         link.persist(true);

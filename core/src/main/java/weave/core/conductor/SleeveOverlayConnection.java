@@ -47,6 +47,11 @@ final class SleeveOverlayConnection implements OverlayConnection {
     }
 
     @Override
+    public void checkDelivery() {
+        commands.tell(() -> conducted.checkDelivery(System.nanoTime()));
+    }
+
+    @Override
     public void control(int tag, byte[] payload) {
         if (commands.isAlive()) {
             commands.tell(() -> conducted.control(tag, payload, System.nanoTime()));

@@ -12,6 +12,9 @@ public interface OverlayConnection {
     /** Repeats the heartbeat now, if the connection is confirmed but not yet established. */
     default void repeatHeartbeat() {}
 
+    /** Tests now whether datagrams arrive, if the overlay tests that only while it has traffic. */
+    default void checkDelivery() {}
+
     /**
      * A control message from the peer's overlay of the same name.
      *

@@ -135,6 +135,11 @@ public final class OverlaySwitch {
         members.forEach(SwitchedOverlay::repeatHeartbeat);
     }
 
+    /** Has the overlay that carries the frames test now whether they arrive. */
+    public void checkDelivery() {
+        best.checkDelivery();
+    }
+
     /** The address to which sleeve sends, once it is known. */
     public Optional<InetSocketAddress> udpAddress() {
         return members.stream().flatMap(member -> member.udpAddress().stream()).findFirst();

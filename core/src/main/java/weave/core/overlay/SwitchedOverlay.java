@@ -134,6 +134,12 @@ final class SwitchedOverlay implements OverlayListener {
         return alive ? connection.tunnel(socket, onEnd) : Optional.empty();
     }
 
+    void checkDelivery() {
+        if (alive) {
+            connection.checkDelivery();
+        }
+    }
+
     void repeatHeartbeat() {
         if (alive) {
             connection.repeatHeartbeat();

@@ -3,12 +3,14 @@ package weave.gossip.mesh;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -45,6 +47,10 @@ final class ConnectionMaker {
     private final DirectPeers directPeers;
     private final Map<String, Target> targets = new LinkedHashMap<>();
     private final Set<MeshLink> links = new LinkedHashSet<>();
+
+    /** For targets that only discovery has, a peer that they were found for. */
+    private final Map<String, PeerName> discovered = new HashMap<>();
+
     private final RefusedCallers refusedCallers;
 
     /** Whom an operator told us to forget or has expelled, and who has not connected since. */
@@ -225,6 +231,11 @@ final class ConnectionMaker {
         return targets;
     }
 
+    /** The peer that discovery expects at a target; empty for the target of a direct peer. */
+    Optional<PeerName> discoveredAt(String address) {
+        return Optional.ofNullable(discovered.get(address));
+    }
+
     long terminationCount() {
         return terminationCount;
     }
@@ -358,6 +369,7 @@ final class ConnectionMaker {
                 valid.add(address);
             }
         }
+        discovered.clear();
         if (config.discovery()) {
             discover(connectedPeers, valid);
         }
@@ -381,16 +393,20 @@ final class ConnectionMaker {
             for (int i = 0; i < connections.size(); i++) {
                 // The mesh runs over IPv4.
                 if (connections.isIpv4(i) && !known.contains(connections.remote(i))) {
-                    addTarget(DirectPeers.listeningAddress(connections, i, port), found, valid);
+                    long address = DirectPeers.listeningAddress(connections, i, port);
+                    addTarget(address, connections.remote(i), found, valid);
                 }
             }
         }
     }
 
-    private static void addTarget(long address, LongHashSet found, Set<String> valid) {
+    private void addTarget(long address, long peer, LongHashSet found, Set<String> valid) {
         boolean hasPort = (address & 0xFFFF) != 0;
         if (hasPort && valid.size() < TARGETS_MAX && found.add(address)) {
-            valid.add(Ipv4Text.format(address));
+            String text = Ipv4Text.format(address);
+            if (valid.add(text)) {
+                discovered.put(text, new PeerName(peer));
+            }
         }
     }
 

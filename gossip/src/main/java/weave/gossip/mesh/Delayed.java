@@ -35,6 +35,13 @@ final class Delayed {
         }
     }
 
+    void runIfPending() {
+        if (isPending()) {
+            cancel();
+            task.run();
+        }
+    }
+
     boolean isPending() {
         return pending != null;
     }

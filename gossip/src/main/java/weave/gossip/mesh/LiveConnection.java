@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import weave.core.overlay.FrameTunnel;
 import weave.core.overlay.Overlay;
@@ -28,9 +29,14 @@ public final class LiveConnection {
     /** The name under which status pages show a tunnel. */
     public static final String TUNNEL = "tcp";
 
+    /** The kernel counts the age of an acknowledgement in ticks of up to 10 ms. */
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final MeshParts parts;
     private final MeshConnection connection;
     private final OverlayRequest request;
+    private final Wire wire;
+    private final Delayed verification;
     private final LinkInterruption interruption;
     private final OverlaySwitch overlays;
     private final long beganNanos;
@@ -39,6 +45,7 @@ public final class LiveConnection {
     private FrameTunnel tunnel;
 
     private OverlayTraffic closedTunnels = OverlayTraffic.NONE;
+    private long verifiedNanos;
     private boolean isTunnelled;
     private boolean isAnnounced;
 
@@ -47,6 +54,9 @@ public final class LiveConnection {
         this.parts = parts;
         this.connection = connection;
         this.request = request;
+        this.wire = wire;
+        this.verification =
+                new Delayed(parts.loop(), parts.times().suspectConnection(), this::closeIfSilent);
         this.beganNanos = parts.loop().nanoTime();
         this.interruption = new LinkInterruption(parts.times(), parts.loop(), wire, _ -> update());
         this.overlays = OverlaySwitch.prepare(usableOverlays(), request, new Events());
@@ -85,6 +95,18 @@ public final class LiveConnection {
         return request.remote();
     }
 
+    /**
+     * This end's address as the neighbour's topology record has it; empty until that has arrived,
+     * and for an arranged connection.
+     */
+    public Optional<InetSocketAddress> observedAddress() {
+        return connection
+                .remotePeer()
+                .connection(parts.config().name())
+                .filter(record -> path() == PathKind.ORDINARY && record.outbound() != outbound())
+                .map(record -> AddressText.parse(record.address()));
+    }
+
     public boolean isWeaved() {
         return connection.isWeaved();
     }
@@ -108,18 +130,36 @@ public final class LiveConnection {
         return overlays.isEstablished() && !interruption.isInterrupted();
     }
 
+    /** Tests now whether datagrams arrive, which an idle connection otherwise does not. */
+    public void checkDelivery() {
+        connection.guarded(overlays::checkDelivery);
+    }
+
+    /**
+     * Closes the connection unless TCP acknowledges a heartbeat soon. For when the peer acts as if
+     * it had none, as it does after a NAT has lost the mapping.
+     */
+    public void verify() {
+        // Without a round-trip time, the transport knows nothing of acknowledgements either.
+        if (wire.roundTripMicros() > 0 && !verification.isPending()) {
+            connection.send(ProtocolMessage.heartbeat());
+            verification.request();
+            verifiedNanos = parts.loop().nanoTime();
+        }
+    }
+
     /**
      * Receives frames from a TCP connection to the peer from now on, in place of any earlier one.
      *
-     * @param wire has no unread bytes; it is closed, and its socket lives on in the dataplane
+     * @param socket has no unread bytes; it is closed, and its socket lives on in the dataplane
      * @param onEnd receives the reason if the TCP connection ends by itself
      */
-    public void openTunnel(Wire wire, Consumer<String> onEnd) throws OverlayException {
+    public void openTunnel(Wire socket, Consumer<String> onEnd) throws OverlayException {
         try {
             closeTunnel();
-            tunnel = overlays.tunnel(wire.descriptor(), onEnd);
+            tunnel = overlays.tunnel(socket.descriptor(), onEnd);
         } finally {
-            wire.close();
+            socket.close();
         }
     }
 
@@ -185,10 +225,18 @@ public final class LiveConnection {
 
     void stop() {
         interruption.cancel();
+        verification.cancel();
         try {
             releaseTunnel();
         } finally {
             overlays.stop();
+        }
+    }
+
+    /** The timer may be late, so an acknowledgement counts if it came since the heartbeat. */
+    private void closeIfSilent() {
+        if (!wire.isAcknowledged(parts.loop().nanoTime() - verifiedNanos + TICK_NANOS)) {
+            connection.close("no TCP acknowledgement, and the peer is connecting again");
         }
     }
 

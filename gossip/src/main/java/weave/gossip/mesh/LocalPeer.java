@@ -113,6 +113,8 @@ final class LocalPeer {
             peers.connectionInterrupted(connection.remoteName());
             connection.log("connection interrupted: frames do not reach the peer");
             topology.changed(Set.of());
+            // The other end may not notice a fault of one direction, and keeps sending this way.
+            topology.flush();
         }
     }
 
@@ -148,6 +150,8 @@ final class LocalPeer {
         int order = compare(connection, present);
         if (order <= 0) {
             present.close(reason);
+        } else {
+            present.live().verify();
         }
         return order < 0 ? Optional.empty() : Optional.of(reason);
     }

@@ -221,6 +221,7 @@ public final class MeshRouter implements Mesh {
                         routes.fresh(),
                         neighbours,
                         connectionMaker,
+                        connector,
                         loop.nanoTime())
                 .build();
     }
@@ -238,6 +239,7 @@ public final class MeshRouter implements Mesh {
                         routes.current(),
                         neighbours,
                         connectionMaker,
+                        connector,
                         loop.nanoTime())
                 .buildOwn();
     }

@@ -32,6 +32,7 @@ final class MeshStatusBuilder {
     private final Routes routes;
     private final Neighbours neighbours;
     private final ConnectionMaker connectionMaker;
+    private final Connector connector;
     private final long nowNanos;
 
     MeshStatusBuilder(
@@ -42,6 +43,7 @@ final class MeshStatusBuilder {
             Routes routes,
             Neighbours neighbours,
             ConnectionMaker connectionMaker,
+            Connector connector,
             long nowNanos) {
         this.config = config;
         this.encryption = encryption;
@@ -50,6 +52,7 @@ final class MeshStatusBuilder {
         this.routes = routes;
         this.neighbours = neighbours;
         this.connectionMaker = connectionMaker;
+        this.connector = connector;
         this.nowNanos = nowNanos;
     }
 
@@ -197,7 +200,14 @@ final class MeshStatusBuilder {
     }
 
     private void addTarget(List<MeshStatus.Connection> all, String address, Target target) {
-        if (!target.isWanted()) {
+        // A NAT refuses discovery's attempts; traversal has a better account of such a peer.
+        boolean isBehindNat =
+                target.lastCause() == CloseCause.ORDINARY
+                        && connectionMaker
+                                .discoveredAt(address)
+                                .flatMap(connector::whyRelayed)
+                                .isPresent();
+        if (!target.isWanted() || isBehindNat) {
             return;
         }
         String error = target.lastError();

@@ -99,6 +99,11 @@ record MeshTimes(int timeScale) {
         return MILLISECONDS.toNanos(1_500);
     }
 
+    /** How long a connection that may be dead has for a TCP acknowledgement. */
+    long suspectConnection() {
+        return SECONDS.toNanos(2);
+    }
+
     /** How long readiness waits for the first contact, which would expose a clone. */
     long firstContact() {
         return SECONDS.toNanos(1);

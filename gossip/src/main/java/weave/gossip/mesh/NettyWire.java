@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,9 @@ import java.util.concurrent.TimeUnit;
 /** A TCP connection in netty's hands. Writes of one turn of the loop leave together. */
 final class NettyWire extends ChannelInboundHandlerAdapter implements Wire {
     private static final InetSocketAddress UNKNOWN = new InetSocketAddress(0);
+
+    /** After so many retransmission timeouts in a row, our data counts as unacknowledged. */
+    private static final int RETRANSMITS_MAX = 2;
 
     private final Channel channel;
     private WireListener listener;
@@ -69,9 +73,13 @@ final class NettyWire extends ChannelInboundHandlerAdapter implements Wire {
 
     @Override
     public boolean isAcknowledged(long nanos) {
-        return channel instanceof EpollSocketChannel socket
-                && channel.isActive()
-                && TimeUnit.MILLISECONDS.toNanos(socket.tcpInfo().lastAckRecv()) < nanos;
+        if (!(channel instanceof EpollSocketChannel socket) || !channel.isActive()) {
+            return false;
+        }
+        // The segments of a host that receives nothing have the ACK flag too.
+        EpollTcpInfo info = socket.tcpInfo();
+        return info.retransmits() < RETRANSMITS_MAX
+                && TimeUnit.MILLISECONDS.toNanos(info.lastAckRecv()) < nanos;
     }
 
     @Override

@@ -88,6 +88,11 @@ final class Topology implements GossipChannel {
         update.request();
     }
 
+    /** Sends the pending update of our record now. */
+    void flush() {
+        update.runIfPending();
+    }
+
     /** Does what a change of the database calls for. */
     void apply(Effects effects) {
         if (effects.ourselvesChanged()) {

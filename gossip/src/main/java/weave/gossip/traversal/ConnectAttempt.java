@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.gossip.mesh.Arrangement;
 import weave.gossip.mesh.Cancellable;
@@ -28,7 +30,8 @@ final class ConnectAttempt {
     private static final long DURATION_NANOS = PUNCH_NANOS + 2 * HolePunch.ROUND_NANOS;
 
     private static final String NO_ANSWER =
-            "it does not answer NAT traversal: it runs an older version, or has disabled it";
+            "it does not answer NAT traversal: it is offline, runs an older version, or has"
+                    + " disabled it";
     private static final String NO_ADDRESS =
             "none of its addresses is reachable, and hole punching needs a connection from each"
                     + " host to a third";
@@ -182,10 +185,23 @@ final class ConnectAttempt {
             punch.start(PUNCH_NANOS, ttl);
             steps.add(punch::cancel);
         }
-        String failure = punch == null ? NO_ADDRESS : NO_HOLE;
+        String failure = failure();
         timeout.cancel();
         timeout =
                 parts.loop().schedule(DURATION_NANOS, () -> end(isProved ? NO_HANDSHAKE : failure));
+    }
+
+    private String failure() {
+        String advertised =
+                Stream.concat(theirs.advertised().stream(), ours.candidates().advertised().stream())
+                        .map(one -> one.getAddress().getHostAddress() + ":" + one.getPort())
+                        .collect(Collectors.joining(", "));
+        if (!advertised.isEmpty()) {
+            return "the advertised address "
+                    + advertised
+                    + " does not lead to its host: check the port forwarding";
+        }
+        return punch == null ? NO_ADDRESS : NO_HOLE;
     }
 
     private void dialAfter(long delayNanos, PathKind kind, List<InetSocketAddress> addresses) {

@@ -145,10 +145,8 @@ final class DirectPaths {
         return progress.computeIfAbsent(peer.name(), _ -> new Progress(peer.uid(), due));
     }
 
-    private boolean isTranslated(LiveConnection connection) {
-        return Reflection.of(connection, parts.mesh().peers())
-                .filter(Reflection::isTranslated)
-                .isPresent();
+    private static boolean isTranslated(LiveConnection connection) {
+        return Reflection.of(connection).filter(Reflection::isTranslated).isPresent();
     }
 
     /** An address that the operator has chosen stays in use. */
@@ -172,6 +170,9 @@ final class DirectPaths {
         ConnectAttempt running = attempts.get(source);
         if (running != null && running.repeats(offer)) {
             return;
+        }
+        if (!offer.isUpgrade()) {
+            parts.connector().connectionTo(source).ifPresent(LiveConnection::verify);
         }
         // Of two offers that cross, the one from the lower name stands.
         boolean isOutranked = running != null && running.awaitsAnswer() && parts.precedes(source);

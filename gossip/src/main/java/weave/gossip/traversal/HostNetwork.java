@@ -1,11 +1,21 @@
 package weave.gossip.traversal;
 
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
 /** What NAT traversal needs of the host's network stack. Called on the control loop. */
 public interface HostNetwork {
+    /** Whether an address may be a candidate at all. */
+    static boolean canBeAnotherHost(InetAddress address) {
+        return address instanceof Inet4Address
+                && !address.isAnyLocalAddress()
+                && !address.isLoopbackAddress()
+                && !address.isLinkLocalAddress()
+                && !address.isMulticastAddress();
+    }
+
     /** The addresses of the host's interfaces, without those of container networks. */
     List<InetAddress> interfaceAddresses();
 

@@ -2,13 +2,13 @@ package weave.gossip.traversal;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import weave.core.udp.UdpAddress;
 
 /** The bytes of a {@link Message}. Bytes behind the known fields are ignored. */
 final class MessageCodec {
@@ -24,8 +24,6 @@ final class MessageCodec {
     private static final int TUNNEL_CLOSE = 10;
 
     private static final int LENGTH_MAX = 512;
-    private static final int IPV4_LENGTH = 4;
-    private static final int IPV6_LENGTH = 16;
 
     private MessageCodec() {}
 
@@ -143,25 +141,24 @@ final class MessageCodec {
 
     /** {@code null} for an absent address, and for one that cannot be another IPv4 host's. */
     private static InetSocketAddress address(ByteBuffer in) {
-        int length = in.get();
+        int length = Byte.toUnsignedInt(in.get());
         if (length == 0) {
             return null;
-        }
-        if (length != IPV4_LENGTH && length != IPV6_LENGTH) {
-            throw new IllegalArgumentException("an address of " + length + " bytes");
         }
         byte[] bytes = new byte[length];
         in.get(bytes);
         int port = port(in);
-        if (length != IPV4_LENGTH || port == 0) {
-            return null;
+        InetAddress ip = ip(bytes);
+        return port != 0 && HostNetwork.canBeAnotherHost(ip)
+                ? new InetSocketAddress(ip, port)
+                : null;
+    }
+
+    private static InetAddress ip(byte[] bytes) {
+        try {
+            return InetAddress.getByAddress(bytes);
+        } catch (UnknownHostException e) {
+            throw new IllegalArgumentException("an address of " + bytes.length + " bytes", e);
         }
-        InetAddress ip = UdpAddress.inetOf(ByteBuffer.wrap(bytes).getInt());
-        boolean isSpecial =
-                ip.isAnyLocalAddress()
-                        || ip.isLoopbackAddress()
-                        || ip.isLinkLocalAddress()
-                        || ip.isMulticastAddress();
-        return isSpecial ? null : new InetSocketAddress(ip, port);
     }
 }

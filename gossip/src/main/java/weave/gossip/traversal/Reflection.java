@@ -5,31 +5,20 @@ import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import weave.core.udp.UdpAddress;
 import weave.gossip.mesh.LiveConnection;
-import weave.gossip.mesh.PathKind;
-import weave.gossip.topology.Ipv4Text;
-import weave.gossip.topology.Peers;
 
 /**
  * An ordinary connection of this host, and the address that the neighbour reports for it in the
  * topology. Any neighbour does that, whatever its version.
  */
 record Reflection(LiveConnection connection, InetSocketAddress observed) {
-    /** Empty until the neighbour's record has the connection. */
-    static Optional<Reflection> of(LiveConnection connection, Peers peers) {
-        return peers.find(connection.remoteName())
-                .filter(_ -> connection.path() == PathKind.ORDINARY)
-                .flatMap(neighbour -> neighbour.connection(peers.self().name()))
-                .filter(record -> record.outbound() != connection.outbound())
-                .map(record -> Ipv4Text.parse(record.address()))
-                .filter(address -> address > 0)
-                .map(address -> new Reflection(connection, unpack(address)));
+    static Optional<Reflection> of(LiveConnection connection) {
+        return connection.observedAddress().map(address -> new Reflection(connection, address));
     }
 
     static List<Reflection> all(TraversalParts parts) {
         return parts.connector().connections().stream()
-                .flatMap(connection -> of(connection, parts.mesh().peers()).stream())
+                .flatMap(connection -> of(connection).stream())
                 .toList();
     }
 
@@ -53,10 +42,5 @@ record Reflection(LiveConnection connection, InetSocketAddress observed) {
     /** Whether a NAT changes this host's address on the way to the neighbour. */
     boolean isTranslated() {
         return !observed.getAddress().equals(connection.localAddress().getAddress());
-    }
-
-    private static InetSocketAddress unpack(long address) {
-        int ip = (int) (address >>> Short.SIZE);
-        return new InetSocketAddress(UdpAddress.inetOf(ip), (int) (address & 0xFFFF));
     }
 }

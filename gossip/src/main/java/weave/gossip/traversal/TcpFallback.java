@@ -42,6 +42,11 @@ final class TcpFallback {
             this.connection = connection;
             this.retryNanos = nowNanos;
         }
+
+        boolean hasLostUdp() {
+            return (tunnel != null && tunnel.isOpen())
+                    || (connection.hasCarriedUdp() && !connection.carriesUdp());
+        }
     }
 
     private final TraversalParts parts;
@@ -182,7 +187,7 @@ final class TcpFallback {
     private void announce() {
         tunnelled.announce(
                 links.values().stream()
-                        .filter(link -> link.tunnel != null && link.tunnel.isOpen())
+                        .filter(Link::hasLostUdp)
                         .map(link -> link.connection.remoteName())
                         .collect(Collectors.toUnmodifiableSet()));
     }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.gossip.mesh.LiveConnection;
 import weave.gossip.mesh.PeerList;
@@ -16,8 +17,8 @@ import weave.gossip.topology.Peer;
 import weave.gossip.topology.Peers;
 
 /**
- * The links of the mesh that carry frames over TCP, which the topology does not distinguish. Each
- * host broadcasts the neighbours to which it has a tunnel, as a sequence of peer names.
+ * The links of the mesh that have lost UDP. The topology reports an interruption late, and calls a
+ * link with a tunnel established. So each host broadcasts the neighbours of such links at once.
  */
 final class TunnelledLinks {
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -30,7 +31,7 @@ final class TunnelledLinks {
 
     private final TraversalParts parts;
     private final Map<PeerName, Announcement> announcements = new HashMap<>();
-    private final Map<PeerName, Long> lastOpenNanos = new HashMap<>();
+    private final Map<PeerName, Long> lastSeenNanos = new HashMap<>();
     private Announcement own = new Announcement(Set.of(), 0);
     private int peerCount;
 
@@ -38,14 +39,20 @@ final class TunnelledLinks {
         this.parts = parts;
     }
 
-    /** Broadcasts this host's tunnels if they have changed, or if a peer may not know them. */
-    void announce(Set<PeerName> open) {
+    /**
+     * Broadcasts this host's links without UDP if they have changed, or if a peer may not know
+     * them.
+     */
+    void announce(Set<PeerName> current) {
         long now = parts.loop().nanoTime();
-        open.forEach(neighbour -> lastOpenNanos.put(neighbour, now));
-        lastOpenNanos.values().removeIf(nanos -> now - nanos > LINGER_NANOS);
-        Set<PeerName> neighbours = Set.copyOf(lastOpenNanos.keySet());
+        current.forEach(neighbour -> lastSeenNanos.put(neighbour, now));
+        lastSeenNanos.values().removeIf(nanos -> now - nanos > LINGER_NANOS);
+        Set<PeerName> neighbours = Set.copyOf(lastSeenNanos.keySet());
         int count = parts.mesh().peers().count();
         boolean isDue = count != peerCount || now - own.nanos > REPEAT_NANOS;
+        if (!own.neighbours.containsAll(neighbours)) {
+            parts.connector().connections().forEach(LiveConnection::checkDelivery);
+        }
         if (!neighbours.equals(own.neighbours) || (isDue && !neighbours.isEmpty())) {
             own = new Announcement(neighbours, now);
             peerCount = count;
@@ -57,8 +64,15 @@ final class TunnelledLinks {
         return !own.neighbours.isEmpty();
     }
 
+    /** The cause may affect our links to both ends too, which look like a UDP route while idle. */
     void receive(PeerName source, PeerList neighbours) {
         long now = parts.loop().nanoTime();
+        neighbours.peers().stream()
+                .filter(neighbour -> !isAnnounced(source, neighbour))
+                .flatMap(neighbour -> Stream.of(source, neighbour))
+                .distinct()
+                .flatMap(end -> parts.connector().connectionTo(end).stream())
+                .forEach(LiveConnection::checkDelivery);
         announcements.values().removeIf(known -> now - known.nanos > LIFETIME_NANOS);
         if (announcements.size() < Peers.COUNT_MAX || announcements.containsKey(source)) {
             announcements.put(source, new Announcement(neighbours.peers(), now));

@@ -77,7 +77,7 @@ class TraversalTest {
         loop.runSeconds(3_600);
 
         assertTrue(
-                three.connector().whyRelayed(two.name()).orElseThrow().contains("hole punching"));
+                three.connector().whyRelayed(two.name()).orElseThrow().contains("10.0.1.2:6783"));
         long attempts = dialled.stream().filter(address(1, 2)::equals).count();
         assertTrue(attempts > 5 && attempts < 25, attempts + " attempts in an hour");
 

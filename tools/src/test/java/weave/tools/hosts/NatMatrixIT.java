@@ -127,6 +127,26 @@ class NatMatrixIT {
         containers.get(willing).awaitReaches(containers.get(unwilling), Host.SOON);
     }
 
+    /** Each new connection has an even chance to lose against the dead one by its UID. */
+    @Test
+    @Soak
+    void shouldReplaceADeadConnectionWhenTheRouterForgetsItsMappings() {
+        Internet.Site site = internet.addSite(Internet.Nat.RANDOM_PORTS);
+        Host host = site.add(lab.host("host"), 2);
+        List.of(hub, host).forEach(this::start);
+        for (int i = 1; i <= 4; i++) {
+            containers.get(host).awaitReaches(containers.get(hub), Host.SOON);
+
+            Internet.shell(site.router(), "conntrack -F");
+            host.namespace().run("ss", "-K", "dst", hub.address()).orFail();
+
+            hub.awaitLogCount("connection added", i + 1, Duration.ofMinutes(2));
+        }
+        assertEquals(
+                List.of(),
+                hub.log().stream().filter(line -> line.contains("error: i/o timeout")).toList());
+    }
+
     @Test
     @Soak
     void shouldPunchAgainWhenAHostRestarts() {
@@ -211,6 +231,12 @@ class NatMatrixIT {
         assertTrace(desk, open, "path punched");
         assertTrace(desk, strict, "tcp, encrypted, established");
         assertTrue(desk.get("/status").contains("PublicAddress: " + home.publicAddress()));
+        Await.until(
+                () -> "no failed target: " + desk.get("/status/connections"),
+                Host.SOON,
+                () ->
+                        desk.connections().stream()
+                                .allMatch(line -> line.state().matches("established|relayed")));
 
         hub.terminate();
         for (Host host : List.of(shelf, open, strict, server, random)) {

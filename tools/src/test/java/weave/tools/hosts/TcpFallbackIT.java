@@ -61,6 +61,26 @@ class TcpFallbackIT {
         from.awaitReaches(to, Host.SOON);
     }
 
+    @Test
+    @Soak
+    void shouldTestIdleLinksWhenAnotherLinkLosesUdp() {
+        List<Host> hosts = Stream.of("blocked", "busy", "idle").map(lab::host).toList();
+        lab.network(Lab.ETHERNET_MTU, hosts.toArray(Host[]::new));
+        String peers = "--peers=" + hosts.getFirst().address();
+        hosts.forEach(host -> host.start("--datapath=sleeve", peers));
+        hosts.getFirst().awaitConnectedTo(hosts.get(1), hosts.get(2));
+        Container blocked = lab.container(hosts.get(0));
+        Container busy = lab.container(hosts.get(1));
+        busy.awaitReaches(blocked, Host.SOON);
+
+        dropUdp(hosts.getFirst(), "");
+        busy.reaches(blocked);
+
+        awaitTunnel(hosts.get(0), hosts.get(1));
+        awaitTunnel(hosts.get(0), hosts.get(2));
+        assertTrue(hosts.getFirst().log().stream().noneMatch(line -> line.contains("timed out")));
+    }
+
     /** Each tunnel is a detour for the others, which must not count as a UDP route. */
     @Test
     @Soak
@@ -95,8 +115,8 @@ class TcpFallbackIT {
                 wire,
                 "nft 'add table bridge t; add chain bridge t c { type filter hook forward priority"
                         + " 0; }; add rule bridge t c ip protocol udp drop'");
-        one.start("--datapath=xdp", "--uplink=eth0");
-        two.start("--datapath=xdp", "--uplink=eth0", "--peers=" + one.address());
+        one.start("--datapath=xdp", "--uplink=port1");
+        two.start("--datapath=xdp", "--uplink=port2", "--peers=" + one.address());
 
         awaitTunnel(one, two);
         Container left = lab.container(one);

@@ -72,6 +72,13 @@ public final class DeliveryWatch {
         }
     }
 
+    /** Sends an echo request although there may be no traffic, if sleeve carries the frames. */
+    public void check(long nowNanos) {
+        if (!isPending && timer.atNanos() != Deadline.NEVER) {
+            request(nowNanos);
+        }
+    }
+
     /** Takes a special frame; returns false if it is no echo. */
     public boolean takes(int frameLength) {
         if (frameLength == ECHO_REQUEST_LENGTH) {

@@ -104,6 +104,11 @@ final class Destinations implements Overlay {
         }
 
         @Override
+        public void checkDelivery() {
+            connection.checkDelivery();
+        }
+
+        @Override
         public boolean hasHeard() {
             return connection.hasHeard();
         }

@@ -4,13 +4,16 @@ import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.overlay.PathFault;
 import weave.core.peer.PeerName;
+import weave.gossip.mesh.LiveConnection;
 import weave.gossip.mesh.MeshStatus;
+import weave.gossip.mesh.PathKind;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.FindingReport;
 import weave.tools.daemon.findings.Reasons;
@@ -23,6 +26,14 @@ final class ConnectionFindings {
     private static final Pattern RETRY_TIME = Pattern.compile(", retry: \\d.*");
 
     private static final String BOTH_WAYS = "between the hosts in both directions";
+
+    /** By the path of a connection whose TCP port says nothing about its UDP port. */
+    private static final Map<Object, String> NAT_REMEDIES =
+            Map.of(
+                    PathKind.ADVERTISED.text(),
+                    "forward UDP as well as TCP at the advertised address",
+                    PathKind.PUNCHED.text(),
+                    "allow outbound UDP and its replies at both sites");
 
     private final MeshStatus mesh;
     private final boolean isUplinkLossy;
@@ -118,6 +129,10 @@ final class ConnectionFindings {
                             address + " is " + connection.state().text() + " and loses datagrams",
                             "fix this host's uplink loss first"));
         }
+        Object path = connection.attributes().getOrDefault("path", "");
+        if (fault.kind().blocksUdp() && NAT_REMEDIES.containsKey(path)) {
+            return finding(Reasons.UDP_BLOCKED, connection, NAT_REMEDIES.get(path));
+        }
         return switch (fault.kind()) {
             case NONE -> Optional.empty();
             case BLOCKED_INBOUND -> blocked(connection, "inbound on this host");
@@ -168,6 +183,9 @@ final class ConnectionFindings {
                 connection.state() == MeshStatus.State.PENDING
                         ? "is pending: TCP is connected, but no UDP has arrived yet"
                         : StatusPage.details(ReportBuilder.connection(connection)).strip();
+        if (connection.overlay().overlay().equals(LiveConnection.TUNNEL)) {
+            state = "carries frames over TCP, because UDP does not pass";
+        }
         String address = connection.address();
         return Optional.of(Finding.warn(reason, address, address + " " + state, remedy));
     }

@@ -1,6 +1,7 @@
 package weave.tools.mesh.traversal;
 
-import java.net.Inet4Address;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -9,9 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import weave.gossip.traversal.HostNetwork;
 
 /** The advertised addresses. Names are resolved periodically, for dynamic DNS. */
 final class AdvertisedAddresses {
+    private static final Logger LOG = System.getLogger("weaved.mesh");
+
     private final List<InetSocketAddress> given;
     private final Map<InetSocketAddress, List<InetSocketAddress>> resolved =
             new ConcurrentHashMap<>();
@@ -27,10 +31,16 @@ final class AdvertisedAddresses {
         for (InetSocketAddress name : given) {
             List<InetSocketAddress> addresses = lookUp(name);
             if (addresses.isEmpty()) {
-                failure = "--advertise-address: " + name.getHostString() + " has no IPv4 address";
+                failure =
+                        "--advertise-address: "
+                                + name.getHostString()
+                                + " has no usable IPv4 address";
             } else {
                 resolved.put(name, addresses);
             }
+        }
+        if (!failure.isEmpty() && !failure.equals(trouble)) {
+            LOG.log(Level.WARNING, failure);
         }
         trouble = failure;
     }
@@ -48,7 +58,7 @@ final class AdvertisedAddresses {
     private static List<InetSocketAddress> lookUp(InetSocketAddress name) {
         try {
             return Arrays.stream(InetAddress.getAllByName(name.getHostString()))
-                    .filter(Inet4Address.class::isInstance)
+                    .filter(HostNetwork::canBeAnotherHost)
                     .map(address -> new InetSocketAddress(address, name.getPort()))
                     .toList();
         } catch (UnknownHostException _) {

@@ -25,8 +25,7 @@ record LinuxHostNetwork(ContainerBridges bridges, AdvertisedAddresses advertised
     public List<InetAddress> interfaceAddresses() {
         try (Links links = new Links()) {
             return ownAddresses().stream()
-                    .filter(own -> !own.address().isLoopbackAddress())
-                    .filter(own -> !own.address().isLinkLocalAddress())
+                    .filter(own -> HostNetwork.canBeAnotherHost(own.address()))
                     .filter(own ->
                             links.byIndex(own.linkIndex()).filter(this::isUplink).isPresent())
                     .map(LinkAddress::address)
