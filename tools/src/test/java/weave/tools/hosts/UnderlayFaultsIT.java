@@ -89,10 +89,15 @@ class UnderlayFaultsIT {
     private final List<Host> hosts = new ArrayList<>();
     private final List<Container> containers = new ArrayList<>();
     private Host router;
+
+    /** The resolution of an outage's length. A busy machine needs the longer timeout. */
+    private String pingTimeoutSeconds = "0.2";
+
     private final Random random = new Random(Seed.next(UnderlayFaultsIT.class));
 
     @Test
     void shouldConvergeWhenFaultsAreRandom() {
+        pingTimeoutSeconds = "1";
         start();
         Map<Kind, Fault> oneOfEach = new EnumMap<>(Kind.class);
         shuffledFaults().forEach(fault -> oneOfEach.put(fault.kind, fault));
@@ -220,7 +225,7 @@ class UnderlayFaultsIT {
     }
 
     /** Pings until traffic has been steady for a while. */
-    private static Duration longestOutage(Container from, Container to, Fault fault) {
+    private Duration longestOutage(Container from, Container to, Fault fault) {
         long begin = System.nanoTime();
         AtomicLong lastReply = new AtomicLong(begin);
         AtomicLong lastLoss = new AtomicLong(begin);
@@ -230,7 +235,7 @@ class UnderlayFaultsIT {
                 Host.SOON,
                 () -> {
                     boolean isReached =
-                            fault.kind == Kind.MTU ? carriesFullSize(from, to) : from.reaches(to);
+                            fault.kind == Kind.MTU ? carriesFullSize(from, to) : responds(from, to);
                     long now = System.nanoTime();
                     if (isReached) {
                         longest.accumulateAndGet(now - lastReply.getAndSet(now), Math::max);
@@ -240,6 +245,10 @@ class UnderlayFaultsIT {
                     return now - lastLoss.get() > STEADY.toNanos();
                 });
         return Duration.ofNanos(longest.get());
+    }
+
+    private boolean responds(Container from, Container to) {
+        return from.namespace().run("ping", "-nc1", "-W" + pingTimeoutSeconds, to.ip()).exit() == 0;
     }
 
     /** With and without DF. */
