@@ -55,11 +55,6 @@ final class CandidateGatherer {
         }
     }
 
-    void stop() {
-        timeout.cancel();
-        waiting.clear();
-    }
-
     private void finish(InetSocketAddress observedUdp) {
         timeout.cancel();
         Gathered gathered = gathered(asked, observedUdp);

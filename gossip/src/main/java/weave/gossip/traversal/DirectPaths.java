@@ -101,13 +101,6 @@ final class DirectPaths {
                 .filter(reason -> !reason.isEmpty());
     }
 
-    void stop() {
-        timer.cancel();
-        gatherer.stop();
-        attempts.values().forEach(ConnectAttempt::cancel);
-        attempts.clear();
-    }
-
     private void resetIfConnected(PeerName peer, Progress known) {
         if (parts.connector().connectionTo(peer).isPresent()) {
             known.failures = 0;

@@ -108,12 +108,6 @@ final class TcpFallback {
         }
     }
 
-    void stop() {
-        timer.cancel();
-        links.values().forEach(TcpFallback::closeTunnel);
-        links.clear();
-    }
-
     private void followConnections() {
         Connector connector = parts.connector();
         for (Link link : List.copyOf(links.values())) {

@@ -8,13 +8,15 @@ import java.util.concurrent.TimeUnit;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipChannel;
 import weave.gossip.channel.GossipData;
-import weave.gossip.mesh.Cancellable;
 import weave.gossip.mesh.Connector;
 import weave.gossip.mesh.ControlLoop;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.PeerList;
 
-/** NAT traversal and the TCP fallback of one mesh. Created before the mesh starts. */
+/**
+ * NAT traversal and the TCP fallback of one mesh. Created before the mesh starts, it ends with the
+ * control loop.
+ */
 public final class Traversal {
     static final String CHANNEL = "weaved-traversal";
 
@@ -34,10 +36,7 @@ public final class Traversal {
     private final Optional<DirectPaths> paths;
     private final Optional<TcpFallback> fallback;
 
-    /** {@code null} unless an evaluation is scheduled. */
-    private Cancellable evaluation;
-
-    private boolean isStopped;
+    private boolean isEvaluationDue;
 
     public Traversal(MeshRouter mesh, ControlLoop loop, HostNetwork host, Settings settings) {
         parts =
@@ -61,8 +60,9 @@ public final class Traversal {
 
     /** Evaluates the mesh again soon. */
     public void refresh() {
-        if (evaluation == null && !isStopped) {
-            evaluation = parts.loop().schedule(EVALUATION_DELAY_NANOS, this::evaluate);
+        if (!isEvaluationDue) {
+            isEvaluationDue = true;
+            parts.loop().schedule(EVALUATION_DELAY_NANOS, this::evaluate);
         }
     }
 
@@ -75,18 +75,8 @@ public final class Traversal {
                 .toList();
     }
 
-    /** Ends all attempts and tunnels. */
-    public void stop() {
-        isStopped = true;
-        if (evaluation != null) {
-            evaluation.cancel();
-        }
-        paths.ifPresent(DirectPaths::stop);
-        fallback.ifPresent(TcpFallback::stop);
-    }
-
     private void evaluate() {
-        evaluation = null;
+        isEvaluationDue = false;
         paths.ifPresent(DirectPaths::evaluate);
         fallback.ifPresent(TcpFallback::evaluate);
     }
@@ -107,9 +97,7 @@ public final class Traversal {
     private final class Channel implements GossipChannel {
         @Override
         public void onUnicast(PeerName source, byte[] data) {
-            if (!isStopped) {
-                MessageCodec.decode(data).ifPresent(message -> receive(source, message));
-            }
+            MessageCodec.decode(data).ifPresent(message -> receive(source, message));
         }
 
         @Override

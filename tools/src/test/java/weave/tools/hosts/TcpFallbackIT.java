@@ -125,6 +125,26 @@ class TcpFallbackIT {
         Traffic.tcpBothWays(left, right, TRANSFER_BYTES);
     }
 
+    @Test
+    @Soak
+    void shouldOpenANewTunnelWhenAHostHandsOver() throws Exception {
+        Host one = lab.host("one");
+        Host two = lab.host("two");
+        lab.cable(one, two);
+        dropUdp(one, "");
+        String[] flags = {"--handover", "--datapath=sleeve", "--peers=" + one.address()};
+        one.start("--datapath=sleeve");
+        two.start(flags);
+        awaitTunnel(one, two);
+
+        try (SteadyStream stream = SteadyStream.between(lab.container(one), lab.container(two))) {
+            two.handOver(flags);
+
+            one.awaitLogCount("using tcp", 2, Host.SOON);
+            stream.awaitMore(5, Host.SOON);
+        }
+    }
+
     private void alternate(String overlay, String password, String... flags) throws Exception {
         Host one = lab.host("one");
         Host two = lab.host("two");

@@ -72,10 +72,10 @@ public final class TraversalService implements Service {
                 : report.with(new TraversalReport(seen, offered, relayed));
     }
 
+    /** Tunnels stay open: in a handover, they forward until the successor is ready. */
     @Override
     public void close() {
         resolver.ifPresent(Thread::interrupt);
-        loop.execute(traversal::stop);
     }
 
     private Optional<TraversalReport.Relayed> relayed(Peer peer) {
