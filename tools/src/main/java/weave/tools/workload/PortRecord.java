@@ -102,6 +102,23 @@ final class PortRecord {
         return new Entry(one.mac(), Set.copyOf(one.addresses()));
     }
 
+    /** The entry of each port that has addresses, by ascending index. */
+    private static Map<Integer, Entry> entries(List<Interface> interfaces) {
+        Map<Integer, Entry> entries = new TreeMap<>();
+        interfaces.stream()
+                .filter(one -> !one.addresses().isEmpty())
+                .forEach(one -> entries.merge(one.port(), entry(one), Entry::plus));
+        return entries;
+    }
+
+    /** Whether a port that is in both lists has another MAC or other addresses in the second. */
+    static boolean isAnyPortChanged(List<Interface> before, List<Interface> after) {
+        Map<Integer, Entry> earlier = entries(before);
+        return entries(after).entrySet().stream()
+                .anyMatch(now ->
+                        !earlier.getOrDefault(now.getKey(), now.getValue()).equals(now.getValue()));
+    }
+
     /**
      * Stores the registry's interfaces if they have changed. A failed write is retried by the
      * store, and reported in status.
@@ -113,10 +130,8 @@ final class PortRecord {
             links().forEach(link -> links.put(link.index(), link));
         }
         limits.keySet().retainAll(links.keySet());
-        Map<Integer, Entry> entries = new TreeMap<>();
-        interfaces.stream()
-                .filter(one -> !one.addresses().isEmpty() && links.containsKey(one.port()))
-                .forEach(one -> entries.merge(one.port(), entry(one), Entry::plus));
+        Map<Integer, Entry> entries = entries(interfaces);
+        entries.keySet().retainAll(links.keySet());
         limits.forEach(entries::putIfAbsent);
         byte[] text =
                 entries.entrySet().stream()

@@ -108,7 +108,7 @@ public final class WorkloadRegistry {
      */
     public void attached(String id, String name, Interface added) {
         report(id, name, () -> added);
-        // CNI does not wait for the disk: its ports never gain addresses, and the scan saves them.
+        // CNI does not wait for the disk: a port without an entry is unrestricted until the scan.
         if (added.source() == Source.ATTACH) {
             savePorts();
         }
@@ -354,6 +354,11 @@ public final class WorkloadRegistry {
                 }
             }
             snapshot = after;
+        }
+        // Before the change is enforced: after a restart, an outdated entry would block the port.
+        if (protectsIdentities()
+                && PortRecord.isAnyPortChanged(before.localInterfaces(), after.localInterfaces())) {
+            savePorts();
         }
         for (String one : changed) {
             Optional<Workload> current = after.local(one);
