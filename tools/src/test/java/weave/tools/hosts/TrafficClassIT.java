@@ -119,9 +119,7 @@ class TrafficClassIT {
     @Soak
     void shouldMarkHeartbeatsTooWhenTheDscpIsFixed(String overlay, String datapath) {
         connect(overlay, "--datapath=" + datapath, "--no-bypass", "--dscp=10");
-        IntUnaryOperator ecn =
-                overlay.equals("sleeve") ? IntUnaryOperator.identity() : TrafficClassIT::byDevice;
-        assertEncapsulates(UNTAGGED, ecn.andThen(outer -> 10 << 2 | (outer & 3)));
+        assertEncapsulates(UNTAGGED, outerClassOn(overlay).andThen(outer -> 10 << 2 | (outer & 3)));
         assertEquals(
                 List.of(10),
                 wire.captured().stream().map(packet -> classOf(packet) >> 2).distinct().toList());
@@ -156,23 +154,55 @@ class TrafficClassIT {
         assertDecapsulates();
     }
 
+    @ParameterizedTest
+    @CsvSource({"sleeve, sleeve, 1", "sleeve, sleeve, 2", "fastdp, vxlan, 1", "fastdp, vxlan, 2"})
+    @Soak
+    void shouldCarryMarksEndToEndWhenAThirdHostRelays(
+            String overlay, String datapath, int markedHop) {
+        Host relay = lab.host("relay");
+        if (markedHop == 1) {
+            joinByHub(one, relay);
+            lab.cable(relay, two);
+        } else {
+            joinByHub(relay, two);
+            lab.cable(relay, one);
+        }
+        String flag = "--datapath=" + datapath;
+        one.start(flag, "--no-bypass", "--no-discovery");
+        two.start(flag, "--no-bypass", "--no-discovery");
+        relay.start(flag, "--no-bypass", "--no-discovery", one.address(), two.address());
+        relay.awaitCarriedBy(overlay, one, two);
+        attachContainers(overlay);
+
+        assertEncapsulates(UNTAGGED, outerClassOn(overlay));
+        assertDecapsulates();
+    }
+
     private void connect(String overlay, String... flags) {
         connect(overlay, List.of(flags), List.of(flags));
     }
 
     private void connect(String overlay, List<String> senderFlags, List<String> receiverFlags) {
-        hub = lab.network(Lab.ETHERNET_MTU, one, two);
+        joinByHub(one, two);
         // The default route selects the NIC for AF_XDP.
         one.namespace().ip("route add default via " + two.address());
         two.namespace().ip("route add default via " + one.address());
-        wire =
-                new RawLink(hub, "port1")
-                        .capture(lab.folder(), "(udp or esp) and src " + one.address());
         one.start(senderFlags.toArray(String[]::new));
         List<String> joining = new ArrayList<>(receiverFlags);
         joining.add("--peers=" + one.address());
         two.start(joining.toArray(String[]::new));
         one.awaitCarriedBy(overlay, two);
+        attachContainers(overlay);
+    }
+
+    private void joinByHub(Host from, Host to) {
+        hub = lab.network(Lab.ETHERNET_MTU, from, to);
+        wire =
+                new RawLink(hub, "port1")
+                        .capture(lab.folder(), "(udp or esp) and src " + from.address());
+    }
+
+    private void attachContainers(String overlay) {
         Container left = lab.attached(one);
         Container right = lab.attached(two);
         left.awaitReaches(right, Host.SOON);
@@ -208,6 +238,11 @@ class TrafficClassIT {
                 .filter(packet -> packet.length > LENGTH && packet.length < LENGTH + 150)
                 .map(TrafficClassIT::classOf)
                 .toList();
+    }
+
+    /** Without the bypass. */
+    private static IntUnaryOperator outerClassOn(String overlay) {
+        return overlay.equals("sleeve") ? IntUnaryOperator.identity() : TrafficClassIT::byDevice;
     }
 
     /** Linux's VXLAN device sends ECT(0) for CE. */
