@@ -281,6 +281,9 @@ final class ConnectionMaker {
         if (link.isToTarget() && target != null) {
             target.closed(error, cause, loop.nanoTime(), random);
         }
+        if (wasAdded && cause == CloseCause.ORDINARY) {
+            disconnected(link);
+        }
         if (link.isToTarget() && cause == CloseCause.SELF) {
             directPeers.metOurselves(link.remoteAddress());
         } else if (link.isToTarget() && !wasAdded) {
@@ -293,6 +296,19 @@ final class ConnectionMaker {
         }
         soon.request();
         changed();
+    }
+
+    /** Has a direct peer redialled promptly, whichever end dialled the connection that ended. */
+    private void disconnected(MeshLink link) {
+        long now = loop.nanoTime();
+        for (String address : directPeers.targetsOf(link.remoteName())) {
+            Target target = targets.computeIfAbsent(address, _ -> new Target(times, now));
+            target.disconnected(now);
+            boolean wasDialledHere = link.isToTarget() && address.equals(link.remoteAddress());
+            if (!isBusy(target) && (link.isInterrupted() || !wasDialledHere)) {
+                target.tryNow(now);
+            }
+        }
     }
 
     /** What an operator should look after, because it does not mend itself. */

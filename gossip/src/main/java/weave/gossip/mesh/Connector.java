@@ -3,6 +3,7 @@ package weave.gossip.mesh;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -137,10 +138,9 @@ public final class Connector {
             attemptFailed(target, refusal.get());
             return;
         }
-        LOG.log(Level.INFO, "->[" + target + "] attempting connection");
-        transport.connect(
-                parts.config().host(),
-                dial.address(),
+        boolean isPrompt = recentlyLost(target).isPresent();
+        LOG.log(isPrompt ? Level.DEBUG : Level.INFO, "->[" + target + "] attempting connection");
+        Transport.DialHandler handler =
                 new Transport.DialHandler() {
                     @Override
                     public void connected(Wire wire) {
@@ -153,14 +153,29 @@ public final class Connector {
                     public void failed(String reason) {
                         attemptFailed(target, "dial tcp4 " + target + ": " + reason);
                     }
-                });
+                };
+        if (isPrompt) {
+            Duration timeout = Duration.ofNanos(parts.times().promptDialTimeout());
+            transport.connectWithin(timeout, parts.config().host(), dial.address(), handler);
+        } else {
+            transport.connect(parts.config().host(), dial.address(), handler);
+        }
     }
 
     private void attemptFailed(String target, String reason) {
-        LOG.log(Level.INFO, "->[" + target + "] error during connection attempt: " + reason);
+        boolean isRepeated =
+                recentlyLost(target).map(Target::lastError).filter(reason::equals).isPresent();
+        LOG.log(
+                isRepeated ? Level.DEBUG : Level.INFO,
+                "->[" + target + "] error during connection attempt: " + reason);
         if (!stopped) {
             parts.connectionMaker().attemptFailed(target, reason);
         }
+    }
+
+    private Optional<Target> recentlyLost(String address) {
+        return Optional.ofNullable(parts.connectionMaker().targets().get(address))
+                .filter(target -> target.isRecentlyLost(parts.loop().nanoTime()));
     }
 
     private void begin(MeshConnection connection) {

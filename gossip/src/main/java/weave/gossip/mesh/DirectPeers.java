@@ -164,6 +164,14 @@ final class DirectPeers {
         return peer.target(port);
     }
 
+    /** The targets of the peers that had this name when they were last connected. */
+    List<String> targetsOf(PeerName name) {
+        return others().stream()
+                .filter(peer -> peer.name().equals(name))
+                .map(this::target)
+                .toList();
+    }
+
     /** Those to whom a target leads; several texts may mean one. */
     List<DirectPeer> at(String target) {
         return others().stream().filter(peer -> peer.target(port).equals(target)).toList();

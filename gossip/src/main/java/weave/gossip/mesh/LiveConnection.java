@@ -186,6 +186,16 @@ public final class LiveConnection {
         return isTunnelled || carriesUdp();
     }
 
+    boolean isInterrupted() {
+        return overlays.isEstablished() && !isAnnounced;
+    }
+
+    /** Whether an outage has interrupted frames, and TCP would be slow to notice its end. */
+    boolean isStalled() {
+        return isInterrupted()
+                && wire.retransmitIntervalNanos() > parts.times().stalledRetransmission();
+    }
+
     OverlaySwitch overlays() {
         return overlays;
     }
@@ -252,12 +262,20 @@ public final class LiveConnection {
 
     private void update() {
         connection.guarded(() -> {
+            if (carriesUdp() && isStalled() && isRedialled()) {
+                throw new MeshException("the path is back, but TCP has backed off");
+            }
             if (isAnnounced != isEstablished()) {
                 isAnnounced = !isAnnounced;
                 announce();
             }
             parts.connectionMaker().changed();
         });
+    }
+
+    /** Other connections need a common neighbour to be made again, and there may be none. */
+    private boolean isRedialled() {
+        return connection.isToTarget() && parts.connectionMaker().isDirect(remoteName());
     }
 
     private void announce() {

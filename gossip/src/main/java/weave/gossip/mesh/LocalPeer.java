@@ -13,7 +13,7 @@ import weave.gossip.wire.Features;
 /**
  * Keeps our own record in step with our connections. Of two connections to the same peer, the one
  * with the preferred path stays, else the one with the lower UID. Both ends know both, so they
- * agree.
+ * agree. A connection that an outage has stalled always yields.
  */
 final class LocalPeer {
     private final Peers peers;
@@ -147,7 +147,7 @@ final class LocalPeer {
         MeshConnection present = found.get();
         String reason =
                 "Multiple connections to " + connection.remotePeer() + " added to " + peers.self();
-        int order = compare(connection, present);
+        int order = present.live().isStalled() ? -1 : compare(connection, present);
         if (order <= 0) {
             present.close(reason);
         } else {

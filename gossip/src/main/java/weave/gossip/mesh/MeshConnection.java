@@ -183,6 +183,11 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
         return live != null && live.isEstablished();
     }
 
+    @Override
+    public boolean isInterrupted() {
+        return live != null && live.isInterrupted();
+    }
+
     void repeatHeartbeat() {
         guarded(live.overlays()::repeatHeartbeat);
     }

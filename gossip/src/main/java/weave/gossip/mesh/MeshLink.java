@@ -14,6 +14,11 @@ interface MeshLink {
         return outbound();
     }
 
+    /** Whether the connection has carried frames, and a fault of the path has stopped them. */
+    default boolean isInterrupted() {
+        return false;
+    }
+
     /** The name of the other end; {@link PeerName#NONE} before the introduction. */
     PeerName remoteName();
 }

@@ -59,6 +59,29 @@ record MeshTimes(int timeScale) {
         return scaled(MINUTES.toNanos(6));
     }
 
+    /**
+     * The retry interval for a direct peer whose connection ended {@code absentNanos} ago: short
+     * for ten minutes, and then in proportion.
+     */
+    long retryLost(long absentNanos) {
+        return Math.clamp(absentNanos / 400, scaled(MILLISECONDS.toNanos(1_500)), retryMax());
+    }
+
+    /** For how long after a connection's end dials have {@link #promptDialTimeout}. */
+    long promptDialPeriod() {
+        return scaled(MINUTES.toNanos(10));
+    }
+
+    /** Ends a dial before the kernel's intervals between SYNs grow long. */
+    long promptDialTimeout() {
+        return SECONDS.toNanos(2);
+    }
+
+    /** With a longer interval between TCP's retransmissions, a new connection is quicker. */
+    long stalledRetransmission() {
+        return SECONDS.toNanos(4);
+    }
+
     /** A connection that lasted this long is dialled again at once. */
     long retryReset() {
         return scaled(MINUTES.toNanos(1));

@@ -22,6 +22,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -30,7 +31,7 @@ import java.util.function.Supplier;
 /** Makes wires of TCP connections, through netty's epoll transport. */
 public final class NettyTransport implements Transport {
     private static final int BACKLOG = 128;
-    private static final int DIAL_TIMEOUT_MILLIS = 30_000;
+    private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(30);
     private static final ChannelOption<Integer> TCP_MAXSEG =
             new IntegerUnixChannelOption("TCP_MAXSEG", 6, 2);
     private static final ChannelOption<Integer> IP_TTL =
@@ -107,8 +108,17 @@ public final class NettyTransport implements Transport {
 
     @Override
     public void connect(InetAddress source, InetSocketAddress destination, DialHandler handler) {
+        connectWithin(DIAL_TIMEOUT, source, destination, handler);
+    }
+
+    @Override
+    public void connectWithin(
+            Duration timeout,
+            InetAddress source,
+            InetSocketAddress destination,
+            DialHandler handler) {
         InetSocketAddress from = source == null ? null : new InetSocketAddress(source, 0);
-        dial(dialler().handler(handing(wire -> {})), from, destination, handler);
+        dial(dialler(timeout).handler(handing(wire -> {})), from, destination, handler);
     }
 
     @Override
@@ -118,7 +128,8 @@ public final class NettyTransport implements Transport {
             int firstTtl,
             Runnable sent,
             DialHandler handler) {
-        Bootstrap bootstrap = dialler().handler(new FirstSyn(handing(wire -> {}), sent));
+        Bootstrap bootstrap =
+                dialler(DIAL_TIMEOUT).handler(new FirstSyn(handing(wire -> {}), sent));
         if (firstTtl > 0) {
             // ICMP's "time exceeded" would abort the attempt. It quotes a TTL of 0 or 1, and the
             // kernel ignores errors whose quoted TTL is below the minimum.
@@ -133,11 +144,11 @@ public final class NettyTransport implements Transport {
     }
 
     /** With SO_REUSEADDR, {@link #punch} can share the port whose NAT mapping a peer has seen. */
-    private Bootstrap dialler() {
+    private Bootstrap dialler(Duration timeout) {
         return new Bootstrap()
                 .group(loop.eventLoop())
                 .channel(EpollSocketChannel.class)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, DIAL_TIMEOUT_MILLIS)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))
                 .option(TCP_MAXSEG, SEGMENT_LENGTH_MAX)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_LINGER, 0)

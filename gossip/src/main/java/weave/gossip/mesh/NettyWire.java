@@ -19,6 +19,9 @@ final class NettyWire extends ChannelInboundHandlerAdapter implements Wire {
     /** After so many retransmission timeouts in a row, our data counts as unacknowledged. */
     private static final int RETRANSMITS_MAX = 2;
 
+    /** So many doublings take any RTO beyond the kernel's limit of 120 s. */
+    private static final int BACKOFF_MAX = 10;
+
     private final Channel channel;
     private WireListener listener;
     private boolean flushing;
@@ -80,6 +83,21 @@ final class NettyWire extends ChannelInboundHandlerAdapter implements Wire {
         EpollTcpInfo info = socket.tcpInfo();
         return info.retransmits() < RETRANSMITS_MAX
                 && TimeUnit.MILLISECONDS.toNanos(info.lastAckRecv()) < nanos;
+    }
+
+    @Override
+    public long retransmitIntervalNanos() {
+        if (!(channel instanceof EpollSocketChannel socket) || !channel.isActive()) {
+            return 0;
+        }
+        EpollTcpInfo info = socket.tcpInfo();
+        long timeout = TimeUnit.MICROSECONDS.toNanos(info.rto());
+        if (info.retransmits() > 0) {
+            return timeout;
+        }
+        // Data that this host refuses to send waits for the probe timer, which leaves the RTO
+        // alone.
+        return info.probes() > 0 ? timeout << Math.min(info.backoff(), BACKOFF_MAX) : 0;
     }
 
     @Override

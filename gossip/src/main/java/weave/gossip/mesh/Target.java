@@ -19,6 +19,8 @@ final class Target {
     private boolean isWanted = true;
     private long tryAtNanos;
     private long intervalNanos;
+    private boolean isLost;
+    private long lostAtNanos;
     private String lastError;
     private CloseCause lastCause = CloseCause.ORDINARY;
 
@@ -32,6 +34,8 @@ final class Target {
     Target movedTo(long nowNanos) {
         Target moved = new Target(times, nowNanos);
         moved.intervalNanos = intervalNanos;
+        moved.isLost = isLost;
+        moved.lostAtNanos = lostAtNanos;
         return moved;
     }
 
@@ -83,9 +87,23 @@ final class Target {
         intervalNanos = times.retryFirst();
     }
 
-    /** Notes that a try failed. The next one comes later, and later each time. */
+    /** Notes that a direct peer's connection has ended, so that an outage is the likely cause. */
+    void disconnected(long nowNanos) {
+        isLost = true;
+        lostAtNanos = nowNanos;
+    }
+
+    /** Whether a direct peer's connection has ended so recently that its dials are short. */
+    boolean isRecentlyLost(long nowNanos) {
+        return isLost && nowNanos - lostAtNanos < times.promptDialPeriod();
+    }
+
+    /** Notes that a dial failed, and schedules the next one. */
     void ended(String error, long nowNanos, RandomGenerator random) {
         await(error, CloseCause.ORDINARY);
+        if (isLost) {
+            intervalNanos = times.retryLost(nowNanos - lostAtNanos);
+        }
         backOff(nowNanos, random);
     }
 

@@ -3,6 +3,7 @@ package weave.gossip.mesh;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** Makes {@link Wire}s. All callbacks happen on the control loop. */
@@ -21,6 +22,15 @@ public interface Transport {
      * @param source the address to dial from, with an ephemeral port; {@code null} for any
      */
     void connect(InetAddress source, InetSocketAddress destination, DialHandler handler);
+
+    /** Like {@link #connect}, with a shorter timeout if the transport has one. */
+    default void connectWithin(
+            Duration timeout,
+            InetAddress source,
+            InetSocketAddress destination,
+            DialHandler handler) {
+        connect(source, destination, handler);
+    }
 
     /**
      * Dials from a given port, which a connection of {@link #connect} may have already. If the

@@ -35,6 +35,14 @@ public interface Wire {
     }
 
     /**
+     * The present interval of TCP's retransmissions, which doubles with each failure; 0 if all data
+     * is acknowledged in time, or the transport does not know.
+     */
+    default long retransmitIntervalNanos() {
+        return 0;
+    }
+
+    /**
      * Whether little is unsent. If not, messages that can wait should wait for {@link
      * WireListener#writable()}.
      */

@@ -94,6 +94,11 @@ final class PreambleWire implements Wire {
     }
 
     @Override
+    public long retransmitIntervalNanos() {
+        return wire.retransmitIntervalNanos();
+    }
+
+    @Override
     public boolean isAcknowledged(long nanos) {
         return wire.isAcknowledged(nanos);
     }

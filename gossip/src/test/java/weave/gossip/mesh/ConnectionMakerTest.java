@@ -73,6 +73,10 @@ class ConnectionMakerTest {
     private record Link(String remoteAddress, boolean outbound, PeerName remoteName)
             implements MeshLink {}
 
+    private record InterruptedLink(
+            String remoteAddress, boolean outbound, PeerName remoteName, boolean isInterrupted)
+            implements MeshLink {}
+
     @Test
     void shouldWaitLongerEachTimeWhenTriesFail() {
         addDirect("10.0.0.2");
@@ -90,6 +94,57 @@ class ConnectionMakerTest {
             interval = Math.min(1.5 * interval, 360);
         }
         assertEquals(360, interval);
+    }
+
+    @Test
+    void shouldRetryInProportionToTheOutageWhenADirectPeerIsLost() {
+        addDirect("10.0.0.2");
+        MeshLink link = new Link(ADDRESS, true, TestPeer.nameOf(2));
+        maker.connected(link);
+        loop.runSeconds(61);
+        maker.terminated(link, "i/o timeout", CloseCause.ORDINARY);
+        loop.run(0);
+        double lost = seconds();
+        while (seconds() - lost < 200_000) {
+            double failed = seconds();
+            double interval = Math.clamp((failed - lost) / 400, 1.5, 360);
+            assertEquals(
+                    failed - lost < 600,
+                    maker.targets().get(ADDRESS).isRecentlyLost(loop.nanoTime()));
+            int before = dialled.size();
+            maker.attemptFailed(ADDRESS, "no route to host");
+            assertTrue(loop.runUntil(600, () -> dialled.size() > before));
+            assertEquals(interval, lastDialSeconds - failed, interval / 2 + 0.001);
+        }
+    }
+
+    @Test
+    void shouldRetryPromptlyWhenTheLostDirectPeerHadDialledUs() {
+        MeshLink inbound = new Link("10.0.0.2:40000", false, TestPeer.nameOf(2));
+        addDirect("10.0.0.2");
+        maker.connected(inbound);
+        maker.attemptFailed(ADDRESS, "connection refused");
+        loop.runSeconds(61);
+        maker.terminated(inbound, "i/o timeout", CloseCause.ORDINARY);
+        loop.run(0);
+        for (int dials = 2; dials < 20; dials++) {
+            assertEquals(dials, dialled.size());
+            maker.attemptFailed(ADDRESS, "no route to host");
+            loop.runSeconds(2.3);
+        }
+    }
+
+    @Test
+    void shouldDialAtOnceWhenShortConnectionsEndInOutages() {
+        addDirect("10.0.0.2");
+        MeshLink link = new InterruptedLink(ADDRESS, true, TestPeer.nameOf(2), true);
+        for (int dials = 2; dials < 10; dials++) {
+            maker.connected(link);
+            loop.runSeconds(10);
+            maker.terminated(link, "connection reset by peer", CloseCause.ORDINARY);
+            loop.run(0);
+            assertEquals(dials, dialled.size());
+        }
     }
 
     @Test

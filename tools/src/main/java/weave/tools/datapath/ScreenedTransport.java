@@ -3,6 +3,7 @@ package weave.tools.datapath;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -39,6 +40,15 @@ record ScreenedTransport(Transport inner, Function<Wire, Optional<String>> refus
     @Override
     public void connect(InetAddress source, InetSocketAddress destination, DialHandler handler) {
         inner.connect(source, destination, screened(handler));
+    }
+
+    @Override
+    public void connectWithin(
+            Duration timeout,
+            InetAddress source,
+            InetSocketAddress destination,
+            DialHandler handler) {
+        inner.connectWithin(timeout, source, destination, screened(handler));
     }
 
     @Override
