@@ -10,6 +10,7 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.epoll.EpollTcpInfo;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** A TCP connection in netty's hands. Writes of one turn of the loop leave together. */
@@ -69,35 +70,21 @@ final class NettyWire extends ChannelInboundHandlerAdapter implements Wire {
 
     @Override
     public long roundTripMicros() {
-        return channel instanceof EpollSocketChannel socket && channel.isActive()
-                ? socket.tcpInfo().rtt()
-                : 0;
+        return tcpInfo().map(EpollTcpInfo::rtt).orElse(0L);
     }
 
     @Override
     public boolean isAcknowledged(long nanos) {
-        if (!(channel instanceof EpollSocketChannel socket) || !channel.isActive()) {
-            return false;
-        }
         // The segments of a host that receives nothing have the ACK flag too.
-        EpollTcpInfo info = socket.tcpInfo();
-        return info.retransmits() < RETRANSMITS_MAX
-                && TimeUnit.MILLISECONDS.toNanos(info.lastAckRecv()) < nanos;
+        return tcpInfo()
+                .filter(info -> info.retransmits() < RETRANSMITS_MAX)
+                .filter(info -> TimeUnit.MILLISECONDS.toNanos(info.lastAckRecv()) < nanos)
+                .isPresent();
     }
 
     @Override
     public long retransmitIntervalNanos() {
-        if (!(channel instanceof EpollSocketChannel socket) || !channel.isActive()) {
-            return 0;
-        }
-        EpollTcpInfo info = socket.tcpInfo();
-        long timeout = TimeUnit.MICROSECONDS.toNanos(info.rto());
-        if (info.retransmits() > 0) {
-            return timeout;
-        }
-        // Data that this host refuses to send waits for the probe timer, which leaves the RTO
-        // alone.
-        return info.probes() > 0 ? timeout << Math.min(info.backoff(), BACKOFF_MAX) : 0;
+        return tcpInfo().map(NettyWire::retransmitIntervalOf).orElse(0L);
     }
 
     @Override
@@ -153,6 +140,22 @@ final class NettyWire extends ChannelInboundHandlerAdapter implements Wire {
     /** An address that may be missing, as a connection may be reset while it is accepted. */
     private static InetSocketAddress known(SocketAddress address) {
         return address instanceof InetSocketAddress known ? known : UNKNOWN;
+    }
+
+    /** Empty once the connection has ended. */
+    private Optional<EpollTcpInfo> tcpInfo() {
+        return channel instanceof EpollSocketChannel socket && channel.isActive()
+                ? Optional.of(socket.tcpInfo())
+                : Optional.empty();
+    }
+
+    private static long retransmitIntervalOf(EpollTcpInfo info) {
+        long timeout = TimeUnit.MICROSECONDS.toNanos(info.rto());
+        if (info.retransmits() > 0) {
+            return timeout;
+        }
+        // Data that this host refuses to send waits for the probe timer, which keeps the RTO.
+        return info.probes() > 0 ? timeout << Math.min(info.backoff(), BACKOFF_MAX) : 0;
     }
 
     private void flush() {
