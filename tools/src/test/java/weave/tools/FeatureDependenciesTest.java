@@ -27,14 +27,24 @@ class FeatureDependenciesTest {
     /** The other features that a feature may use. One that is not listed may use none. */
     private static final Map<String, Set<String>> FEATURES =
             Map.of(
-                    "ipam", Set.of("mesh", "workload"),
-                    "discovery", Set.of("ipam"),
-                    "dns", Set.of("workload"),
-                    "docker", Set.of("workload"),
-                    "cni", Set.of("workload"),
-                    "policy", Set.of("datapath", "workload"),
-                    "kubernetes", Set.of("datapath", "ipam", "mesh", "policy", "workload"),
-                    "observe", Set.of("workload"));
+                    "ipam",
+                    Set.of("mesh", "workload"),
+                    "discovery",
+                    Set.of("ipam"),
+                    "dns",
+                    Set.of("workload"),
+                    "docker",
+                    Set.of("workload"),
+                    "cni",
+                    Set.of("workload"),
+                    "routing",
+                    Set.of("workload"),
+                    "policy",
+                    Set.of("datapath", "workload"),
+                    "kubernetes",
+                    Set.of("datapath", "ipam", "mesh", "policy", "workload"),
+                    "observe",
+                    Set.of("workload"));
 
     @Test
     void shouldFindNoForbiddenDependencyWhenReadingTheSources() throws IOException {

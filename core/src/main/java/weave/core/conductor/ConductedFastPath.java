@@ -7,6 +7,8 @@ import java.util.function.BooleanSupplier;
 import weave.core.engine.Engine;
 import weave.core.engine.EngineQueue;
 import weave.core.engine.FastPath;
+import weave.core.fastdp.DirectChannel;
+import weave.core.fastdp.DirectStatus;
 import weave.core.fastdp.FastLink;
 import weave.core.fastdp.FastLinkActions;
 import weave.core.fastdp.FastPace;
@@ -58,6 +60,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     /** {@code null} unless both ends count frames. */
     private FastCountWatch counts;
 
+    /** {@code null} unless this host has direct routing enabled. */
+    private DirectChannel direct;
+
     private long heartbeatsSent;
     private long heartbeatsReceived;
 
@@ -98,6 +103,18 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     /** Compares the frame counts with the neighbour's. To be called before {@link #confirm}. */
     void compareCounts(PathLadder ladder, BooleanSupplier hasSleeve) {
         counts = new FastCountWatch(this, carrier, messenger, ladder, hasSleeve);
+    }
+
+    /** Has the carrier negotiate direct routing. To be called before {@link #confirm}. */
+    void routeDirectly(boolean isPeerEnabled) {
+        direct = new DirectChannel(isPeerEnabled, messenger::sendControl);
+    }
+
+    /** A neighbour without probes is no candidate. May be called on any thread. */
+    DirectStatus directStatus() {
+        return direct == null && probes == null
+                ? DirectStatus.OFF
+                : carrier.directStatus(path.remotePeer());
     }
 
     /** See {@link LossAverage#perMille}. May be called on any thread. */
@@ -171,6 +188,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         } else {
             carrier.stopProbing(path.remotePeer());
         }
+        if (direct != null) {
+            carrier.routeDirectly(path.remotePeer(), direct);
+        }
         link.confirm(nowNanos);
     }
 
@@ -186,6 +206,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         link.control(tag, nowNanos);
         if (counts != null) {
             counts.control(tag, payload, nowNanos);
+        }
+        if (direct != null) {
+            direct.received(tag, payload);
         }
     }
 
@@ -236,6 +259,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
             inherited.clear();
             path.publishCarries(false);
             path.counters().close();
+            if (direct != null) {
+                direct.close();
+            }
             if (!succeeded) {
                 carrier.forget(path.remotePeer());
             }

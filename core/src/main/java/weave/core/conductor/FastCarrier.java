@@ -1,6 +1,8 @@
 package weave.core.conductor;
 
 import java.util.Optional;
+import weave.core.fastdp.DirectChannel;
+import weave.core.fastdp.DirectStatus;
 import weave.core.fastdp.FrameCounts;
 import weave.core.fastdp.ProbeListener;
 import weave.core.overlay.OverlayTraffic;
@@ -54,6 +56,19 @@ public interface FastCarrier {
 
     /** Keeps a probed neighbour off the bypass for this reason; an empty reason ends that. */
     default void holdPlainPath(long peer, String reason) {}
+
+    /** Whether direct routing is enabled. */
+    default boolean hasDirectRouting() {
+        return false;
+    }
+
+    /** Negotiates direct routing with a neighbour, until the channel is closed. */
+    default void routeDirectly(long peer, DirectChannel channel) {}
+
+    /** The state of direct routing to a neighbour. */
+    default DirectStatus directStatus(long peer) {
+        return DirectStatus.OFF;
+    }
 
     /** Whether it has {@link #counts}. */
     default boolean hasCounts() {

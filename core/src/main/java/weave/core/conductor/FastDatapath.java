@@ -14,6 +14,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import weave.core.control.ForwardingTable;
+import weave.core.fastdp.DirectChannel;
+import weave.core.fastdp.DirectStatus;
 import weave.core.fastdp.FrameCounts;
 import weave.core.fastdp.KernelDatapath;
 import weave.core.fastdp.ProbeListener;
@@ -130,6 +132,21 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     @Override
     public void holdPlainPath(long peer, String reason) {
         tell(() -> kernel.holdPlainPath(peer, reason));
+    }
+
+    @Override
+    public boolean hasDirectRouting() {
+        return kernel.hasDirectRouting();
+    }
+
+    @Override
+    public void routeDirectly(long peer, DirectChannel channel) {
+        tell(() -> kernel.routeDirectly(peer, channel));
+    }
+
+    @Override
+    public DirectStatus directStatus(long peer) {
+        return kernel.directStatus(peer);
     }
 
     @Override

@@ -40,6 +40,7 @@ public final class FastDatapathOverlay implements Overlay {
     private static final String IN_USER_SPACE = "user-space";
     private static final String PROBES = "path-probes";
     private static final String COUNTS = "frame-counts";
+    private static final String DIRECT = "direct-routing";
     private static final int ETHERNET_HEADER_LENGTH = 14;
 
     private final CallState state = new CallState();
@@ -111,6 +112,9 @@ public final class FastDatapathOverlay implements Overlay {
         if (carrier.hasCounts()) {
             extensions.add(COUNTS);
         }
+        if (carrier.hasDirectRouting()) {
+            extensions.add(DIRECT);
+        }
         return Map.of(EXTENSIONS, String.join(" ", extensions));
     }
 
@@ -148,6 +152,9 @@ public final class FastDatapathOverlay implements Overlay {
             // Encrypted frames are on the plain kernel path already.
             PathLadder ladder = new PathLadder(probes && request.sessionKey() == null, timeScale);
             conducted.compareCounts(ladder, () -> conductor.hasSleeve(path.remotePeer()));
+        }
+        if (carrier.hasDirectRouting()) {
+            conducted.routeDirectly(request.offers(EXTENSIONS, DIRECT));
         }
         ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);
         return new FastOverlayConnection(commands, conducted, carrier, mtu);

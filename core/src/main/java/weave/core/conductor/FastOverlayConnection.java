@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import weave.core.engine.ConnectionCounters;
 import weave.core.engine.FastPath;
+import weave.core.fastdp.DirectStatus;
 import weave.core.fastdp.FastControl;
 import weave.core.fastdp.FastMtu;
 import weave.core.overlay.OverlayConnection;
@@ -100,13 +101,17 @@ final class FastOverlayConnection implements OverlayConnection {
         if (encrypted) {
             details.put("cipher", "esp-aes-256-gcm");
         }
+        DirectStatus direct = conducted.directStatus();
+        if (!direct.equals(DirectStatus.OFF)) {
+            details.put(DirectStatus.NAME, direct.toString());
+        }
         OverlayStatus status =
                 new OverlayStatus(
-                        "fastdp",
+                        direct.equals(DirectStatus.ACTIVE) ? DirectStatus.NAME : "fastdp",
                         conducted.isEstablished(),
                         mtu,
                         encrypted,
-                        traffic(path),
+                        Map.of("fastdp", traffic(path)),
                         details);
         return status.withLoss(conducted.lossPerMille(System.nanoTime()));
     }

@@ -17,5 +17,11 @@ public final class FastControl {
     /** Tells the neighbour whether to avoid the bypass for our frames, in one byte: 1 or 0. */
     public static final int PLAIN_PATH = 3;
 
+    /** The sender's NIC and container addresses, for direct routing. */
+    public static final int DIRECT_OFFER = 4;
+
+    /** Confirms that the sender accepts packets from the addresses of an offer. */
+    public static final int DIRECT_ACK = 5;
+
     private FastControl() {}
 }

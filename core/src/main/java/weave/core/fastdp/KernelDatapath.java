@@ -103,6 +103,19 @@ public interface KernelDatapath extends AutoCloseable {
     /** Keeps a probed neighbour off the bypass for this reason; an empty reason ends that. */
     default void holdPlainPath(long peer, String reason) {}
 
+    /** Whether direct routing is enabled. May be called on any thread. */
+    default boolean hasDirectRouting() {
+        return false;
+    }
+
+    /** Negotiates direct routing with a neighbour, until the channel is closed. */
+    default void routeDirectly(long peer, DirectChannel channel) {}
+
+    /** The state of direct routing to a neighbour. May be called on any thread. */
+    default DirectStatus directStatus(long peer) {
+        return DirectStatus.OFF;
+    }
+
     /** Whether it has {@link #counts}. May be called on any thread. */
     default boolean hasCounts() {
         return false;

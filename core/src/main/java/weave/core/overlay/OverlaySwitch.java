@@ -233,7 +233,7 @@ public final class OverlaySwitch {
             details.put("control messages ignored", Long.toString(controlMessagesIgnored));
         }
         return new OverlayStatus(
-                best.name(),
+                status.overlay(),
                 best.isEstablished(),
                 status.mtu(),
                 status.encrypted(),

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import weave.core.overlay.OverlayTraffic;
 import weave.core.peer.PeerName;
@@ -15,7 +16,7 @@ public final class OwnLinks {
     private static final long INTERVAL_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final double SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final String IN_KERNEL = "fastdp";
+    private static final Set<String> IN_KERNEL = Set.of("fastdp", "direct");
     private static final String ENCRYPTED = "encrypted";
     private static final String WHY = "why";
     private static final int DIGITS = 2;
@@ -73,7 +74,7 @@ public final class OwnLinks {
         if (connection.state() != MeshStatus.State.ESTABLISHED) {
             return Link.Way.PENDING;
         }
-        return connection.overlay().overlay().equals(IN_KERNEL)
+        return IN_KERNEL.contains(connection.overlay().overlay())
                 ? Link.Way.KERNEL
                 : Link.Way.USER_SPACE;
     }

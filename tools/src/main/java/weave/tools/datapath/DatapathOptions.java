@@ -108,6 +108,17 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
     boolean noBypass;
 
     @Option(
+            names = "--direct-routing",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description =
+                    "Send container packets without encapsulation to unencrypted peers on the same"
+                            + " subnet that also have this flag. Falls back to VXLAN if the network"
+                            + " drops them.")
+    boolean directRouting;
+
+    @Option(
             names = "--esp-rekey",
             paramLabel = "<time>",
             description =
@@ -131,14 +142,30 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
         if (!isBridged && choice != Choice.ODP) {
             checkUnbridged(choice, xdp.isPresent());
         }
+        if (directRouting) {
+            checkDirectRouting(choice, isBridged);
+        }
         return new DatapathSettings(
                 choice,
                 odpName(datapath, node.bridge()),
                 isBridged,
                 !noBypass,
+                directRouting,
                 !isFastdpOff,
                 espRekey(espRekey),
                 xdp);
+    }
+
+    private void checkDirectRouting(Choice choice, boolean isBridged) {
+        if (choice != Choice.AUTO && choice != Choice.VXLAN) {
+            throw new UsageException(
+                    "--direct-routing" + against(choice) + ": requires --datapath=vxlan");
+        }
+        if (noBypass || !isBridged) {
+            throw new UsageException(
+                    "--direct-routing contradicts "
+                            + (noBypass ? "--no-bypass" : "--no-bridged-fastdp"));
+        }
     }
 
     private void checkUnbridged(Choice choice, boolean hasUplink) {

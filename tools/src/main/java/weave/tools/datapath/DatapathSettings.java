@@ -11,6 +11,7 @@ import weave.tools.datapath.uplink.UplinkSettings;
  * @param odpName of Open vSwitch's datapath
  * @param bridged whether containers are on a bridge where Open vSwitch could do without
  * @param bypass whether frames may pass the bridge by
+ * @param directRouting whether packets to on-link neighbours may go without encapsulation
  * @param fastdp whether user space may carry VXLAN where no kernel does
  * @param espRekey how old the keys get by which the kernel encrypts
  * @param uplink by which user space may go past the kernel; empty if it may not
@@ -20,6 +21,7 @@ public record DatapathSettings(
         String odpName,
         boolean bridged,
         boolean bypass,
+        boolean directRouting,
         boolean fastdp,
         Duration espRekey,
         Optional<UplinkSettings> uplink) {

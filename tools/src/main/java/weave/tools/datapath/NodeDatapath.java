@@ -198,7 +198,8 @@ public record NodeDatapath(
                                     tap,
                                     WeaveBridge.upcallTapName(config.bridge()),
                                     config.node().port() + VxlanLayout.PORT_OFFSET,
-                                    config.tuning().dscp()));
+                                    config.tuning().dscp(),
+                                    config.datapath().directRouting()));
             if (config.node().isEncrypted()) {
                 vxlan.markPassword();
             }

@@ -22,6 +22,7 @@ import weave.tools.daemon.Inheritance;
 import weave.tools.daemon.Services;
 import weave.tools.daemon.StateService;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.datapath.DatapathOptions;
 import weave.tools.datapath.EndpointService;
 import weave.tools.datapath.HostSide;
 import weave.tools.datapath.NodeDatapath;
@@ -73,6 +74,7 @@ import weave.tools.policy.PolicyService;
 import weave.tools.policy.PolicySettings;
 import weave.tools.policy.PolicySource;
 import weave.tools.policy.Takeover;
+import weave.tools.routing.DirectRoutingService;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.AttachService;
@@ -158,6 +160,7 @@ final class NodeServices {
         var dns = services.add("dns", () -> dns(inherited));
         NameRegistry names = dns.map(DnsService::registry).orElse(NameRegistry.none());
         services.add("directory", this::directory);
+        services.add(DirectRoutingService.NAME, this::directRouting);
         var translation = services.add(ServiceTranslation.NAME, this::translation);
         services.require("endpoints", () -> host.datapath().map(NodeDatapath::endpoints));
         var hosts = services.require("hosts", () -> hosts(ring));
@@ -248,6 +251,12 @@ final class NodeServices {
 
     private Optional<DirectoryService> directory() {
         return Optional.of(DirectoryService.join(mesh, loop, workloads));
+    }
+
+    private Optional<DirectRoutingService> directRouting() {
+        return host.datapath()
+                .filter(_ -> config.of(DatapathOptions.class).directRouting())
+                .map(datapath -> new DirectRoutingService(datapath.kernel(), workloads));
     }
 
     /** It begins before the endpoint programs, whose predecessors may be translating. */

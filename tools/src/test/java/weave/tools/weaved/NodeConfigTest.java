@@ -270,6 +270,24 @@ class NodeConfigTest {
     }
 
     @Test
+    void shouldRefuseDirectRoutingWhenAnotherFlagRulesItOut() {
+        assertTrue(datapath("--direct-routing").directRouting());
+        for (String other :
+                List.of(
+                        "--datapath=sleeve",
+                        "--datapath=odp",
+                        "--datapath=xdp",
+                        "--no-fastdp",
+                        "--no-bypass",
+                        "--no-bridged-fastdp")) {
+            String message =
+                    assertThrows(UsageException.class, () -> datapath("--direct-routing", other))
+                            .getMessage();
+            assertTrue(message.startsWith("--direct-routing contradicts " + other), message);
+        }
+    }
+
+    @Test
     void shouldTakeTheFastDatapathThatIsWanted() {
         assertEquals(
                 new DatapathSettings(
@@ -277,6 +295,7 @@ class NodeConfigTest {
                         "datapath",
                         true,
                         true,
+                        false,
                         true,
                         Duration.ofHours(1),
                         Optional.empty()),
@@ -286,6 +305,7 @@ class NodeConfigTest {
                         DatapathSettings.Choice.VXLAN,
                         "datapath",
                         true,
+                        false,
                         false,
                         true,
                         Duration.ofSeconds(90),
@@ -300,6 +320,7 @@ class NodeConfigTest {
                         "ovs0",
                         true,
                         true,
+                        false,
                         true,
                         Duration.ofHours(1),
                         Optional.empty()),

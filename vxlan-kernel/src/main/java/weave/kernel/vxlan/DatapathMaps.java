@@ -213,9 +213,29 @@ final class DatapathMaps implements AutoCloseable {
         return Optional.empty();
     }
 
-    static boolean isHost(BpfMapDescription map) {
-        return Spec.OF_PROCESS.stream()
-                .anyMatch(spec -> spec.name().equals("host") && spec.fits(map));
+    /** Whether this is the map of that name among those that each process creates. */
+    static boolean isMap(BpfMapDescription map, String name) {
+        return Stream.concat(Spec.OF_PROCESS.stream(), Spec.OF_ROUTING.stream())
+                .anyMatch(spec -> spec.name().equals(name) && spec.fits(map));
+    }
+
+    /**
+     * Creates the maps of direct routing. Programs that are assembled afterwards include its code.
+     */
+    void addRouting() {
+        Spec.OF_ROUTING.forEach(spec -> byName.put(spec.name(), spec.make()));
+    }
+
+    /** Empty without direct routing. */
+    Optional<RoutingMaps> routing() {
+        return Optional.ofNullable(byName.get("dr_bindings"))
+                .map(bindings ->
+                        new RoutingMaps(
+                                bindings,
+                                byName.get("dr_routes"),
+                                byName.get("dr_leases"),
+                                byName.get("dr_traffic"),
+                                byName.get(CaptureMirror.MAP)));
     }
 
     /** The key of a MAC address. The programs load the first of its six bytes as the lowest. */
@@ -280,15 +300,10 @@ final class DatapathMaps implements AutoCloseable {
     private record Spec(String name, int type, int keyLength, int valueLength, int entries) {
         static final List<Spec> ALL =
                 List.of(
-                        new Spec("settings", BPF_MAP_TYPE_ARRAY, Integer.BYTES, SETTINGS_LENGTH, 1),
+                        array("settings", SETTINGS_LENGTH, 1),
                         new Spec("macs", BPF_MAP_TYPE_HASH, MAC_LENGTH, MAC_ENTRY_LENGTH, MACS_MAX),
-                        new Spec("peers", BPF_MAP_TYPE_ARRAY, Integer.BYTES, PEER_LENGTH, PEERS),
-                        new Spec(
-                                "neighbours",
-                                BPF_MAP_TYPE_ARRAY,
-                                Integer.BYTES,
-                                NEIGHBOUR_LENGTH,
-                                NEIGHBOURS),
+                        array("peers", PEER_LENGTH, PEERS),
+                        array("neighbours", NEIGHBOUR_LENGTH, NEIGHBOURS),
                         new Spec(
                                 "traffic",
                                 BPF_MAP_TYPE_PERCPU_ARRAY,
@@ -298,18 +313,40 @@ final class DatapathMaps implements AutoCloseable {
 
         static final List<Spec> OF_PROCESS =
                 List.of(
-                        new Spec("dscp", BPF_MAP_TYPE_ARRAY, Integer.BYTES, OuterClass.LENGTH, 1),
-                        new Spec("flood", BPF_MAP_TYPE_ARRAY, Integer.BYTES, FloodList.LENGTH, 1),
-                        new Spec("host", BPF_MAP_TYPE_ARRAY, Integer.BYTES, HOST_LENGTH, 1),
-                        new Spec("trial", BPF_MAP_TYPE_ARRAY, Integer.BYTES, NEIGHBOUR_LENGTH, 1),
-                        new Spec("probed", BPF_MAP_TYPE_ARRAY, Integer.BYTES, Integer.BYTES, PEERS),
+                        array("dscp", OuterClass.LENGTH, 1),
+                        array("flood", FloodList.LENGTH, 1),
+                        array("host", HOST_LENGTH, 1),
+                        array("trial", NEIGHBOUR_LENGTH, 1),
+                        array("probed", Integer.BYTES, PEERS),
                         new Spec(
                                 "counts",
                                 BPF_MAP_TYPE_PERCPU_ARRAY,
                                 Integer.BYTES,
                                 COUNT_LENGTH,
                                 PEERS),
-                        new Spec("probes", BPF_MAP_TYPE_ARRAY, Integer.BYTES, PROBE_LENGTH, PEERS));
+                        array("probes", PROBE_LENGTH, PEERS));
+
+        static final List<Spec> OF_ROUTING =
+                List.of(
+                        new Spec(
+                                "dr_bindings",
+                                BPF_MAP_TYPE_HASH,
+                                RoutingMaps.KEY_LENGTH,
+                                RoutingMaps.BINDING_LENGTH,
+                                RoutingMaps.BINDINGS_MAX),
+                        array("dr_routes", RoutingMaps.ROUTE_LENGTH, PEERS),
+                        array("dr_leases", RoutingMaps.LEASE_LENGTH, PEERS),
+                        new Spec(
+                                "dr_traffic",
+                                BPF_MAP_TYPE_PERCPU_ARRAY,
+                                Integer.BYTES,
+                                TRAFFIC_LENGTH,
+                                1),
+                        array(CaptureMirror.MAP, CaptureMirror.LENGTH, 1));
+
+        private static Spec array(String name, int valueLength, int entries) {
+            return new Spec(name, BPF_MAP_TYPE_ARRAY, Integer.BYTES, valueLength, entries);
+        }
 
         static Optional<Spec> of(BpfMapDescription map) {
             return ALL.stream().filter(spec -> spec.fits(map)).findFirst();

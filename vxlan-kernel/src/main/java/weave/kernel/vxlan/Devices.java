@@ -117,7 +117,7 @@ final class Devices implements AutoCloseable {
             steering =
                     load(
                             GuestPrograms.programName(filterName),
-                            SteeringProgram.assemble(maps, udpPort));
+                            SteeringProgram.assemble(maps, daemon, guard, udpPort));
         }
     }
 

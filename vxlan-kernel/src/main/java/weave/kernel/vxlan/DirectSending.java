@@ -15,6 +15,10 @@ import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R4;
 import static weave.linux.bpf.Register.R5;
+import static weave.linux.bpf.Register.R6;
+import static weave.linux.bpf.Register.R7;
+import static weave.linux.bpf.Register.R8;
+import static weave.linux.bpf.Register.R9;
 
 import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.Ethernet;
@@ -130,6 +134,12 @@ final class DirectSending {
             Register length) {
         DirectSending sending = new DirectSending(asm, maps, context, neighbour, tunnelId, length);
         sending.decide();
+        maps.routing()
+                .ifPresent(routing -> {
+                    assert context == R6 && length == R7 && tunnelId == R8 && neighbour == R9;
+                    RoutedSending.assemble(asm, routing);
+                    asm.load32(length, context, SkBuff.LEN_OFFSET);
+                });
         OuterClass.readInner(asm, context);
         sending.makeRoom();
         sending.writeIp();

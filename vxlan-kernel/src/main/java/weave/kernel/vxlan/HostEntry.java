@@ -39,7 +39,7 @@ final class HostEntry {
         for (int id : mapIds) {
             try (BpfMap found = BpfMap.ofId(id);
                     Arena arena = Arena.ofConfined()) {
-                if (DatapathMaps.isHost(found.description())) {
+                if (DatapathMaps.isMap(found.description(), "host")) {
                     MemorySegment entry = arena.allocate(DatapathMaps.HOST_LENGTH, Long.BYTES);
                     return found.lookup(arena.allocate(JAVA_INT), entry)
                             && entry.get(JAVA_INT, DatapathMaps.HOST_HAS_PASSWORD) != 0;

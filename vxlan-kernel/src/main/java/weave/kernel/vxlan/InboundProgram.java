@@ -54,20 +54,20 @@ final class InboundProgram {
 
     private static final int NANOS_PER_SECOND = 1_000_000_000;
 
-    private final BpfAssembler asm = new BpfAssembler();
+    private final BpfAssembler asm;
     private final DatapathMaps maps;
     private final int udpPort;
-    private final int keyLength;
+
     private final LifeSign daemon;
     private final GuardCall guard;
 
     private InboundProgram(
-            DatapathMaps maps, LifeSign daemon, GuardCall guard, int udpPort, int keyLength) {
+            BpfAssembler asm, DatapathMaps maps, LifeSign daemon, GuardCall guard, int udpPort) {
+        this.asm = asm;
         this.maps = maps;
         this.daemon = daemon;
         this.guard = guard;
         this.udpPort = udpPort;
-        this.keyLength = keyLength;
     }
 
     /**
@@ -76,21 +76,65 @@ final class InboundProgram {
      */
     static BpfCode assemble(
             DatapathMaps maps, LifeSign daemon, GuardCall guard, int udpPort, int keyLength) {
-        InboundProgram program = new InboundProgram(maps, daemon, guard, udpPort, keyLength);
-        program.identify();
+        BpfAssembler asm = new BpfAssembler();
+        InboundProgram program = new InboundProgram(asm, maps, daemon, guard, udpPort);
+        maps.routing().ifPresent(routing -> CaptureMirror.publish(asm, routing));
+        program.identify(keyLength);
+        program.findPort();
         program.deliver();
+        ProbeCode.receive(asm.label("miss"), maps, daemon, keyLength, "no probe");
+        asm.label("no probe");
         program.handleMiss();
         program.learn();
-        program.relay();
+        program.relay(keyLength);
         program.upcall();
-        return program.asm.label("drop").mov(R0, TC_ACT_SHOT).exit().assemble();
+        return asm.label("drop").mov(R0, TC_ACT_SHOT).exit().assemble();
+    }
+
+    /**
+     * Writes the part of an uplink's program that handles directly routed packets like frames from
+     * VXLAN. All other packets continue after it. Writes nothing without direct routing.
+     */
+    static void assembleRouted(
+            BpfAssembler asm, DatapathMaps maps, LifeSign daemon, GuardCall guard, int udpPort) {
+        maps.routing()
+                .ifPresent(new InboundProgram(asm, maps, daemon, guard, udpPort)::receiveRouted);
+    }
+
+    private void receiveRouted(RoutingMaps routing) {
+        RoutedReceiving.assemble(asm, routing, "not routed");
+        asm.load32(R1, R9, RoutingMaps.ROUTE_REMOTE_IP).store32(R10, SAVED_REMOTE_IP, R1);
+        loadTunnelIdToSelf().store32(R10, SAVED_TUNNEL_ID, R7);
+        CountCode.received(asm, maps, R8);
+        requireKnownSource();
+        Snippets.ethernet(asm, R6, R9, "drop");
+        findPort();
+        CaptureMirror.copy(asm, routing);
+        deliver();
+        asm.label("miss");
+        handleMiss();
+        learn();
+        asm.label("drop").mov(R0, TC_ACT_SHOT).exit().label("not routed");
+    }
+
+    /** Loads into R7 the tunnel id of a frame from the peer in R8 to this host. */
+    private BpfAssembler loadTunnelIdToSelf() {
+        return asm.loadMapValue(R7, maps.settings(), 0)
+                .load32(R7, R7, DatapathMaps.SELF)
+                .shiftLeft(R7, VxlanLayout.SHORT_ID_BITS)
+                .or(R7, R8);
+    }
+
+    private void requireKnownSource() {
+        Snippets.element(asm, maps.peers(), R8, "drop");
+        asm.load32(R1, R0, DatapathMaps.PEER_KNOWN).jumpIf(R1, EQUAL, 0, "drop");
     }
 
     /**
      * Finds out who sent the frame and for which peer it is. Afterwards R6 is the context, R7 the
      * tunnel id and R9 the frame.
      */
-    private void identify() {
+    private void identify(int keyLength) {
         asm.mov(R6, R1)
                 .mov(R2, R10)
                 .add(R2, Snippets.TUNNEL_KEY)
@@ -105,12 +149,7 @@ final class InboundProgram {
                 .jumpIf(R7, NOT_EQUAL, SteeringProgram.PLAIN_ID, "named");
         // The packet was steered to the plain device, but somebody has taken its socket away.
         Snippets.steeredSource(asm, R6, R8, "named");
-        asm.loadMapValue(R7, maps.settings(), 0)
-                .load32(R7, R7, DatapathMaps.SELF)
-                .shiftLeft(R7, VxlanLayout.SHORT_ID_BITS)
-                .or(R7, R8)
-                .label("named")
-                .store32(R10, SAVED_TUNNEL_ID, R7);
+        loadTunnelIdToSelf().label("named").store32(R10, SAVED_TUNNEL_ID, R7);
         Snippets.ethernet(asm, R6, R9, "drop");
         // Heartbeats have no MAC addresses.
         asm.load64(R1, R9, 0)
@@ -135,12 +174,11 @@ final class InboundProgram {
                 .shiftRight(R7, VxlanLayout.SHORT_ID_BITS)
                 .and(R7, VxlanLayout.SHORT_ID_MASK)
                 .jumpIf(R7, NOT_EQUAL, R1, "relay");
-        Snippets.element(asm, maps.peers(), R8, "drop");
-        asm.load32(R1, R0, DatapathMaps.PEER_KNOWN).jumpIf(R1, EQUAL, 0, "drop");
+        requireKnownSource();
     }
 
-    /** Delivers a frame that is for us. R8 is the short id of its source. */
-    private void deliver() {
+    /** For a frame from the peer in R8: loads its destination's kind into R7 and port into R9. */
+    private void findPort() {
         Snippets.destinationMac(asm, R7, R9);
         asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "miss");
         Snippets.sourceMac(asm, R9, R9);
@@ -152,6 +190,9 @@ final class InboundProgram {
         Snippets.findMac(asm, maps, R7, "miss");
         Snippets.macKind(asm, R7, "kind");
         asm.load32(R9, R0, DatapathMaps.MAC_TARGET).jumpIf(R7, EQUAL, DatapathMaps.REMOTE, "miss");
+    }
+
+    private void deliver() {
         Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
         PortDelivery.fromVxlan(asm, maps, guard, "bridge");
         asm.label("bridge");
@@ -160,8 +201,7 @@ final class InboundProgram {
 
     /** Handles a frame for us that the entries do not cover. R8 is the short id of its source. */
     private void handleMiss() {
-        ProbeCode.receive(asm.label("miss"), maps, daemon, keyLength, "no probe");
-        Snippets.element(asm.label("no probe"), maps.peers(), R8, "drop");
+        Snippets.element(asm, maps.peers(), R8, "drop");
         asm.load32(R1, R0, DatapathMaps.PEER_KNOWN)
                 .jumpIf(R1, ANY_BIT_OF, DatapathMaps.KERNEL_ONLY, "learn");
         callUserSpace();
@@ -207,10 +247,9 @@ final class InboundProgram {
     }
 
     /** Relays a frame to the peer whose short id is in R7, but never back to where it came from. */
-    private void relay() {
+    private void relay(int keyLength) {
         asm.label("relay");
-        Snippets.element(asm, maps.peers(), R8, "drop");
-        asm.load32(R1, R0, DatapathMaps.PEER_KNOWN).jumpIf(R1, EQUAL, 0, "drop");
+        requireKnownSource();
         Snippets.element(asm, maps.peers(), R7, "drop");
         asm.load32(R9, R0, DatapathMaps.PEER_NEXT_HOP).jumpIf(R9, EQUAL, 0, "upcall");
         Snippets.element(asm, maps.neighbours(), R9, "upcall");

@@ -23,7 +23,12 @@ final class MapCounters {
      * these maps.
      */
     OverlayTraffic traffic(int shortId) {
-        long[] sums = read(maps.traffic(), shortId, DatapathMaps.TRAFFIC_LENGTH);
+        return traffic(maps.traffic(), shortId);
+    }
+
+    /** An entry of any array with that layout. */
+    OverlayTraffic traffic(BpfMap map, int index) {
+        long[] sums = read(map, index, DatapathMaps.TRAFFIC_LENGTH);
         return new OverlayTraffic(
                 sums[DatapathMaps.SENT_FRAMES / Long.BYTES],
                 sums[DatapathMaps.SENT_BYTES / Long.BYTES],

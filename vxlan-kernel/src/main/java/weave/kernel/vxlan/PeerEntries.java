@@ -464,6 +464,10 @@ final class PeerEntries implements AutoCloseable {
         return snapshot;
     }
 
+    MapCounters counters() {
+        return counters;
+    }
+
     OverlayTraffic trafficOf(int shortId) {
         return counters.traffic(shortId);
     }

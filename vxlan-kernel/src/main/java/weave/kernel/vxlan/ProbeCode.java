@@ -66,6 +66,16 @@ final class ProbeCode {
         asm.load8(path, R10, COPY + ProbeFrame.PATH);
     }
 
+    /** After {@link #recognise}: loads whether it is a request or a response. */
+    static void loadKind(BpfAssembler asm, Register kind) {
+        asm.load8(kind, R10, COPY + ProbeFrame.KIND);
+    }
+
+    /** After {@link #recognise}: loads the token. */
+    static void loadToken(BpfAssembler asm, Register token) {
+        asm.load32(token, R10, COPY + ProbeFrame.TOKEN).bigEndian32(token);
+    }
+
     /**
      * Responds to a request or records a response, and ends the program. Jumps to {@code other} for
      * a frame that is no probe. Expects the sender's short id in R8, and a label "drop".

@@ -56,6 +56,9 @@ final class ProbeFrame {
     /** Path: sent by the VXLAN device, and not steered. */
     static final int PLAIN_PATH = 2;
 
+    /** Path: without VXLAN, in a {@link RoutedProbe}. */
+    static final int DIRECT_PATH = 3;
+
     private static final int LENGTH = 60;
 
     private ProbeFrame() {}

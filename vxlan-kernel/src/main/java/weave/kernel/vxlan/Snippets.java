@@ -224,7 +224,18 @@ final class Snippets {
             Register peer,
             int framesOffset,
             String uncounted) {
-        element(asm, maps.traffic(), peer, uncounted);
+        count(asm, maps.traffic(), context, peer, framesOffset, uncounted);
+    }
+
+    /** The same in any array with that layout. */
+    static void count(
+            BpfAssembler asm,
+            BpfMap traffic,
+            Register context,
+            Register index,
+            int framesOffset,
+            String uncounted) {
+        element(asm, traffic, index, uncounted);
         asm.load64(R1, R0, framesOffset)
                 .add(R1, 1)
                 .store64(R0, framesOffset, R1)

@@ -45,8 +45,9 @@ import weave.linux.bpf.SkBuff;
  *   -> tunnel id of the plain device, source port 0, priority {@link #MARK} + source, its socket
  * </pre>
  *
- * All other packets go on as if this program were not there. The host's packet filter sees steered
- * packets with their original addresses and destination port.
+ * With direct routing it first takes the packets of {@link RoutedReceiving}. All other packets go
+ * on as if this program were not there. The host's packet filter sees steered packets with their
+ * original addresses and destination port.
  */
 final class SteeringProgram {
     /**
@@ -101,19 +102,18 @@ final class SteeringProgram {
     /**
      * @param udpPort the port on which we receive VXLAN
      */
-    static BpfCode assemble(DatapathMaps maps, int udpPort) {
+    static BpfCode assemble(DatapathMaps maps, LifeSign daemon, GuardCall guard, int udpPort) {
         SteeringProgram program = new SteeringProgram(maps, udpPort);
+        program.requireIpv4();
+        InboundProgram.assembleRouted(program.asm, maps, daemon, guard, udpPort);
         program.recognise();
         program.decide();
         program.steer();
         return program.asm.label("next").mov(R0, TC_ACT_UNSPEC).exit().assemble();
     }
 
-    /**
-     * Passes on packets that are not VXLAN for our port. For the others, R6 is then the context and
-     * R9 the packet, with all its headers.
-     */
-    private void recognise() {
+    /** Puts the context into R6. */
+    private void requireIpv4() {
         asm.mov(R6, R1)
                 // A packet for another host or in a VLAN is not for us.
                 .load32(R1, R6, SkBuff.PKT_TYPE_OFFSET)
@@ -122,6 +122,13 @@ final class SteeringProgram {
                 .jumpIf(R1, NOT_EQUAL, 0, "next")
                 .load32(R1, R6, SkBuff.PROTOCOL_OFFSET)
                 .jumpIf(R1, NOT_EQUAL, network16(Ethernet.TYPE_IPV4), "next");
+    }
+
+    /**
+     * Passes on packets that are not VXLAN for our port. For the others, R9 is then the packet,
+     * with all its headers.
+     */
+    private void recognise() {
         packet(VXLAN, "next");
         asm.load8(R1, R9, IP)
                 .jumpIf(R1, NOT_EQUAL, VERSION_4_WITHOUT_OPTIONS, "next")

@@ -44,6 +44,9 @@ final class Uplinks implements AutoCloseable {
     /** The names of the links by which frames leave directly, by neighbour. */
     private final Map<Long, String> leading = new ConcurrentHashMap<>();
 
+    /** The links for direct routing, by neighbour. */
+    private final Map<Long, NeighbourLink> onLink = new ConcurrentHashMap<>();
+
     /** Whether the kernel has taken the program and there is a plain device to steer to. */
     private boolean isPrepared;
 
@@ -117,6 +120,7 @@ final class Uplinks implements AutoCloseable {
 
     void forget(long peer) {
         Target before = targets.remove(peer);
+        onLink.remove(peer);
         lead(peer, DirectWay.NONE, "");
         if (isEncrypted(before)) {
             lookAtRoutes();
@@ -153,7 +157,9 @@ final class Uplinks implements AutoCloseable {
         if (!mayLead(target)) {
             lead(peer, DirectWay.NONE, "");
         }
-        if (!target.encrypted) {
+        if (target.encrypted) {
+            onLink.put(peer, NeighbourLink.none("the connection is encrypted"));
+        } else {
             refusals.attempt("look up routes to neighbours", () -> serve(peer, target));
         }
     }
@@ -169,6 +175,30 @@ final class Uplinks implements AutoCloseable {
             lead(peer, DirectWay.NONE, "");
         }
         link.ifPresent(this::steer);
+        onLink.put(
+                peer,
+                link.filter(_ -> leads(route.get(), target))
+                        .map(found -> qualify(target, route.get(), found))
+                        .orElse(NeighbourLink.NO_ROUTE));
+    }
+
+    /** Direct routing skips the IP stack as {@link DirectSending} does, and has no outer header. */
+    private NeighbourLink qualify(Target target, Route route, Link link) {
+        if (!mayLead(target)) {
+            return NeighbourLink.none(
+                    "this host has output rules or IPsec policies; see weave status dataplane");
+        }
+        if (!config.dscp().inheritsInClear()) {
+            return NeighbourLink.none("--dscp=" + config.dscp() + " needs an outer header");
+        }
+        return served.containsKey(link.index())
+                ? NeighbourLink.of(route, link, target.ip)
+                : NeighbourLink.none("cannot attach a BPF program to " + link.name());
+    }
+
+    /** The link for direct routing to a neighbour. May be called on any thread. */
+    NeighbourLink linkTo(long peer) {
+        return onLink.getOrDefault(peer, NeighbourLink.NO_ROUTE);
     }
 
     /** Our address on the connection, by which some hosts choose the route; empty for any. */

@@ -11,11 +11,18 @@ import weave.core.tuning.Dscp;
  * @param upcallTap the name of the TAP device to be made for upcalls, at most 15 bytes
  * @param udpPort the port on which we receive VXLAN from peers that have dialled us
  * @param dscp the DSCP of outer headers
+ * @param directRouting whether {@link DirectRouting} is enabled
  */
 public record VxlanConfig(
-        long self, String bridge, String bridgeTap, String upcallTap, int udpPort, Dscp dscp) {
-    /** With the default DSCP. */
+        long self,
+        String bridge,
+        String bridgeTap,
+        String upcallTap,
+        int udpPort,
+        Dscp dscp,
+        boolean directRouting) {
+    /** With the default DSCP, and without direct routing. */
     public VxlanConfig(long self, String bridge, String bridgeTap, String upcallTap, int udpPort) {
-        this(self, bridge, bridgeTap, upcallTap, udpPort, Dscp.AUTO);
+        this(self, bridge, bridgeTap, upcallTap, udpPort, Dscp.AUTO, false);
     }
 }

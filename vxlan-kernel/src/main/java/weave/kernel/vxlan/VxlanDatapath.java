@@ -11,6 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import weave.core.control.ForwardingSnapshot;
+import weave.core.fastdp.DirectChannel;
+import weave.core.fastdp.DirectStatus;
 import weave.core.fastdp.EspKernel;
 import weave.core.fastdp.FrameCounts;
 import weave.core.fastdp.KernelDatapath;
@@ -18,15 +20,12 @@ import weave.core.fastdp.KernelDatapathStatus;
 import weave.core.fastdp.ProbeListener;
 import weave.core.fastdp.UnattendedPeer;
 import weave.core.fastdp.UpcallPort;
-import weave.core.frame.Ethernet;
 import weave.core.overlay.OverlayTraffic;
 import weave.kernel.link.Link;
-import weave.kernel.link.RawFrames;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.BpfTunnelKey;
-import weave.linux.call.FileDescriptor;
 import weave.linux.netlink.TcConstants;
 
 /**
@@ -75,7 +74,8 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private final HostEntry host;
     private final UnattendedWatch unattended;
     private final PathMonitor paths;
-    private FileDescriptor probeSocket;
+    private final ProbeSocket probeSocket = new ProbeSocket();
+    private final Optional<DirectRouting> routing;
     private int bridgeTap;
 
     private BridgeFollower follower;
@@ -85,6 +85,9 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         this.maps = maps;
         OuterClass.write(maps.dscp(), config.dscp());
         // First the things that a kernel may refuse.
+        if (config.directRouting()) {
+            maps.addRouting();
+        }
         devices = new Devices(config.bridge(), config.udpPort(), maps, keyLength());
         upcalls = UpcallTap.open(config.upcallTap());
         settings = new SettingsEntry(maps.settings());
@@ -107,6 +110,10 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         PeerProber prober = new PeerProber(maps, config.self(), this::sendProbe);
         unattended = new UnattendedWatch(peers, prober, tasks, refusals);
         paths = new PathMonitor(maps, peers, tasks, refusals, this::sendProbe);
+        routing =
+                maps.routing()
+                        .map(own ->
+                                new DirectRouting(config, own, peers, uplinks, tasks, probeSocket));
     }
 
     /** The names of the devices for a UDP port, first of the one that has the port. */
@@ -219,7 +226,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         follower =
                 new BridgeFollower(
                         new BridgeEvents(
-                                tasks, bridgePorts, this::lookAtLinks, uplinks::lookAtRoutes));
+                                tasks, bridgePorts, this::lookAtLinks, this::routesChanged));
         follower.start();
         bridgePorts.look();
         tasks.repeat(this::sweep, SWEEP_SECONDS);
@@ -228,12 +235,8 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         unattended.update();
     }
 
-    /** As IPv4, so that the program sends it as it does the containers' packets. */
     private void sendProbe(byte[] frame) {
-        if (probeSocket == null) {
-            probeSocket = RawFrames.open("open the socket for probes");
-        }
-        RawFrames.send(probeSocket, "send a probe", bridgeTap, Ethernet.TYPE_IPV4, frame);
+        probeSocket.send(bridgeTap, frame);
     }
 
     @Override
@@ -254,6 +257,27 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     @Override
     public void holdPlainPath(long peer, String reason) {
         paths.holdPlainPath(peer, reason);
+    }
+
+    /** Empty unless it is enabled. */
+    public Optional<DirectRouting> directRouting() {
+        return routing;
+    }
+
+    @Override
+    public boolean hasDirectRouting() {
+        return routing.isPresent();
+    }
+
+    @Override
+    public void routeDirectly(long peer, DirectChannel channel) {
+        routing.orElseThrow().connect(peer, channel);
+    }
+
+    @Override
+    public DirectStatus directStatus(long peer) {
+        return routing.map(own -> own.status(peer))
+                .orElse(uplinks.linkTo(peer).isUsable() ? DirectStatus.POSSIBLE : DirectStatus.OFF);
     }
 
     @Override
@@ -391,6 +415,11 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
 
     // --- The following runs on the datapath's thread.
 
+    private void routesChanged() {
+        uplinks.lookAtRoutes();
+        routing.ifPresent(DirectRouting::addressesChanged);
+    }
+
     private void lookAtLinks() {
         bridgePorts.lookAtLinks();
         standIn.keep();
@@ -452,9 +481,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         if (follower != null) {
             follower.close();
         }
-        if (probeSocket != null) {
-            probeSocket.close();
-        }
+        probeSocket.close();
         bridgePorts.close();
         uplinks.close();
         devices.close();

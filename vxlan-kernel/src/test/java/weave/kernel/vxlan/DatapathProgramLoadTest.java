@@ -2,7 +2,6 @@ package weave.kernel.vxlan;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.kernel.policy.PolicyEnforcer;
@@ -20,9 +19,11 @@ class DatapathProgramLoadTest {
     }
 
     /** The datapath only reports the failure of an optional program, so each one is looked for. */
-    @Test
-    void shouldAttachEveryProgramWhenTheDatapathCarriesTraffic() throws Exception {
-        try (VxlanHost host = VxlanHost.connected()) {
+    @ParameterizedTest(name = "direct routing: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldAttachEveryProgramWhenTheDatapathCarriesTraffic(boolean routesDirectly)
+            throws Exception {
+        try (VxlanHost host = VxlanHost.connected(routesDirectly)) {
             assertTrue(host.hasProgram("box0"), "at the port");
             assertTrue(host.hasProgram(VxlanHost.DEVICE), "at the VXLAN device");
             assertTrue(host.hasProgram(VxlanHost.PLAIN_DEVICE), "at the plain VXLAN device");

@@ -39,7 +39,8 @@ class ProgramsTest {
         try (DatapathMaps maps = DatapathMaps.create();
                 LifeSign daemon = new LifeSign(maps, KEY_LENGTH);
                 GuardCall guard = new GuardCall()) {
-            try (BpfProgram program = load(SteeringProgram.assemble(maps, UDP_PORT))) {
+            try (BpfProgram program =
+                    load(SteeringProgram.assemble(maps, daemon, guard, UDP_PORT))) {
                 assertEquals(3, program.description().mapIds().size());
             }
             assertEquals(12, mapsOf(DeliveryProgram.assemble(maps, daemon, guard, KEY_LENGTH)));

@@ -28,6 +28,7 @@ import weave.core.frame.FrameMemory;
 import weave.core.frame.GatherBatch;
 import weave.core.port.FramePort;
 import weave.core.port.TapPort;
+import weave.core.tuning.Dscp;
 import weave.core.tuning.Tuning;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.Tcx;
@@ -67,7 +68,7 @@ final class VxlanHost implements AutoCloseable {
     private static final int BATCH = 64;
 
     final NetworkNamespace namespace = NetworkNamespace.create("vxlan");
-    private final NetworkNamespace wire = NetworkNamespace.create("wire");
+    final NetworkNamespace wire = NetworkNamespace.create("wire");
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(work ->
                     new Thread(() -> {
@@ -92,7 +93,14 @@ final class VxlanHost implements AutoCloseable {
     final DatagramSocket right;
     VxlanDatapath datapath;
 
+    private final boolean routesDirectly;
+
     VxlanHost() throws Exception {
+        this(false);
+    }
+
+    private VxlanHost(boolean routesDirectly) throws Exception {
+        this.routesDirectly = routesDirectly;
         namespace.run("sysctl", "-q", "-w", "net.ipv6.conf.default.disable_ipv6=1").orFail();
         NetworkNamespace.join(namespace, "eth0", wire, "eth0");
         namespace.ip("addr add " + HOST_ADDRESS + "/24 dev eth0");
@@ -111,7 +119,11 @@ final class VxlanHost implements AutoCloseable {
 
     /** One whose neighbours and containers the kernel knows. */
     static VxlanHost connected() throws Exception {
-        VxlanHost host = new VxlanHost();
+        return connected(false);
+    }
+
+    static VxlanHost connected(boolean routesDirectly) throws Exception {
+        VxlanHost host = new VxlanHost(routesDirectly);
         host.connect();
         host.learn();
         return host;
@@ -137,7 +149,14 @@ final class VxlanHost implements AutoCloseable {
         call(() -> {
             datapath =
                     VxlanDatapath.open(
-                            new VxlanConfig(SELF, BRIDGE, "weave-tap", "weave-up", PORT));
+                            new VxlanConfig(
+                                    SELF,
+                                    BRIDGE,
+                                    "weave-tap",
+                                    "weave-up",
+                                    PORT,
+                                    Dscp.AUTO,
+                                    routesDirectly));
             datapath.bypass(true);
             datapath.start(thread);
             return null;

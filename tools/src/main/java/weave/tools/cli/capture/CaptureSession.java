@@ -9,8 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import weave.core.fastdp.Upcall;
+import weave.core.fastdp.VxlanLayout;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
+import weave.kernel.vxlan.CaptureMirror;
+import weave.kernel.vxlan.VxlanDatapath;
+import weave.linux.LinuxException;
 import weave.linux.call.CallState;
 import weave.linux.call.Memory;
 
@@ -170,7 +174,17 @@ public final class CaptureSession implements AutoCloseable {
                 });
         names.clear();
         all.forEach(link -> names.put(link.index(), link.name()));
+        String vxlan = VxlanDatapath.deviceNames(port + VxlanLayout.PORT_OFFSET).getFirst();
+        all.stream().filter(link -> link.name().equals(vxlan)).forEach(this::requestMirror);
         scannedNanos = System.nanoTime();
+    }
+
+    private void requestMirror(Link vxlan) {
+        try {
+            CaptureMirror.request(bridge, vxlan.index());
+        } catch (LinuxException refused) {
+            // A restarting daemon replaces its programs; the next scan finds the new ones.
+        }
     }
 
     @Override

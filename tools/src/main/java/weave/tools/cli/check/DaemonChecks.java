@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import weave.core.fastdp.DirectStatus;
 import weave.core.fastdp.VxlanLayout;
 import weave.tools.cli.client.ReportClient;
 import weave.tools.cli.client.WeaveClient;
@@ -62,6 +63,7 @@ final class DaemonChecks {
             connections.stream()
                     .filter(connection -> !reported.contains(connection.address()))
                     .forEach(connection -> checks.lines.add(line(connection, port)));
+            directRoutingHint(connections).ifPresent(checks.lines::add);
         } catch (IOException e) {
             checks.lines.add(
                     CheckLine.warn(
@@ -70,6 +72,27 @@ final class DaemonChecks {
                             "start it: " + Installation.of(System.getenv()).startCommand()));
         }
         return checks;
+    }
+
+    private static Optional<CheckLine> directRoutingHint(List<Report.Connection> connections) {
+        long count =
+                connections.stream()
+                        .filter(connection -> connection.state().equals("established"))
+                        .map(Report.Connection::attrs)
+                        .filter(attrs ->
+                                attrs != null
+                                        && DirectStatus.POSSIBLE
+                                                .toString()
+                                                .equals(attrs.get(DirectStatus.NAME)))
+                        .count();
+        String text =
+                count
+                        + (count == 1 ? " unencrypted peer is" : " unencrypted peers are")
+                        + " on this host's subnet";
+        String advice = "for more speed, start weaved with --direct-routing here and there";
+        return count == 0
+                ? Optional.empty()
+                : Optional.of(new CheckLine(CheckLine.Level.OK, "routing", text, advice));
     }
 
     private static CheckLine line(ServiceReport service) {

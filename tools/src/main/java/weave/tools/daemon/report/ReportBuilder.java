@@ -2,7 +2,10 @@ package weave.tools.daemon.report;
 
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import weave.core.fastdp.DirectStatus;
 import weave.gossip.mesh.MeshStatus;
 
 /** Puts a report together from what the parts of the daemon tell of themselves. */
@@ -111,12 +114,16 @@ public final class ReportBuilder {
     }
 
     private static Report.Connection connection(MeshStatus.Connection connection, String question) {
+        Map<String, Object> attributes = new LinkedHashMap<>(connection.attributes());
+        if (connection.overlay() != null) {
+            attributes.computeIfAbsent(DirectStatus.NAME, connection.overlay().details()::get);
+        }
         return new Report.Connection(
                 connection.address(),
                 connection.outbound(),
                 connection.state().text(),
                 question + connection.info(),
-                connection.attributes().isEmpty() ? null : connection.attributes());
+                attributes.isEmpty() ? null : attributes);
     }
 
     private static BigInteger unsigned(long value) {

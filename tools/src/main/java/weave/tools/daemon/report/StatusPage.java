@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import weave.core.fastdp.DirectStatus;
 
 /**
  * The report as pages for people and for the scripts of people: Weave Net's own texts, to the
@@ -229,6 +230,12 @@ public final class StatusPage {
         String trouble = attributes == null ? "" : trouble(attributes.get("why"));
         if (!trouble.isEmpty()) {
             text.append(" (").append(trouble).append(')');
+        }
+        // Only the states that keep an enabled route from being used have a reason.
+        if (attributes != null
+                && attributes.get(DirectStatus.NAME) instanceof String direct
+                && direct.contains(":")) {
+            text.append(" (direct routing is ").append(direct).append(')');
         }
         return text.toString();
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import weave.core.overlay.OverlayTraffic;
 import weave.core.peer.PeerName;
 import weave.tools.daemon.ProcessMetrics;
 import weave.tools.daemon.findings.FindingMetrics;
@@ -18,6 +19,7 @@ import weave.tools.kubernetes.ClusterMetrics;
 import weave.tools.kubernetes.TranslationMetrics;
 import weave.tools.mesh.MeshMetrics;
 import weave.tools.policy.PolicyMetrics;
+import weave.tools.routing.DirectRoutingMetrics;
 import weave.tools.workload.ContainerMetrics;
 
 /** Every group of metrics, for its series only: none can collect values. */
@@ -28,6 +30,7 @@ public final class AllMetrics {
                     new MeshMetrics(() -> null),
                     new DataplaneMetrics(() -> null),
                     new FastDatapathMetrics(() -> null),
+                    new DirectRoutingMetrics(List::of, () -> OverlayTraffic.NONE),
                     new BypassMetrics(() -> null, () -> null),
                     new UplinkMetrics(() -> null),
                     new IpamMetrics(PeerName.NONE, () -> null),

@@ -1,0 +1,44 @@
+package weave.kernel.vxlan;
+
+import java.io.IOException;
+import weave.kernel.link.Link;
+import weave.kernel.link.Route;
+import weave.kernel.netfilter.BridgeNetfilter;
+
+/**
+ * The link on which this host can route directly to a neighbour.
+ *
+ * @param mac this host's on that link; 0 if there is an obstacle
+ * @param obstacle why there is no such link; empty if there is one
+ */
+record NeighbourLink(int index, long mac, int remoteIp, String obstacle) {
+    static final NeighbourLink NO_ROUTE = none("no Ethernet route leads to the peer");
+
+    static NeighbourLink none(String obstacle) {
+        return new NeighbourLink(0, 0, 0, obstacle);
+    }
+
+    /** The link of the kernel's route to the neighbour, if that allows direct routing. */
+    static NeighbourLink of(Route route, Link link, int remoteIp) {
+        if (route.gateway() != null) {
+            return none("the peer is on another subnet");
+        }
+        if (isFilteredBridge(link)) {
+            return none(link.name() + " is a bridge with bridge-nf-call-iptables on");
+        }
+        return new NeighbourLink(link.index(), link.mac(), remoteIp, "");
+    }
+
+    /** There, conntrack and NAT would process received packets before the BPF program does. */
+    private static boolean isFilteredBridge(Link link) {
+        try {
+            return link.kind().equals("bridge") && BridgeNetfilter.of(link.name()).iptables();
+        } catch (IOException unreadable) {
+            return true;
+        }
+    }
+
+    boolean isUsable() {
+        return obstacle.isEmpty();
+    }
+}

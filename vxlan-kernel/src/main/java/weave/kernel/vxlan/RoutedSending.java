@@ -1,0 +1,122 @@
+package weave.kernel.vxlan;
+
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_ktime_get_ns;
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
+import static weave.linux.bpf.Condition.EQUAL;
+import static weave.linux.bpf.Condition.GREATER;
+import static weave.linux.bpf.Condition.GREATER_OR_EQUAL;
+import static weave.linux.bpf.Condition.NOT_EQUAL;
+import static weave.linux.bpf.Register.R0;
+import static weave.linux.bpf.Register.R1;
+import static weave.linux.bpf.Register.R10;
+import static weave.linux.bpf.Register.R2;
+import static weave.linux.bpf.Register.R6;
+import static weave.linux.bpf.Register.R7;
+import static weave.linux.bpf.Register.R8;
+import static weave.linux.bpf.Register.R9;
+
+import weave.core.fastdp.VxlanLayout;
+import weave.linux.bpf.BpfAssembler;
+import weave.linux.bpf.BpfMap;
+import weave.linux.bpf.SkBuff;
+
+/**
+ * The BPF code that sends a container's packet to an on-link neighbour without encapsulation. It
+ * replaces the containers' MACs by the hosts', and so takes only frames from which the neighbour's
+ * {@link RoutedReceiving} will restore the same MACs.
+ *
+ * <p>It expects the context in R6, the tunnel id in R8 and the next hop's entry in R9, and changes
+ * R7. Other frames continue after this code, unchanged.
+ */
+final class RoutedSending {
+    private static final String ENCAPSULATE = "encapsulate";
+
+    /** Places on the stack. */
+    private static final int ROUTE = -184;
+
+    private static final int NOW = -192;
+
+    private final BpfAssembler asm;
+    private final RoutingMaps maps;
+
+    private RoutedSending(BpfAssembler asm, RoutingMaps maps) {
+        this.asm = asm;
+        this.maps = maps;
+    }
+
+    static void assemble(BpfAssembler asm, RoutingMaps maps) {
+        RoutedSending code = new RoutedSending(asm, maps);
+        code.findRoute();
+        code.verifyAddresses();
+        code.useLease();
+        code.send();
+        asm.label(ENCAPSULATE);
+    }
+
+    private void findRoute() {
+        findForPeer(maps.routes());
+        asm.store64(R10, ROUTE, R0)
+                .load32(R1, R0, RoutingMaps.ROUTE_VERSION)
+                .jumpIf(R1, EQUAL, 0, ENCAPSULATE)
+                .load32(R1, R0, RoutingMaps.ROUTE_LINK)
+                .load32(R2, R9, DatapathMaps.NEIGHBOUR_LINK)
+                .jumpIf(R1, NOT_EQUAL, R2, ENCAPSULATE)
+                // A router or a relay may have become the next hop since the route was written.
+                .load32(R1, R0, RoutingMaps.ROUTE_REMOTE_IP)
+                .load32(R2, R9, DatapathMaps.NEIGHBOUR_NEXT_HOP)
+                .jumpIf(R1, NOT_EQUAL, R2, ENCAPSULATE);
+    }
+
+    private void verifyAddresses() {
+        RoutingCode.loadPacket(asm, ENCAPSULATE);
+        RoutingCode.requireRoutable(asm, ENCAPSULATE);
+        RoutingCode.jumpIfProbePort(asm, ENCAPSULATE);
+        asm.load64(R1, R0, RoutingMaps.ROUTE_REMOTE_MAC);
+        RoutingCode.findBinding(asm, maps, RoutingCode.DESTINATION, ENCAPSULATE);
+        Snippets.destinationMac(asm, R1, R7);
+        asm.load64(R2, R0, RoutingMaps.BINDING_MAC).jumpIf(R1, NOT_EQUAL, R2, ENCAPSULATE);
+        RoutingCode.findBinding(asm.mov(R1, 0), maps, RoutingCode.SOURCE, ENCAPSULATE);
+        Snippets.sourceMac(asm, R1, R7);
+        asm.load64(R2, R0, RoutingMaps.BINDING_MAC)
+                .jumpIf(R1, NOT_EQUAL, R2, ENCAPSULATE)
+                .load32(R1, R0, RoutingMaps.BINDING_TAG)
+                .load64(R2, R10, ROUTE)
+                .load32(R2, R2, RoutingMaps.ROUTE_VERSION)
+                .jumpIf(R1, GREATER, R2, ENCAPSULATE);
+    }
+
+    /** Only the first packet after a probe response writes, so CPUs rarely share the entry. */
+    private void useLease() {
+        asm.call(BPF_FUNC_ktime_get_ns).store64(R10, NOW, R0);
+        findForPeer(maps.leases());
+        asm.load64(R1, R10, NOW)
+                .load64(R2, R0, RoutingMaps.LEASE_UNTIL)
+                .jumpIf(R1, GREATER, R2, ENCAPSULATE)
+                .add(R1, Math.toIntExact(RoutingMaps.BUSY_LEASE_NANOS))
+                .jumpIf(R1, GREATER_OR_EQUAL, R2, "leased")
+                .store64(R0, RoutingMaps.LEASE_UNTIL, R1)
+                .load64(R1, R7, RoutingCode.SOURCE)
+                .store64(R0, RoutingMaps.LEASE_ADDRESSES, R1)
+                .store32(R0, RoutingMaps.LEASE_IS_USED, 1)
+                .label("leased");
+    }
+
+    private void send() {
+        RoutingCode.count(asm, maps, DatapathMaps.SENT_FRAMES);
+        asm.load64(R0, R10, ROUTE)
+                .load64(R1, R0, RoutingMaps.ROUTE_REMOTE_MAC)
+                .load64(R2, R0, RoutingMaps.ROUTE_LOCAL_MAC);
+        RoutingCode.storeMacs(asm, R7, 0);
+        Snippets.clearTag(asm, R6);
+        asm.mov(R2, 0)
+                .store32(R6, SkBuff.MARK_OFFSET, R2)
+                .load32(R1, R0, RoutingMaps.ROUTE_LINK)
+                .call(BPF_FUNC_redirect)
+                .exit();
+    }
+
+    private void findForPeer(BpfMap array) {
+        asm.mov(R1, R8).shiftRight(R1, VxlanLayout.SHORT_ID_BITS);
+        Snippets.element(asm, array, R1, ENCAPSULATE);
+    }
+}

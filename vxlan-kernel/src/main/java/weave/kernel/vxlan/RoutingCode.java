@@ -1,0 +1,114 @@
+package weave.kernel.vxlan;
+
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_lookup_elem;
+import static weave.linux.bpf.Condition.ANY_BIT_OF;
+import static weave.linux.bpf.Condition.EQUAL;
+import static weave.linux.bpf.Condition.GREATER;
+import static weave.linux.bpf.Condition.NOT_EQUAL;
+import static weave.linux.bpf.NetworkOrder.network16;
+import static weave.linux.bpf.NetworkOrder.network32;
+import static weave.linux.bpf.Register.R0;
+import static weave.linux.bpf.Register.R1;
+import static weave.linux.bpf.Register.R10;
+import static weave.linux.bpf.Register.R2;
+import static weave.linux.bpf.Register.R3;
+import static weave.linux.bpf.Register.R6;
+import static weave.linux.bpf.Register.R7;
+
+import weave.core.frame.Ethernet;
+import weave.core.frame.Ipv4;
+import weave.core.frame.Udp;
+import weave.linux.bpf.BpfAssembler;
+import weave.linux.bpf.Label;
+import weave.linux.bpf.Register;
+import weave.linux.bpf.SkBuff;
+
+/**
+ * BPF code that {@link RoutedSending} and {@link RoutedReceiving} share. It expects the context in
+ * R6 and the packet in R7, and uses the stack from -176 to -152.
+ */
+final class RoutingCode {
+    private static final int IP = Ethernet.HEADER_LENGTH;
+    static final int SOURCE = IP + Ipv4.SOURCE_OFFSET;
+    static final int DESTINATION = IP + Ipv4.DESTINATION_OFFSET;
+    private static final int DESTINATION_PORT = IP + Ipv4.HEADER_LENGTH_MIN + Short.BYTES;
+
+    /** Ethernet, IPv4 and UDP; no TCP or ICMP packet is shorter. */
+    static final int HEADERS_LENGTH = IP + Ipv4.HEADER_LENGTH_MIN + Udp.HEADER_LENGTH;
+
+    static final int VERSION_4_WITHOUT_OPTIONS = 0x45;
+
+    private static final int KEY = -176;
+
+    private RoutingCode() {}
+
+    /** Loads the packet into R7, or jumps if its headers are not linear. Changes R2 and R3. */
+    static void loadPacket(BpfAssembler asm, String shorter) {
+        asm.load32(R7, R6, SkBuff.DATA_OFFSET)
+                .load32(R3, R6, SkBuff.DATA_END_OFFSET)
+                .mov(R2, R7)
+                .add(R2, HEADERS_LENGTH)
+                .jumpIf(R2, GREATER, R3, shorter);
+    }
+
+    /**
+     * Jumps for IPv4 packets that stay in VXLAN, because networks often drop or reassemble them:
+     * options, fragments, and protocols other than TCP, UDP and ICMP. Changes R1.
+     */
+    static void requireRoutable(BpfAssembler asm, String other) {
+        Label routable = new Label("routable");
+        asm.load16(R1, R7, Ethernet.TYPE_OFFSET)
+                .jumpIf(R1, NOT_EQUAL, network16(Ethernet.TYPE_IPV4), other)
+                .load8(R1, R7, IP)
+                .jumpIf(R1, NOT_EQUAL, VERSION_4_WITHOUT_OPTIONS, other)
+                .load16(R1, R7, IP + Ipv4.FRAGMENT_OFFSET)
+                .jumpIf(R1, ANY_BIT_OF, network16(Ipv4.FLAG_MF | Ipv4.FRAGMENT_OFFSET_MASK), other)
+                .load8(R1, R7, IP + Ipv4.PROTOCOL_OFFSET)
+                .jumpIf(R1, EQUAL, Ipv4.PROTOCOL_TCP, routable)
+                .jumpIf(R1, EQUAL, Ipv4.PROTOCOL_UDP, routable)
+                .jumpIf(R1, NOT_EQUAL, Ipv4.PROTOCOL_ICMP, other)
+                .label(routable);
+    }
+
+    /** Jumps for UDP to the port of a {@link RoutedProbe}. Changes R1. */
+    static void jumpIfProbePort(BpfAssembler asm, String probe) {
+        Label other = new Label("not UDP");
+        asm.load8(R1, R7, IP + Ipv4.PROTOCOL_OFFSET)
+                .jumpIf(R1, NOT_EQUAL, Ipv4.PROTOCOL_UDP, other)
+                .load16(R1, R7, DESTINATION_PORT)
+                .jumpIf(R1, EQUAL, network16(RoutedProbe.PORT), probe)
+                .label(other);
+    }
+
+    /** Loads into R0 the binding of the packet's address at this offset, on the host in R1. */
+    static void findBinding(BpfAssembler asm, RoutingMaps maps, int offset, String unknown) {
+        asm.store64(R10, KEY, R1)
+                .store64(R10, KEY + RoutingMaps.KEY_ADDRESS, 0)
+                .store32(
+                        R10,
+                        KEY + RoutingMaps.KEY_MAPPED_PREFIX,
+                        network32(RoutingMaps.MAPPED_PREFIX))
+                .load32(R1, R7, offset)
+                .store32(R10, KEY + RoutingMaps.KEY_IPV4, R1)
+                .loadMap(R1, maps.bindings())
+                .mov(R2, R10)
+                .add(R2, KEY)
+                .call(BPF_FUNC_map_lookup_elem)
+                .jumpIf(R0, EQUAL, 0, unknown);
+    }
+
+    /** Stores the destination MAC in R1 and the source MAC in R2 as a header. Changes R1 to R3. */
+    static void storeMacs(BpfAssembler asm, Register base, int offset) {
+        asm.mov(R3, R2)
+                .shiftLeft(R3, Ethernet.MAC_LENGTH * Byte.SIZE)
+                .or(R1, R3)
+                .store64(base, offset, R1)
+                .shiftRight(R2, Short.SIZE)
+                .store32(base, offset + Long.BYTES, R2);
+    }
+
+    /** Counts the packet in {@link RoutingMaps#traffic}. Changes R0 to R5. */
+    static void count(BpfAssembler asm, RoutingMaps maps, int framesOffset) {
+        Snippets.count(asm.mov(R1, 0), maps.traffic(), R6, R1, framesOffset, "routed and counted");
+    }
+}
