@@ -19,7 +19,7 @@ import weave.bench.report.Environment;
         sortOptions = false,
         description =
                 "Measure weaved against its performance targets and their references, and print a"
-                        + " Markdown table. Requires root; all goals take about 35 minutes.",
+                        + " Markdown table. Requires root; all goals take about 40 minutes.",
         optionListHeading = "%n",
         footer = {
             "",
@@ -31,6 +31,7 @@ import weave.bench.report.Environment;
             "  weave-bench goals --json goals.json",
             "  weave-bench goals --only speed                   about 5 minutes",
             "  weave-bench goals --only kubernetes              about 6 minutes",
+            "  weave-bench goals --only direct                  about 5 minutes",
             "  weave-bench goals --only sleeve-c --rounds 15",
             "  weave-bench goals --small                        smoke test",
             "  weave-bench goals --weaved /path/to/bin/weaved   another build",
@@ -50,7 +51,8 @@ final class GoalsCommand implements Runnable {
             completionCandidates = GoalNames.class,
             description =
                     "The goals to measure: ${COMPLETION-CANDIDATES}. speed selects the four main"
-                            + " goals of sleeve, kubernetes the three for Kubernetes nodes. [all]")
+                            + " goals of sleeve, kubernetes the three for Kubernetes nodes, direct"
+                            + " the four of direct routing. [all]")
     private List<String> only = List.of();
 
     @Option(

@@ -16,6 +16,7 @@ public final class Weaved implements Carrier {
     private static final String BRIDGE = "weave";
     private static final String LOG = "weaved.log";
     private static final String FAST = "fastdp";
+    private static final String DIRECT = "direct";
 
     private final String name;
     private final String program;
@@ -48,6 +49,13 @@ public final class Weaved implements Carrier {
     /** Makes a carrier that counts as up only when frames go by the kernel's fast datapath. */
     public static Weaved fast(String name, String program, List<String> flags) {
         return new Weaved(name, program, flags, FAST, false);
+    }
+
+    /** Makes a carrier with direct routing, whose measurements count only while that is in use. */
+    public static Weaved direct(String name, String program, List<String> flags) {
+        List<String> all = new ArrayList<>(flags);
+        all.add("--direct-routing");
+        return new Weaved(name, program, all, DIRECT, true);
     }
 
     /**
@@ -91,6 +99,14 @@ public final class Weaved implements Carrier {
             WeavedStatus.awaitCarriedBy(overlay, lab);
         }
         return Ends.containers(lab);
+    }
+
+    @Override
+    public void verifyPath() {
+        if (DIRECT.equals(overlay)
+                && !WeavedStatus.isCarriedBy(DIRECT, WeavedStatus.connections(firstHost))) {
+            throw new BenchException("measurement discarded: direct routing has fallen back");
+        }
     }
 
     /**

@@ -78,12 +78,14 @@ public final class WeavedStatus {
 
     /** Tells whether a page of connections has an established one by this overlay. */
     static boolean isCarriedBy(String overlay, String page) {
-        Pattern line = Pattern.compile(" established +(encrypted +)?" + overlay + " ");
+        // Direct routing is a path of the fast datapath.
+        String names = overlay.equals("fastdp") ? "(fastdp|direct)" : overlay;
+        Pattern line = Pattern.compile(" established +(encrypted +)?" + names + " ");
         return line.matcher(page).find();
     }
 
     /** Reads a daemon's page of connections; empty while the daemon does not answer. */
-    private static String connections(Namespace host) {
+    static String connections(Namespace host) {
         return get(host, "/status/connections");
     }
 

@@ -4,10 +4,13 @@ import static weave.bench.goals.Wanted.BOXES;
 import static weave.bench.goals.Wanted.FAST;
 import static weave.bench.goals.Wanted.FAST_NODE;
 import static weave.bench.goals.Wanted.KUBE_PROXY;
+import static weave.bench.goals.Wanted.LINK_NODE;
 import static weave.bench.goals.Wanted.MANY_SERVICES;
 import static weave.bench.goals.Wanted.ONE_SERVICE;
 import static weave.bench.goals.Wanted.OVS;
 import static weave.bench.goals.Wanted.PLAIN;
+import static weave.bench.goals.Wanted.ROUTED;
+import static weave.bench.goals.Wanted.ROUTED_NODE;
 import static weave.bench.goals.Wanted.SEALED;
 import static weave.bench.goals.Wanted.VXLAN_NODE;
 
@@ -23,6 +26,7 @@ import weave.bench.carrier.Carrier;
 import weave.bench.carrier.Fastd;
 import weave.bench.carrier.KernelVxlan;
 import weave.bench.carrier.OpenVswitch;
+import weave.bench.carrier.RawVeth;
 import weave.bench.carrier.References;
 import weave.bench.carrier.Weaved;
 import weave.bench.carrier.WireguardGo;
@@ -116,11 +120,13 @@ public final class Goals {
                                 BOXES,
                                 program,
                                 with(flags, SLEEVE, password, "--frame-cipher=secretbox")),
-                        Weaved.fast(FAST, program, kernelFlags))
+                        Weaved.fast(FAST, program, kernelFlags),
+                        Weaved.direct(ROUTED, program, with(flags, KERNEL)))
                 .filter(this::isNeeded)
                 .forEach(ours::add);
         Stream.of(
                         new KernelVxlan(),
+                        new RawVeth(),
                         new CPump(),
                         new OpenVswitch(true),
                         new WireguardGo(),
@@ -135,10 +141,12 @@ public final class Goals {
         Services many = Services.of(SERVICES);
         Stream.of(
                         new NodeProfile(Weaved.fast(FAST_NODE, program, kernelFlags)),
+                        new NodeProfile(Weaved.direct(ROUTED_NODE, program, with(flags, KERNEL))),
                         new ClusterWeaved(MANY_SERVICES, program, kernelFlags, many),
                         new ClusterWeaved(ONE_SERVICE, program, kernelFlags, Services.single()))
                 .forEach(weaved -> addNode(new BypassingWeaved(weaved), ours));
         addNode(new NodeProfile(VXLAN_NODE, new KernelVxlan()), references);
+        addNode(new NodeProfile(LINK_NODE, new RawVeth()), references);
         addNode(new KubeProxyVxlan(KUBE_PROXY, many), references);
     }
 

@@ -17,6 +17,9 @@ public final class Selection {
     /** The name for the goals on Kubernetes nodes together. */
     public static final String KUBERNETES = "kubernetes";
 
+    /** The name for the goals of direct routing together. */
+    public static final String DIRECT = "direct";
+
     static final String FAILOVER = "failover";
     static final String MACS = "MACs";
     static final String XDP = "AF_XDP";
@@ -54,12 +57,13 @@ public final class Selection {
     private static boolean isNamed(Goal goal, List<String> names) {
         return names.contains(goal.id())
                 || (names.contains(SPEED) && Wanted.SPEED.contains(goal))
-                || (names.contains(KUBERNETES) && Wanted.KUBERNETES.contains(goal));
+                || (names.contains(KUBERNETES) && Wanted.KUBERNETES.contains(goal))
+                || (names.contains(DIRECT) && Wanted.DIRECT.contains(goal));
     }
 
-    /** Returns {@link #SPEED}, {@link #KUBERNETES} and the ids of all goals. */
+    /** Returns the names of the groups and the ids of all goals. */
     public static List<String> names() {
-        List<String> names = new ArrayList<>(List.of(SPEED, KUBERNETES));
+        List<String> names = new ArrayList<>(List.of(SPEED, KUBERNETES, DIRECT));
         Wanted.GOALS.forEach(goal -> names.add(goal.id()));
         return names;
     }

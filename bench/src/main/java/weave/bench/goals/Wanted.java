@@ -26,6 +26,10 @@ final class Wanted {
     static final String MANY_SERVICES = "services-5000";
     static final String ONE_SERVICE = "services-1";
     static final String KUBE_PROXY = "kube-proxy-5000";
+    static final String ROUTED = "direct";
+    static final String ROUTED_NODE = "direct-node";
+    static final String LINK = "raw-veth";
+    static final String LINK_NODE = "raw-veth-node";
 
     /** The speed of sleeve, with which the performance page opens. */
     static final List<Goal> SPEED =
@@ -85,6 +89,34 @@ final class Wanted {
                             0.95,
                             1.0,
                             ratio(ServiceProbe.NAME, MANY_SERVICES, ONE_SERVICE)));
+
+    /** The speed of direct routing, without and with a Kubernetes node's rules on all hosts. */
+    static final List<Goal> DIRECT =
+            List.of(
+                    Goal.atLeast(
+                            "direct-link",
+                            "direct routing, 1 TCP stream, against the bare link",
+                            0.92,
+                            1.0,
+                            ratio("tcp", ROUTED, LINK)),
+                    Goal.atLeast(
+                            "direct-vxlan",
+                            "direct routing, 1 TCP stream, against kernel VXLAN + bridge",
+                            1.3,
+                            1.4,
+                            ratio("tcp", ROUTED, VXLAN)),
+                    Goal.atLeast(
+                            "direct-node-link",
+                            "direct routing on a node, 1 TCP stream, against the bare link",
+                            0.92,
+                            1.0,
+                            ratio("tcp", ROUTED_NODE, LINK_NODE)),
+                    Goal.atLeast(
+                            "direct-node-vxlan",
+                            "direct routing on a node, 1 TCP stream, against kernel VXLAN + bridge",
+                            1.3,
+                            1.4,
+                            ratio("tcp", ROUTED_NODE, VXLAN_NODE)));
 
     private static final List<Goal> OTHERS =
             List.of(
@@ -231,7 +263,7 @@ final class Wanted {
                             figure(EngineProbe.RATE.name(), PLAIN, "M frames/s")));
 
     static final List<Goal> GOALS =
-            Stream.of(SPEED, KUBERNETES, OTHERS).flatMap(List::stream).toList();
+            Stream.of(SPEED, KUBERNETES, DIRECT, OTHERS).flatMap(List::stream).toList();
 
     private Wanted() {}
 }

@@ -76,6 +76,7 @@ public final class BypassingWeaved implements Carrier {
             throw new BenchException("measurement discarded: " + failure());
         }
         ConntrackLimit.check(lab);
+        weaved.verifyPath();
     }
 
     private String failure() {
