@@ -1,5 +1,7 @@
 package weave.tools.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -59,12 +61,27 @@ class DaemonAbsenceIT {
         underTraffic(churn -> removeDaemonFor(Duration.ofMinutes(10), churn));
     }
 
+    @Soak
+    @Test
+    void shouldFailNoConnectionWhenADaemonThatRoutedDirectlyIsAbsent() throws Exception {
+        daemons.useDirectRouting(true);
+        try {
+            underTraffic(churn -> {
+                churn.awaitMore(PER_SECOND);
+                assertTrue(daemons.bytesRoutedDirectly() > 0);
+                removeDaemonFor(Duration.ofSeconds(20), churn);
+            });
+        } finally {
+            daemons.useDirectRouting(false);
+        }
+    }
+
     private void underTraffic(Consumer<ConnectionChurn> disturbance) throws Exception {
-        daemons.awaitCarriedBy("fastdp");
+        daemons.awaitFastestPath();
         pods.underStream(() -> {
             try (ConnectionChurn churn = pods.churn()) {
                 disturbance.accept(churn);
-                daemons.awaitCarriedBy("fastdp");
+                daemons.awaitFastestPath();
                 churn.awaitMore(PER_SECOND);
             }
         });

@@ -23,6 +23,7 @@ final class Daemons implements AutoCloseable {
     private final Cluster cluster;
     private final Map<String, NetworkNamespace> nodes = new LinkedHashMap<>();
     private boolean isTranslating = true;
+    private boolean isDirect;
 
     Daemons(Cluster cluster) {
         this.cluster = cluster;
@@ -110,6 +111,50 @@ final class Daemons implements AutoCloseable {
                                 && report.at("/ServiceTranslation/Active").asBoolean() == isOn);
     }
 
+    /** Updates the DaemonSet if the setting changes. */
+    void useDirectRouting(boolean isOn) {
+        if (isOn != isDirect) {
+            isDirect = isOn;
+            cluster.kubectl(
+                    "-n kube-system set env daemonset/weave-net "
+                            + (isOn ? "EXTRA_ARGS=--direct-routing" : "EXTRA_ARGS-"));
+            awaitRollout();
+        }
+    }
+
+    /**
+     * Waits until the kernel carries all connections, directly where that is on and nodes have
+     * pods.
+     */
+    void awaitFastestPath() {
+        if (!isDirect) {
+            awaitCarriedBy("fastdp");
+            return;
+        }
+        awaitReports(
+                "direct routing is active",
+                report ->
+                        isConnected(report)
+                                && report.at("/Router/Connections")
+                                                .valueStream()
+                                                .filter(one ->
+                                                        one.at("/Attrs/direct")
+                                                                .asText()
+                                                                .matches(
+                                                                        "active|pending: .* no"
+                                                                                + " container"))
+                                                .count()
+                                        == nodes.size() - 1);
+    }
+
+    /** The bytes that the running daemons' nodes have received without encapsulation. */
+    double bytesRoutedDirectly() {
+        return nodes.keySet().stream()
+                .mapToDouble(node ->
+                        metric(node, "weave_direct_routing_bytes_total{direction=\"received\"}"))
+                .sum();
+    }
+
     private boolean isConnected(JsonNode report) {
         long established =
                 report.at("/Router/Connections")
@@ -133,13 +178,14 @@ final class Daemons implements AutoCloseable {
         }
     }
 
-    /** Restores the manifest's setting. */
+    /** Restores the manifest's settings. */
     @Override
     public void close() {
         try {
             if (!isTranslating) {
                 useTranslation(true);
             }
+            useDirectRouting(false);
         } finally {
             nodes.values().forEach(NetworkNamespace::close);
         }

@@ -1,5 +1,7 @@
 package weave.tools.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +30,7 @@ class DifferentialIT {
 
     @Test
     void shouldAgreeWithExplainAndTheModelWhenScenariosAreRandom(Cluster cluster) throws Exception {
-        compare(cluster, "random", 1);
+        compare(cluster, "random", 1, false);
     }
 
     @Soak
@@ -36,10 +38,18 @@ class DifferentialIT {
     @Timeout(3600)
     void shouldAgreeWithExplainAndTheModelWhenThereAre20000Connections(Cluster cluster)
             throws Exception {
-        compare(cluster, "soak", Seed.rounds(10));
+        compare(cluster, "soak", Seed.rounds(10), false);
     }
 
-    private static void compare(Cluster cluster, String hint, int roundsPerSetup) throws Exception {
+    @Soak
+    @Test
+    @Timeout(3600)
+    void shouldAgreeWithExplainAndTheModelWhenRoutingDirectly(Cluster cluster) throws Exception {
+        compare(cluster, "direct", Seed.rounds(2), true);
+    }
+
+    private static void compare(Cluster cluster, String hint, int roundsPerSetup, boolean isDirect)
+            throws Exception {
         Dice dice = new Dice(Seed.next(DifferentialIT.class));
         try (Daemons daemons = new Daemons(cluster);
                 SyncMarker marker = new SyncMarker(cluster, daemons, hint);
@@ -50,6 +60,7 @@ class DifferentialIT {
             ProbeClients clients = new ProbeClients(deployment::networkNamespace);
             Comparison comparison = new Comparison(daemons, clients, servers);
             Scenario next = workloads.first();
+            daemons.useDirectRouting(isDirect);
             for (Setup setup : SETUPS) {
                 cluster.useProxyMode(setup.proxyMode());
                 daemons.useTranslation(setup.isTranslating());
@@ -58,9 +69,15 @@ class DifferentialIT {
                     scenario = scenario.withPolicies(new RandomPolicies(dice, scenario).create());
                     deployment.applyPolicies(scenario);
                     marker.await();
+                    if (isDirect) {
+                        daemons.awaitFastestPath();
+                    }
                     List<Probe> probes =
                             new RandomProbes(dice, scenario).create(CONNECTIONS_PER_ROUND);
                     comparison.check(setup + ", round " + round, scenario, probes);
+                    assertTrue(
+                            !isDirect || daemons.bytesRoutedDirectly() > 0,
+                            "no packet was routed directly");
                     next = workloads.next(scenario);
                 }
             }

@@ -50,6 +50,7 @@ class ReleasedNamesIT {
         Path policies = Files.writeString(lab.folder().resolve("policies.yaml"), "# none\n");
         kernel.start(
                 "--datapath=vxlan",
+                "--direct-routing",
                 "--policy=" + policies,
                 "--proxy",
                 "--docker-api=unix://" + lab.folder().resolve("no-docker.sock"));

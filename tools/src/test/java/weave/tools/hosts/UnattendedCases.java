@@ -24,6 +24,11 @@ abstract class UnattendedCases {
     /** The flags that select the datapath and the encryption of a host. */
     abstract List<String> flags(Host host);
 
+    /** The overlay between hosts that have containers. */
+    String overlay() {
+        return "fastdp";
+    }
+
     final void start(Host host, Host... peers) {
         List<String> flags = new ArrayList<>(flags(host));
         Stream.of(peers).forEach(peer -> flags.add(peer.address()));
@@ -63,6 +68,7 @@ abstract class UnattendedCases {
         Container idle = lab.attached(away);
         Container ofStopped = lab.attached(hosts.get(3));
         near.awaitReaches(ofStopped, Host.SOON);
+        away.awaitCarriedBy(overlay(), steady, restarted);
         String freed = allocate(steady, "before");
 
         hosts.get(3).weave("stop").orFail();

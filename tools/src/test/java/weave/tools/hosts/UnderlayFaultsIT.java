@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Alone;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
@@ -89,6 +91,7 @@ class UnderlayFaultsIT {
     private final List<Host> hosts = new ArrayList<>();
     private final List<Container> containers = new ArrayList<>();
     private Host router;
+    private boolean isDirect;
 
     /** The resolution of an outage's length. A busy machine needs the longer timeout. */
     private String pingTimeoutSeconds = "0.2";
@@ -104,10 +107,12 @@ class UnderlayFaultsIT {
         run(List.of(oneOfEach.get(Kind.HOST), oneOfEach.get(Kind.MTU)), Host.SOON);
     }
 
-    @Test
+    @ParameterizedTest(name = "direct routing: {0}")
+    @ValueSource(booleans = {false, true})
     @Alone
     @Soak
-    void shouldRecoverInTimeWhenAllPathsCarryTraffic() {
+    void shouldRecoverInTimeWhenAllPathsCarryTraffic(boolean routesDirectly) {
+        isDirect = routesDirectly;
         start();
         for (int i = 0; i < hosts.size(); i++) {
             String next = containers.get((i + 1) % hosts.size()).ip();
@@ -118,10 +123,12 @@ class UnderlayFaultsIT {
     }
 
     /** An idle path has fewer heartbeats and probes. */
-    @Test
+    @ParameterizedTest(name = "direct routing: {0}")
+    @ValueSource(booleans = {false, true})
     @Alone
     @Soak
-    void shouldRecoverInTimeWhenPathsAreIdleBetweenFaults() {
+    void shouldRecoverInTimeWhenPathsAreIdleBetweenFaults(boolean routesDirectly) {
+        isDirect = routesDirectly;
         start();
         List<Fault> faults = shuffledFaults();
         faults.addAll(shuffledFaults());
@@ -174,7 +181,7 @@ class UnderlayFaultsIT {
         for (int i = 0; i < hosts.size(); i++) {
             Host host = hosts.get(i);
             shell(host, "ip address add " + alias(i) + "/32 dev lo");
-            host.start("--peers=" + hosts.getFirst().address());
+            host.start("--direct-routing=" + isDirect, "--peers=" + hosts.getFirst().address());
             containers.add(lab.container(host));
         }
     }
@@ -183,7 +190,7 @@ class UnderlayFaultsIT {
         for (int i = 0; i < hosts.size(); i++) {
             Host host = hosts.get(i);
             int next = (i + 1) % hosts.size();
-            host.awaitCarriedBy("fastdp", hosts.get(next));
+            host.awaitCarriedBy(isDirect ? "direct" : "fastdp", hosts.get(next));
             Await.until(
                     () -> "the bypass returns: " + host.get("/status/dataplane"),
                     Host.SOON,
