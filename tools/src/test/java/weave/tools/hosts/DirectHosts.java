@@ -62,6 +62,15 @@ final class DirectHosts {
                 () -> host.get("/status/connections").contains(text));
     }
 
+    static double routedBytes(Host host, String direction) {
+        String series = "weave_direct_routing_bytes_total{direction=\"" + direction + "\"} ";
+        return host.get("/metrics")
+                .lines()
+                .filter(line -> line.startsWith(series))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .sum();
+    }
+
     static String shell(NetworkNamespace namespace, String command) {
         return namespace.run("sh", "-c", command).orFail();
     }

@@ -9,7 +9,6 @@ import static weave.tools.hosts.DirectHosts.shell;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,7 +91,7 @@ class DirectRoutingIT {
     }
 
     @Test
-    void shouldCaptureAndCountEachPacketOnceWhenItIsRoutedDirectly() throws Exception {
+    void shouldCaptureEachPacketOnceAndCountItWhenItIsRoutedDirectly() throws Exception {
         Path capture =
                 SwitchCapture.take(
                         one,
@@ -106,13 +105,8 @@ class DirectRoutingIT {
         String metrics = one.get("/metrics");
         assertTrue(
                 metrics.contains("weave_direct_routing_connections{state=\"active\"} 1"), metrics);
-        assertEquals(
-                2,
-                Pattern.compile("weave_direct_routing_bytes_total\\S+ [1-9]")
-                        .matcher(metrics)
-                        .results()
-                        .count(),
-                metrics);
+        assertTrue(DirectHosts.routedBytes(one, "sent") > 0, metrics);
+        assertTrue(DirectHosts.routedBytes(one, "received") > 0, metrics);
     }
 
     @Test
