@@ -41,7 +41,9 @@ public final class DirectChannel {
 
     /** Stores a message from the neighbour; those of other features are ignored. */
     public void received(int tag, byte[] payload) {
-        if (tag == FastControl.DIRECT_OFFER || tag == FastControl.DIRECT_ACK) {
+        if (tag == FastControl.DIRECT_OFFER
+                || tag == FastControl.DIRECT_ACK
+                || tag == FastControl.DIRECT_PROBE_LOST) {
             inbox.put(tag, payload);
             listener.run();
         }

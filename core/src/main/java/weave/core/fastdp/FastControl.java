@@ -23,5 +23,8 @@ public final class FastControl {
     /** Confirms that the sender accepts packets from the addresses of an offer. */
     public static final int DIRECT_ACK = 5;
 
+    /** Reports that a probe of the direct route got no response. */
+    public static final int DIRECT_PROBE_LOST = 6;
+
     private FastControl() {}
 }

@@ -41,6 +41,26 @@ class DirectFallbackIT {
     }
 
     @Test
+    void shouldFallBackInBothDirectionsAtOnceWhenThePathWasIdle() {
+        DirectHosts hosts = new DirectHosts(lab);
+        List<Integer> lost = new ArrayList<>();
+        for (int i = 0; i < SAMPLES; i++) {
+            hosts.awaitDirect();
+            // The route idles, for a different time in each sample, while the container pings
+            // itself.
+            DirectHosts.shell(
+                    hosts.left.namespace(),
+                    "ping -nq -i0.05 -c" + (14 + i) + " " + hosts.left.ip());
+            hosts.dropOnSwitch("-s 10.32.0.0/12");
+            try (Pings pings = Pings.between(hosts.left, hosts.right, "0.05")) {
+                lost.add(pings.awaitMore(30));
+            }
+        }
+        System.out.println("pings lost at 20 a second: " + lost);
+        assertTrue(Collections.max(lost) < 16, lost.toString());
+    }
+
+    @Test
     void shouldLoseNoPacketWhenContainersAndDaemonsComeAndGo() {
         DirectHosts hosts = new DirectHosts(lab, "--handover");
         hosts.awaitDirect();

@@ -68,7 +68,7 @@ class DirectRoutingIT {
     @ValueSource(strings = {"-s 10.32.0.0/12", "-d RIGHT", "-s RIGHT -m length --length 1000:"})
     void shouldFallBackWithoutAResetWhenTheSwitchDropsContainerAddresses(String match)
             throws Exception {
-        try (SteadyStream stream = SteadyStream.between(right, left)) {
+        try (SteadyStream stream = SteadyStream.between(/* left= */ right, /* right= */ left)) {
             hosts.dropOnSwitch(match.replace("RIGHT", right.ip()));
 
             awaitStatus(two, "direct routing is blocked: probes between the container addresses");

@@ -109,6 +109,11 @@ final class RouteHealth {
         return isProven() ? isUsed || misses > 0 : misses < MISSES_MAX;
     }
 
+    /** Whether the last round missed a response on a route that is in use. */
+    boolean isFailing() {
+        return isProven() && misses > 0;
+    }
+
     boolean isProven() {
         return status.equals(DirectStatus.ACTIVE);
     }

@@ -115,6 +115,8 @@ final class RouteSession {
             channel.send(FastControl.DIRECT_ACK, received.acknowledgement().encode());
             isInstalled = true;
         }
+        // The replies' lease would otherwise start only once the requests have fallen back.
+        channel.poll(FastControl.DIRECT_PROBE_LOST).ifPresent(_ -> maps.revokeLease(shortId));
         if (sent.macs().isEmpty() || received.macs().isEmpty()) {
             health = null;
             report(DirectStatus.pending("one of the hosts has no container"));
@@ -138,6 +140,9 @@ final class RouteSession {
                             received.macs().navigableKeySet(),
                             nowNanos);
             apply(nowNanos);
+            if (health.isFailing()) {
+                channel.send(FastControl.DIRECT_PROBE_LOST, new byte[0]);
+            }
             next.ifPresent(probe -> sender.accept(route.link().index(), probe.encode(route, mtu)));
         }
     }

@@ -25,8 +25,8 @@ import weave.linux.bpf.BpfMap;
  *   mirror    [0]         see {@link CaptureMirror}
  * </pre>
  *
- * Only the programs write a lease. Its addresses are those of the first packet since the last probe
- * response.
+ * Only the programs extend a lease. Its addresses are those of the first packet since the last
+ * probe response.
  */
 record RoutingMaps(BpfMap bindings, BpfMap routes, BpfMap leases, BpfMap traffic, BpfMap mirror) {
     static final int KEY_ADDRESS = 8;
@@ -97,6 +97,18 @@ record RoutingMaps(BpfMap bindings, BpfMap routes, BpfMap leases, BpfMap traffic
             entry.set(JAVA_LONG, ROUTE_ACCEPT_UNTIL, nowNanos + ACCEPT_NANOS);
             entry.set(JAVA_INT, ROUTE_REMOTE_IP, route.link().remoteIp());
             routes.update(arena.allocateFrom(JAVA_INT, route.shortId()), entry);
+        }
+    }
+
+    /** Ends a lease, and marks it as used so that the next round probes. */
+    void revokeLease(int shortId) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment key = arena.allocateFrom(JAVA_INT, shortId);
+            MemorySegment entry = arena.allocate(LEASE_LENGTH, Long.BYTES);
+            leases.lookup(key, entry);
+            entry.set(JAVA_LONG, LEASE_UNTIL, 0);
+            entry.set(JAVA_INT, LEASE_IS_USED, 1);
+            leases.update(key, entry);
         }
     }
 
