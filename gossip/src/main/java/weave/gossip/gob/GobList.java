@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A list: a count and as many values. */
-final class GobList<E> extends GobType<List<E>> {
-    private final GobType<E> element;
+sealed class GobList<E> extends GobType<List<E>> permits IncrementalList {
+    final GobType<E> element;
 
     GobList(GobType<E> element) {
         this.element = element;

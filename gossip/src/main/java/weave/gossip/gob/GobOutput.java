@@ -29,13 +29,16 @@ final class GobOutput {
 
     void bytes(byte[] value) {
         uint(value.length);
-        append(value, value.length);
+        append(value, 0, value.length);
     }
 
-    /** Takes over what {@code other} holds, preceded by its length. */
-    void message(GobOutput other) {
-        uint(other.length);
-        append(other.buffer, other.length);
+    /** Inserts the length of the bytes written since {@code start} before them. */
+    void prefixLength(int start) {
+        int end = length;
+        uint(end - start);
+        byte[] prefix = Arrays.copyOfRange(buffer, end, length);
+        System.arraycopy(buffer, start, buffer, start + prefix.length, end - start);
+        System.arraycopy(prefix, 0, buffer, start, prefix.length);
     }
 
     /** The bytes that have been written since the last call. */
@@ -45,15 +48,21 @@ final class GobOutput {
         return written;
     }
 
-    private void append(byte[] bytes, int count) {
+    int length() {
+        return length;
+    }
+
+    void append(byte[] bytes, int offset, int count) {
         ensure(count);
-        System.arraycopy(bytes, 0, buffer, length, count);
+        System.arraycopy(bytes, offset, buffer, length, count);
         length += count;
     }
 
     private void ensure(int more) {
         if (buffer.length - length < more) {
-            buffer = Arrays.copyOf(buffer, Math.max(length + more, 2 * buffer.length));
+            buffer =
+                    Arrays.copyOf(
+                            buffer, Math.max(length + more + CAPACITY_FIRST, 2 * buffer.length));
         }
     }
 }

@@ -25,6 +25,9 @@ public abstract sealed class GobType<T> permits GobScalar, GobList, GobMap, GobS
     public static final GobType<byte[]> BYTES = GobScalar.ofBytes();
     public static final GobType<String> STRING = GobScalar.ofString();
 
+    /** Made on first use; threads that race make equal ones. */
+    private volatile SingleValueCodec<T> codec;
+
     GobType() {}
 
     /**
@@ -44,6 +47,14 @@ public abstract sealed class GobType<T> permits GobScalar, GobList, GobMap, GobS
     /** The type of lists. An absent list reads as an empty one. */
     public static <E> GobType<List<E>> list(GobType<E> element) {
         return new GobList<>(element);
+    }
+
+    /**
+     * A {@link #list} type for successive versions of one long list of immutable elements. It
+     * encodes only the part that differs from the list written last. For one thread.
+     */
+    public static <E> GobType<List<E>> incrementalList(GobType<E> element) {
+        return new IncrementalList<>(element);
     }
 
     /**
@@ -68,6 +79,27 @@ public abstract sealed class GobType<T> permits GobScalar, GobList, GobMap, GobS
             Function<GobRow, T> reader,
             BiConsumer<GobRow, T> writer) {
         return new GobStruct<>(name, fields, reader, writer);
+    }
+
+    /** A stream with this one value, as {@link GobWriter} writes it. */
+    public final byte[] encode(T value) {
+        return codec().encode(value);
+    }
+
+    /**
+     * The first value of a stream, as {@link GobReader} reads it.
+     *
+     * @throws GobException if there is none, or it is malformed or of another type
+     */
+    public final T decode(byte[] stream) throws GobException {
+        return codec().decode(stream);
+    }
+
+    private SingleValueCodec<T> codec() {
+        if (codec == null) {
+            codec = new SingleValueCodec<>(this);
+        }
+        return codec;
     }
 
     /** The number that every stream knows the type by, or 0 if each stream must define it. */

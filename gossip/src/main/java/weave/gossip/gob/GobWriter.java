@@ -10,12 +10,17 @@ public final class GobWriter {
 
     /** Appends a value. */
     public <T> GobWriter write(GobType<T> type, T value) {
+        message(stream, define(type), type, value);
+        return this;
+    }
+
+    /** Appends the definitions that a type still needs; returns its number. */
+    int define(GobType<?> type) {
         int id = numbers.of(type);
         for (WireType definition : numbers.takeUndefined()) {
-            message(-definition.common().id(), Definitions.TYPE, definition);
+            message(stream, -definition.common().id(), Definitions.TYPE, definition);
         }
-        message(id, type, value);
-        return this;
+        return id;
     }
 
     /** The bytes that have been written since the last call. */
@@ -23,13 +28,14 @@ public final class GobWriter {
         return stream.drain();
     }
 
-    private <T> void message(int id, GobType<T> type, T value) {
-        GobOutput content = new GobOutput();
-        content.integer(id);
+    /** Appends one message. */
+    static <T> void message(GobOutput out, int id, GobType<T> type, T value) {
+        int start = out.length();
+        out.integer(id);
         if (!(type instanceof GobStruct)) {
-            content.uint(0);
+            out.uint(0);
         }
-        type.write(content, value);
-        stream.message(content);
+        type.write(out, value);
+        out.prefixLength(start);
     }
 }

@@ -34,7 +34,10 @@ final class TypeTable {
         numbers.takeUndefined().forEach(type -> KNOWN.put(type.common().id(), type));
     }
 
-    private final Map<Integer, WireType> types = new HashMap<>(KNOWN);
+    /** Shared by all streams: it skips no field, so it never uses the table that made it. */
+    private static final ValueReader<WireType> DEFINITION_READER = definitionReader();
+
+    private final Map<Integer, WireType> types = new HashMap<>();
     private final Map<Agreement, ValueReader<?>> readers = new HashMap<>();
     private int definitionsLength;
 
@@ -47,7 +50,7 @@ final class TypeTable {
             throw new GobException("type " + id + " cannot be defined");
         }
         int before = in.remaining();
-        types.put((int) id, reader(Definitions.TYPE, DEFINITIONS_ID).read(in));
+        types.put((int) id, DEFINITION_READER.read(in));
         definitionsLength += before - in.remaining();
         if (definitionsLength > DEFINITIONS_LENGTH_MAX) {
             throw new GobException("more definitions than " + DEFINITIONS_LENGTH_MAX + " bytes");
@@ -56,12 +59,15 @@ final class TypeTable {
 
     /** The type with this number; {@code null} if it is built in or undefined. */
     WireType type(int id) {
-        return types.get(id);
+        return (id < DEFINED_ID_MIN ? KNOWN : types).get(id);
     }
 
     /** Returns what reads values of the stream's type {@code wireId} as {@code type}. */
     @SuppressWarnings("unchecked") // the key holds the type that made the reader
     <T> ValueReader<T> reader(GobType<T> type, int wireId) throws GobException {
+        if (type.builtIn() != 0) {
+            return type.reader(wireId, this);
+        }
         Agreement agreement = new Agreement(type, wireId);
         ValueReader<T> reader = (ValueReader<T>) readers.get(agreement);
         if (reader == null) {
@@ -81,7 +87,7 @@ final class TypeTable {
             if (isBuiltIn(next) || !seen.add(next)) {
                 continue;
             }
-            switch (types.get(next)) {
+            switch (type(next)) {
                 case null -> throw new GobException("undefined type " + next);
                 case WireType.Array array -> waiting.add(array.element());
                 case WireType.Slice slice -> waiting.add(slice.element());
@@ -115,6 +121,14 @@ final class TypeTable {
         };
     }
 
+    private static ValueReader<WireType> definitionReader() {
+        try {
+            return new TypeTable().reader(Definitions.TYPE, DEFINITIONS_ID);
+        } catch (GobException e) {
+            throw new AssertionError("a type matches its own description", e);
+        }
+    }
+
     private static boolean isBuiltIn(int id) {
         return id >= GobScalar.BOOL_ID && id <= GobScalar.INTERFACE_ID;
     }
@@ -127,7 +141,7 @@ final class TypeTable {
             skipBuiltIn(id, in);
             return;
         }
-        switch (types.get(id)) {
+        switch (type(id)) {
             case null -> throw new GobException("undefined type " + id);
             case WireType.Array array -> skipArray(array, in, depth);
             case WireType.Slice slice -> skipEach(in.count(1), slice.element(), in, depth);

@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import weave.gossip.gob.GobException;
 import weave.gossip.gob.GobField;
-import weave.gossip.gob.GobReader;
 import weave.gossip.gob.GobType;
-import weave.gossip.gob.GobWriter;
 import weave.gossip.shared.SharedCodec;
 
 /** Reads and writes the channel's messages, each one struct of docs/protocol/gob.md. */
@@ -85,14 +83,14 @@ final class LinkCodec {
     private LinkCodec() {}
 
     static byte[] encode(Message message) {
-        return new GobWriter().write(MESSAGE, message).drain();
+        return MESSAGE.encode(message);
     }
 
     /**
      * @throws GobException if the message is malformed
      */
     static Message decode(byte[] data) throws GobException {
-        Message message = Objects.requireNonNull(new GobReader(data).next(MESSAGE));
+        Message message = Objects.requireNonNull(MESSAGE.decode(data));
         if (message instanceof Message.Tell tell && tell.links().size() > LINKS_MAX) {
             throw new GobException("more links than a host can have");
         }

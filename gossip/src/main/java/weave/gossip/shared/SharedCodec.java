@@ -7,9 +7,7 @@ import java.util.Optional;
 import weave.core.peer.PeerName;
 import weave.gossip.gob.GobException;
 import weave.gossip.gob.GobField;
-import weave.gossip.gob.GobReader;
 import weave.gossip.gob.GobType;
-import weave.gossip.gob.GobWriter;
 
 /** Reads and writes the messages of a channel. */
 public interface SharedCodec<E> {
@@ -23,14 +21,14 @@ public interface SharedCodec<E> {
     int letters(E entry);
 
     default byte[] encode(SharedMessage<E> message) {
-        return new GobWriter().write(type(), message).drain();
+        return type().encode(message);
     }
 
     /**
      * @throws GobException if the message is malformed
      */
     default SharedMessage<E> decode(byte[] data) throws GobException {
-        return Objects.requireNonNull(new GobReader(data).next(type()));
+        return Objects.requireNonNull(type().decode(data));
     }
 
     /**
