@@ -21,6 +21,7 @@ final class RouteKeeper {
     /** The routes that the dataplane has; {@code null} at first. */
     private Routes published;
 
+    private long shortIdsRevision;
     private boolean stale;
     private boolean neighboursStale;
 
@@ -82,9 +83,11 @@ final class RouteKeeper {
         ForwardingSnapshot before = table.currentAcquire();
         if (published == null
                 || !newest.leadFramesLike(published)
-                || !SnapshotBuilder.hasShortIdsOf(peers, before)) {
+                || shortIdsRevision != peers.shortIds().revision()
+                        && !SnapshotBuilder.hasShortIdsOf(peers, before)) {
             table.publishRelease(SnapshotBuilder.build(before.version() + 1, newest, peers));
             published = newest;
         }
+        shortIdsRevision = peers.shortIds().revision();
     }
 }

@@ -81,7 +81,7 @@ final class TopologyDeltas implements NeighbourChannel {
             return;
         }
         try {
-            switch (DeltaMessage.decode(data)) {
+            switch (DeltaMessage.decode(data, peers::isRelevant)) {
                 case DeltaMessage.Digest digest -> compare(digest, from);
                 case DeltaMessage.Summary summary -> answer(summary, from);
                 case DeltaMessage.News news -> merge(news.news(), from);
@@ -124,6 +124,9 @@ final class TopologyDeltas implements NeighbourChannel {
     }
 
     private void merge(List<PeerNews> news, GossipPeer from) throws TopologyException {
+        if (news.isEmpty()) {
+            return;
+        }
         Map<PeerName, Long> versions = new HashMap<>();
         news.forEach(item -> versions.put(item.name(), item.version()));
         merged(peers.applyNews(news), versions, from);

@@ -4,39 +4,32 @@ import java.util.Arrays;
 
 /**
  * The neighbours to which one peer passes on floods, for every source. {@link
- * LinkMatrix#floodTargets} finds the same for one source. Here 64 sources explore the graph at
- * once, level by level, each with a bit of its own in every word. All links must exist in both
- * directions.
+ * LinkMatrix#floodTargets} finds the same for one source. All links must exist in both directions.
+ *
+ * <p>A neighbour gets a flood from us unless it, or one of its neighbours with a lower name than
+ * ours, is at least as close to the source as we are. Distances are symmetric, so one search from
+ * these peers, in step with one from us, decides that for all sources. The searches for 63
+ * neighbours run at once, each in one bit of a word; the last bit is ours.
  */
 final class AllFloods {
-    private final int[][] neighbours;
-    private final int here;
+    private static final int PER_SEARCH = Long.SIZE - 1;
+    private static final long OURS = 1L << PER_SEARCH;
 
-    /** One row of bits for each neighbour: whether the flood of a source is passed on to it. */
+    private final int[] neighbours;
+
+    /** By search and source: one bit for each neighbour to which the flood is passed on. */
     private final long[][] targets;
 
-    // For each peer, which of the 64 sources at hand have reached it. The next two hold levels in
-    // the same form.
-    private final long[] reached;
-    private final long[] level;
-    private final long[] nextLevel;
-
     /**
-     * Computes the targets of all sources.
-     *
-     * @param neighbours for each peer its neighbours, ascending; if one has another, the other has
-     *     it, too
+     * @param links for each peer its neighbours, ascending
      */
-    AllFloods(int[][] neighbours, int here) {
-        this.neighbours = neighbours;
-        this.here = here;
-        int count = neighbours.length;
-        targets = new long[neighbours[here].length][(count + Long.SIZE - 1) / Long.SIZE];
-        reached = new long[count];
-        level = new long[count];
-        nextLevel = new long[count];
-        for (int first = 0; first < count; first += Long.SIZE) {
-            explore(first, Math.min(count - first, Long.SIZE));
+    AllFloods(int[][] links, int here) {
+        neighbours = links[here];
+        targets = new long[Math.ceilDiv(neighbours.length, PER_SEARCH)][];
+        for (int search = 0; search < targets.length; search++) {
+            int first = search * PER_SEARCH;
+            int end = Math.min(first + PER_SEARCH, neighbours.length);
+            targets[search] = search(links, here, Arrays.copyOfRange(neighbours, first, end));
         }
     }
 
@@ -44,72 +37,59 @@ final class AllFloods {
      * The neighbours of {@code here} to which a flood of {@code source} is passed on, ascending.
      */
     int[] of(int source) {
-        int[] found = new int[neighbours[here].length];
+        int count = 0;
+        for (long[] bySource : targets) {
+            count += Long.bitCount(bySource[source]);
+        }
+        int[] found = new int[count];
         int size = 0;
-        for (int i = 0; i < found.length; i++) {
-            if ((targets[i][source / Long.SIZE] & 1L << source) != 0) {
-                found[size++] = neighbours[here][i];
+        for (int search = 0; search < targets.length; search++) {
+            for (long rest = targets[search][source]; rest != 0; rest &= rest - 1) {
+                found[size++] = neighbours[search * PER_SEARCH + Long.numberOfTrailingZeros(rest)];
             }
         }
-        return Arrays.copyOf(found, size);
+        return found;
     }
 
-    private void explore(int first, int sources) {
-        Arrays.fill(reached, 0);
-        Arrays.fill(level, 0);
-        for (int i = 0; i < sources; i++) {
-            level[first + i] = 1L << i;
-            reached[first + i] = 1L << i;
-        }
+    private static long[] search(int[][] links, int here, int[] group) {
+        long wholeGroup = (1L << group.length) - 1;
+        long[] found = new long[links.length];
+        long[] reached = new long[links.length];
+        long[] level = firstLevel(links, here, group);
+        long[] nextLevel = new long[links.length];
         boolean more = true;
         while (more) {
-            long turn = level[here];
-            if (turn != 0) {
-                passOn(turn, first / Long.SIZE);
-            }
-            more = expand(~turn);
-        }
-    }
-
-    /**
-     * Finds the neighbours that get a flood from us, because its turn has come here. Neighbours of
-     * peers with a lower name on the same level have it from these already.
-     */
-    private void passOn(long turn, int word) {
-        for (int i = 0; i < neighbours[here].length; i++) {
-            int neighbour = neighbours[here][i];
-            long fresh = turn & ~reached[neighbour];
-            for (int lower : neighbours[neighbour]) {
-                if (lower >= here || fresh == 0) {
-                    break;
+            more = false;
+            for (int peer = 0; peer < links.length; peer++) {
+                long fresh = level[peer] & ~reached[peer];
+                if (fresh == 0 || (reached[peer] & OURS) != 0) {
+                    continue; // a search that has fallen behind ours cannot catch up from here
                 }
-                fresh &= ~level[lower];
+                more = true;
+                reached[peer] |= fresh;
+                if ((fresh & OURS) != 0) {
+                    found[peer] = wholeGroup & ~reached[peer];
+                }
+                for (int next : links[peer]) {
+                    nextLevel[next] |= fresh;
+                }
             }
-            targets[i][word] |= fresh;
+            System.arraycopy(nextLevel, 0, level, 0, level.length);
         }
+        return found;
     }
 
-    /**
-     * Goes on to the next level, but only in floods whose turn has not come here yet.
-     *
-     * @return whether there is a next level
-     */
-    private boolean expand(long waiting) {
-        Arrays.fill(nextLevel, 0);
-        for (int peer = 0; peer < level.length; peer++) {
-            long sources = level[peer] & waiting;
-            if (sources != 0) {
-                for (int neighbour : neighbours[peer]) {
-                    nextLevel[neighbour] |= sources;
+    private static long[] firstLevel(int[][] links, int here, int[] group) {
+        long[] level = new long[links.length];
+        level[here] = OURS;
+        for (int i = 0; i < group.length; i++) {
+            level[group[i]] |= 1L << i;
+            for (int other : links[group[i]]) {
+                if (other < here) {
+                    level[other] |= 1L << i;
                 }
             }
         }
-        long any = 0;
-        for (int peer = 0; peer < level.length; peer++) {
-            level[peer] = nextLevel[peer] & ~reached[peer];
-            reached[peer] |= level[peer];
-            any |= level[peer];
-        }
-        return any != 0;
+        return level;
     }
 }

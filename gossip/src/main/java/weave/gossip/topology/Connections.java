@@ -49,6 +49,9 @@ public final class Connections {
         if (described.isEmpty()) {
             return NONE;
         }
+        if (isAscending(described)) {
+            return pack(described);
+        }
         SortedMap<PeerName, ConnectionRecord> byRemote = new TreeMap<>();
         for (ConnectionRecord connection : described) {
             if (!connection.remote().equals(PeerName.NONE)) {
@@ -138,15 +141,47 @@ public final class Connections {
      * the same remotes.
      */
     Connections with(Collection<ConnectionRecord> put, Collection<PeerName> removed) {
-        SortedMap<PeerName, ConnectionRecord> byRemote = new TreeMap<>();
-        for (int i = 0; i < size(); i++) {
-            ConnectionRecord connection = get(i);
-            byRemote.put(connection.remote(), connection);
+        Connections added = of(put);
+        long[] gone = removed.stream().mapToLong(PeerName::value).sorted().toArray();
+        long[] merged = new long[words.length + added.words.length];
+        List<String> mergedTexts = new ArrayList<>(0);
+        int length = 0;
+        int here = 0;
+        int there = 0;
+        while (here < size() || there < added.size()) {
+            long name = here < size() ? remote(here) : Long.MAX_VALUE;
+            long addedName = there < added.size() ? added.remote(there) : Long.MAX_VALUE;
+            if (addedName <= name) {
+                length = added.copy(there++, merged, length, mergedTexts);
+            } else if (Arrays.binarySearch(gone, name) < 0) {
+                length = copy(here, merged, length, mergedTexts);
+            }
+            here += name <= addedName ? 1 : 0;
         }
-        removed.forEach(byRemote::remove);
-        put.forEach(connection -> byRemote.put(connection.remote(), connection));
-        byRemote.remove(PeerName.NONE);
-        return pack(byRemote.values());
+        return new Connections(Arrays.copyOf(merged, length), List.copyOf(mergedTexts));
+    }
+
+    /** Appends one connection to the words and texts of another record; returns the new length. */
+    private int copy(int index, long[] toWords, int length, List<String> toTexts) {
+        System.arraycopy(words, WORDS * index, toWords, length, WORDS);
+        if (!isIpv4(index)) {
+            toWords[length + 1] = toTexts.size();
+            toTexts.add(address(index));
+        }
+        return length + WORDS;
+    }
+
+    /** Whether an established connection is missing or interrupted in {@code newer}. */
+    boolean losesLinkIn(Connections newer) {
+        for (int i = 0; i < size(); i++) {
+            if (established(i)) {
+                int index = newer.indexOf(remote(i));
+                if (index < 0 || !newer.established(index)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** The remotes whose connection is not the same in {@code other}. */
@@ -185,6 +220,17 @@ public final class Connections {
                 && (isIpv4(here)
                         ? words[WORDS * here + 1] == other.words[WORDS * there + 1]
                         : address(here).equals(other.address(there)));
+    }
+
+    private static boolean isAscending(Collection<ConnectionRecord> described) {
+        long last = PeerName.NONE.value();
+        for (ConnectionRecord connection : described) {
+            if (connection.remote().value() <= last) {
+                return false;
+            }
+            last = connection.remote().value();
+        }
+        return true;
     }
 
     private static Connections pack(Collection<ConnectionRecord> sorted) {

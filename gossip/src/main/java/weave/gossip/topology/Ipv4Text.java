@@ -33,11 +33,16 @@ public final class Ipv4Text {
     }
 
     public static String format(long value) {
-        StringBuilder text = new StringBuilder(21);
-        for (int shift = PORT_BITS + 24; shift >= PORT_BITS; shift -= Byte.SIZE) {
-            text.append(value >>> shift & BYTE_MAX).append(shift == PORT_BITS ? ':' : '.');
-        }
-        return text.append(value & PORT_MAX).toString();
+        int address = (int) (value >>> PORT_BITS);
+        return (address >>> 24)
+                + "."
+                + (address >>> 16 & BYTE_MAX)
+                + "."
+                + (address >>> 8 & BYTE_MAX)
+                + "."
+                + (address & BYTE_MAX)
+                + ":"
+                + (value & PORT_MAX);
     }
 
     /** Reads digits without needless zeros. */

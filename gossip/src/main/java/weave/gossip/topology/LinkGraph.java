@@ -9,16 +9,14 @@ import weave.core.peer.PeerName;
  * The graph of all known peers at one moment: who tells of a connection to whom. Immutable. The
  * next graph is made from this one, so that only records that have changed are read again. A matrix
  * in which nothing has changed stays the same object, so that results computed from it still hold.
+ * Equal matrices are one object, too; in a settled mesh all three are equal.
  */
 final class LinkGraph {
-    /**
-     * If more than one in so many records have changed, all are read again, because each changed
-     * row needs a copy of the matrix.
-     */
-    private static final int FEW = 16;
-
     /** The peers, ascending. A peer's number is its index here. */
     private final PeerName[] names;
+
+    /** The values of the names. */
+    private final long[] numbers;
 
     /** The connections from which the rows were made. */
     private final Connections[] described;
@@ -32,11 +30,13 @@ final class LinkGraph {
 
     private LinkGraph(
             PeerName[] names,
+            long[] numbers,
             Connections[] described,
             LinkMatrix all,
             LinkMatrix told,
             LinkMatrix established) {
         this.names = names;
+        this.numbers = numbers;
         this.described = described;
         this.all = all;
         this.told = told;
@@ -47,7 +47,8 @@ final class LinkGraph {
     static LinkGraph alone(PeerName self) {
         LinkMatrix none = new LinkMatrix(1);
         Connections[] described = {Connections.NONE};
-        return new LinkGraph(new PeerName[] {self}, described, none, none, none);
+        return new LinkGraph(
+                new PeerName[] {self}, new long[] {self.value()}, described, none, none, none);
     }
 
     /**
@@ -64,29 +65,29 @@ final class LinkGraph {
         for (int from = 0; from < names.length; from++) {
             link(numbers, from, described[from], all, told);
         }
-        return new LinkGraph(names, described, all, told, told.symmetric());
+        return new LinkGraph(
+                names,
+                numbers,
+                described,
+                all,
+                told.sharedWith(all),
+                told.symmetric().sharedWith(all));
     }
 
     /**
-     * The graph of these peers now; this one if no record has changed.
+     * The graph of the same peers now; this one if no connection has changed.
      *
-     * @param peers ascending by name
+     * @param updated includes every peer whose connections have changed
      */
-    LinkGraph followedBy(Collection<Peer> peers) {
-        if (!isOf(peers)) {
-            return of(peers);
-        }
-        Connections[] now = peers.stream().map(Peer::connections).toArray(Connections[]::new);
+    LinkGraph followedBy(Collection<Peer> updated) {
+        Connections[] now = described.clone();
         BitSet changed = new BitSet();
-        for (int peer = 0; peer < now.length; peer++) {
-            if (now[peer] != described[peer]) {
-                changed.set(peer);
-            }
+        for (Peer peer : updated) {
+            int number = Arrays.binarySearch(numbers, peer.name().value());
+            now[number] = peer.connections();
+            changed.set(number, now[number] != described[number]);
         }
-        if (changed.isEmpty()) {
-            return this;
-        }
-        return changed.cardinality() > 1 + names.length / FEW ? of(peers) : with(changed, now);
+        return changed.isEmpty() ? this : with(changed, now);
     }
 
     /** The peers, ascending. Not to be modified. As long as they are the same, so is the array. */
@@ -111,37 +112,15 @@ final class LinkGraph {
         return all.reachableFrom(Arrays.binarySearch(names, start));
     }
 
-    private boolean isOf(Collection<Peer> peers) {
-        if (peers.size() != names.length) {
-            return false;
-        }
-        int next = 0;
-        for (Peer peer : peers) {
-            if (!peer.name().equals(names[next++])) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     private LinkGraph with(BitSet changed, Connections[] now) {
-        long[] numbers = numbers(names);
-        LinkMatrix rows = new LinkMatrix(names.length);
-        LinkMatrix toldRows = new LinkMatrix(names.length);
-        LinkMatrix newAll = all;
-        LinkMatrix newTold = told;
-        for (int peer : changed.stream().toArray()) {
-            link(numbers, peer, now[peer], rows, toldRows);
-            newAll = newAll.withRowOf(rows, peer);
-            newTold = newTold.withRowOf(toldRows, peer);
-        }
-        LinkMatrix newEstablished = newTold == told ? established : newTold.symmetric();
-        return new LinkGraph(
-                names,
-                now,
-                newAll,
-                newTold,
-                newEstablished.isSame(established) ? established : newEstablished);
+        LinkMatrix rows = all.withoutRows(changed);
+        LinkMatrix toldRows = told.withoutRows(changed);
+        changed.stream().forEach(peer -> link(numbers, peer, now[peer], rows, toldRows));
+        LinkMatrix newAll = rows.sharedWith(all, established);
+        LinkMatrix newTold = toldRows.sharedWith(told, newAll);
+        LinkMatrix newEstablished =
+                newTold == told ? established : newTold.symmetric().sharedWith(established, newAll);
+        return new LinkGraph(names, numbers, now, newAll, newTold, newEstablished);
     }
 
     /**

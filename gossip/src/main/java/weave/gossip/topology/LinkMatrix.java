@@ -26,20 +26,19 @@ final class LinkMatrix {
         return Arrays.equals(bits, other.bits);
     }
 
-    /**
-     * This matrix with one row replaced by that of {@code other}; this one itself if the rows are
-     * the same.
-     */
-    LinkMatrix withRowOf(LinkMatrix other, int peer) {
-        int start = peer * rowLength;
-        int end = start + rowLength;
-        if (Arrays.equals(bits, start, end, other.bits, start, end)) {
-            return this;
-        }
+    /** A copy without the links from {@code peers}. */
+    LinkMatrix withoutRows(BitSet peers) {
         LinkMatrix copy = new LinkMatrix(count);
         System.arraycopy(bits, 0, copy.bits, 0, bits.length);
-        System.arraycopy(other.bits, start, copy.bits, start, rowLength);
+        peers.stream()
+                .forEach(peer ->
+                        Arrays.fill(copy.bits, peer * rowLength, (peer + 1) * rowLength, 0));
         return copy;
+    }
+
+    /** The first of {@code others} with the same links, or else this matrix. */
+    LinkMatrix sharedWith(LinkMatrix... others) {
+        return Arrays.stream(others).filter(this::isSame).findFirst().orElse(this);
     }
 
     /** The peers to which a chain of links leads from {@code start}, itself included. */
@@ -112,14 +111,14 @@ final class LinkMatrix {
      */
     AllFloods allFloods(int here) {
         int[][] neighbours = new int[count][];
+        int[] scratch = new int[count];
         for (int peer = 0; peer < count; peer++) {
-            neighbours[peer] = neighbours(peer);
+            neighbours[peer] = neighbours(peer, scratch);
         }
         return new AllFloods(neighbours, here);
     }
 
-    private int[] neighbours(int peer) {
-        int[] found = new int[count];
+    private int[] neighbours(int peer, int[] found) {
         int size = 0;
         for (int word = 0; word < rowLength; word++) {
             for (long rest = bits[peer * rowLength + word]; rest != 0; rest &= rest - 1) {

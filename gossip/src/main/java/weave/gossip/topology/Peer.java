@@ -21,6 +21,7 @@ public final class Peer {
     private final RecentChanges changes = new RecentChanges();
 
     private int references;
+    private boolean hasLostLink;
 
     /** Makes a placeholder for a peer of which we know the name alone. */
     Peer(PeerName name) {
@@ -66,6 +67,11 @@ public final class Peer {
         return index < 0 ? Optional.empty() : Optional.of(connections.get(index));
     }
 
+    /** Whether the last merged update removed or interrupted an established connection. */
+    public boolean hasLostLink() {
+        return hasLostLink;
+    }
+
     /** The current content, as it travels. */
     public PeerRecord record() {
         return new PeerRecord(
@@ -98,6 +104,11 @@ public final class Peer {
                 Optional.of(new PeerNews.Delta(base, shortId, hasShortId, put, removed, hash)));
     }
 
+    /** How many changes of connections are remembered since version {@code base}. */
+    public int changeCountSince(long base) {
+        return changes.countSince(base);
+    }
+
     /** Name and nickname, as logs and pages show it. */
     @Override
     public String toString() {
@@ -128,6 +139,7 @@ public final class Peer {
         nickName = record.nickName();
         uid = record.uid();
         version = record.version();
+        hasLostLink = connections.losesLinkIn(described);
         connections = described;
     }
 
@@ -150,6 +162,7 @@ public final class Peer {
         }
         noteDifferences(changed, news.version());
         version = news.version();
+        hasLostLink = connections.losesLinkIn(changed);
         connections = changed;
         return true;
     }

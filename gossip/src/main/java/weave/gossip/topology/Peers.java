@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.agrona.collections.Long2ObjectHashMap;
 import weave.core.peer.PeerName;
 
 /**
@@ -34,19 +35,27 @@ public final class Peers {
     private static final long VERSION_MAX = -1; // unsigned
 
     private final NavigableMap<PeerName, Peer> byName = new TreeMap<>();
+
+    /** The same peers, for lookups in constant time. */
+    private final Long2ObjectHashMap<Peer> index = new Long2ObjectHashMap<>();
+
     private final ShortIds shortIds = new ShortIds();
     private final RandomGenerator random;
     private final Peer self;
 
-    /** The graph of links as it was last asked for. */
+    /** The graph of links as it was last asked for; {@code null} if peers have come or gone. */
     private LinkGraph links;
 
-    /** Whether peers have come, gone or told of other connections since then. */
-    private boolean linksChanged;
+    /** The peers whose records have changed since then. */
+    private final Set<Peer> updated = new HashSet<>();
 
     /** Whether our own record has a new version although our connections have not changed. */
     private boolean ourselvesChanged;
 
+    /** {@code null} after a change. */
+    private PeersDigest digest;
+
+    private long revision;
     private Runnable otherIncarnation = () -> {};
 
     /** Makes a database that knows only us, without connections, at version 0. */
@@ -60,7 +69,6 @@ public final class Peers {
         this.self = new Peer(self.name());
         this.self.addReference();
         insert(this.self, self);
-        links = LinkGraph.of(byName.values());
     }
 
     public Peer self() {
@@ -76,7 +84,7 @@ public final class Peers {
     }
 
     public Optional<Peer> find(PeerName name) {
-        return Optional.ofNullable(byName.get(name));
+        return Optional.ofNullable(index.get(name.value()));
     }
 
     /** Every known peer, ascending by name; a live view. */
@@ -100,7 +108,7 @@ public final class Peers {
      * @param introduced neither ourselves nor nobody
      */
     public Acquired acquire(Introduction introduced) {
-        Peer known = byName.get(introduced.name());
+        Peer known = index.get(introduced.name().value());
         if (known != null) {
             known.addReference();
             return new Acquired(known, false, Effects.NONE);
@@ -126,9 +134,10 @@ public final class Peers {
 
     /** Notes a new connection of ours, to a peer that is held. Raises our version. */
     public void connectionAdded(ConnectionRecord connection) {
-        assert byName.containsKey(connection.remote()) : "not acquired: " + connection.remote();
+        assert index.containsKey(connection.remote().value())
+                : "not acquired: " + connection.remote();
         self.put(connection);
-        linksChanged = true;
+        changed(self);
     }
 
     /** Notes that our connection to {@code remote} carries frames now. Raises our version. */
@@ -146,13 +155,13 @@ public final class Peers {
         self.put(
                 new ConnectionRecord(
                         remote, connection.address(), connection.outbound(), isEstablished));
-        linksChanged = true;
+        changed(self);
     }
 
     /** Notes that our connection to {@code remote} is gone. Raises our version. */
     public void connectionRemoved(PeerName remote) {
         self.remove(remote);
-        linksChanged = true;
+        changed(self);
     }
 
     /**
@@ -167,7 +176,7 @@ public final class Peers {
         Set<PeerName> received = new HashSet<>();
         named.forEach(record -> received.add(record.name()));
         Set<PeerName> mentioned = unknownRemotes(named, received);
-        long unknown = received.stream().filter(name -> !byName.containsKey(name)).count();
+        long unknown = received.stream().filter(name -> !index.containsKey(name.value())).count();
         if (byName.size() + unknown + mentioned.size() > COUNT_MAX) {
             throw new TopologyException("more than " + COUNT_MAX + " peers");
         }
@@ -197,14 +206,14 @@ public final class Peers {
         Map<PeerName, Long> before = new HashMap<>();
         Set<PeerName> wanted = new HashSet<>();
         for (PeerNews item : news) {
-            Peer known = byName.get(item.name());
+            Peer known = index.get(item.name().value());
             received.add(item.name());
             if (known == self) {
                 outlive(item.uid(), item.version());
             } else if (known != null && order(item.version(), item.uid(), known) > 0) {
                 long ours = known.version();
                 if (known.adopt(item)) {
-                    linksChanged = true;
+                    changed(known);
                     before.putIfAbsent(item.name(), ours);
                     PeerNews.Delta delta = item.delta().orElseThrow();
                     moveShortId(known, delta.shortId(), delta.hasShortId());
@@ -218,8 +227,26 @@ public final class Peers {
         return new UpdateResult(received, before, wanted, takeEffects());
     }
 
+    /** Whether an update may change anything. Most are copies of one that is merged already. */
+    public boolean isRelevant(PeerName name, long uid, long version) {
+        Peer known = index.get(name.value());
+        return known == null || known == self || order(version, uid, known) > 0;
+    }
+
     /** A short summary of which records we have. */
     public PeersDigest digest() {
+        if (digest == null) {
+            digest = computeDigest();
+        }
+        return digest;
+    }
+
+    /** A number that grows whenever a record is added, changed or removed. */
+    public long revision() {
+        return revision;
+    }
+
+    private PeersDigest computeDigest() {
         long hash = 0;
         for (Peer peer : byName.values()) {
             // A sum, because the order must not matter.
@@ -230,23 +257,27 @@ public final class Peers {
 
     /** The graph of links at this moment. */
     LinkGraph links() {
-        if (linksChanged) {
-            links = links.followedBy(byName.values());
-            linksChanged = false;
+        if (links == null) {
+            links = LinkGraph.of(byName.values());
+        } else if (!updated.isEmpty()) {
+            links = links.followedBy(updated);
         }
+        updated.clear();
         return links;
     }
 
     /** Removes what cannot be reached from us over anyone's connections and is not held. */
     public CollectionResult garbageCollect() {
-        List<Peer> sorted = List.copyOf(byName.values());
+        PeerName[] sorted = links().names();
         BitSet reached = links().reachableFrom(self.name());
         List<PeerRecord> removed = new ArrayList<>();
-        for (int i = reached.nextClearBit(0); i < sorted.size(); i = reached.nextClearBit(i + 1)) {
-            Peer peer = sorted.get(i);
+        for (int i = reached.nextClearBit(0); i < sorted.length; i = reached.nextClearBit(i + 1)) {
+            Peer peer = index.get(sorted[i].value());
             if (!peer.isReferenced()) {
                 byName.remove(peer.name());
-                linksChanged = true;
+                index.remove(peer.name().value());
+                links = null;
+                changed(peer);
                 shortIds.remove(peer);
                 removed.add(peer.record());
             }
@@ -266,7 +297,7 @@ public final class Peers {
     public List<PeerRecord> records(Collection<PeerName> names) {
         List<PeerRecord> records = new ArrayList<>(names.size());
         for (PeerName name : names) {
-            Peer peer = byName.get(name);
+            Peer peer = index.get(name.value());
             if (peer != null) {
                 records.add(peer.record());
             }
@@ -280,7 +311,7 @@ public final class Peers {
         for (PeerRecord record : update) {
             for (ConnectionRecord connection : record.connections()) {
                 PeerName remote = connection.remote();
-                if (!byName.containsKey(remote) && !received.contains(remote)) {
+                if (!index.containsKey(remote.value()) && !received.contains(remote)) {
                     unknown.add(remote);
                 }
             }
@@ -291,7 +322,7 @@ public final class Peers {
 
     /** Merges one record; returns whether it told something new. */
     private boolean merge(PeerRecord record) {
-        Peer known = byName.get(record.name());
+        Peer known = index.get(record.name().value());
         if (known == self) {
             outlive(record.uid(), record.version());
             return false;
@@ -304,7 +335,7 @@ public final class Peers {
             return false;
         }
         known.adopt(record);
-        linksChanged = true;
+        changed(known);
         moveShortId(known, record.shortId(), record.hasShortId());
         return true;
     }
@@ -329,7 +360,7 @@ public final class Peers {
             otherIncarnation.run();
         }
         if (isOlderSelf && isAhead && version != VERSION_MAX) {
-            self.version(version + 1);
+            raiseVersionAbove(version);
             ourselvesChanged = true;
         }
     }
@@ -346,15 +377,19 @@ public final class Peers {
     }
 
     private long versionOf(PeerName name) {
-        Peer known = byName.get(name);
+        Peer known = index.get(name.value());
         return known == null ? 0 : known.version();
     }
 
     private void refuseTooManyStrangers(List<PeerNews> news) throws TopologyException {
+        long puts = news.stream().mapToLong(item -> item.putConnections().size()).sum();
+        if (byName.size() + puts <= COUNT_MAX) {
+            return;
+        }
         Set<PeerName> strangers = new HashSet<>();
         for (PeerNews item : news) {
             for (ConnectionRecord connection : item.putConnections()) {
-                if (!byName.containsKey(connection.remote())) {
+                if (!index.containsKey(connection.remote().value())) {
                     strangers.add(connection.remote());
                 }
             }
@@ -367,7 +402,7 @@ public final class Peers {
     private void addStrangers(PeerNews news, Set<PeerName> added) {
         for (ConnectionRecord connection : news.putConnections()) {
             PeerName remote = connection.remote();
-            if (!remote.equals(PeerName.NONE) && !byName.containsKey(remote)) {
+            if (!remote.equals(PeerName.NONE) && !index.containsKey(remote.value())) {
                 put(new Peer(remote));
                 added.add(remote);
             }
@@ -383,11 +418,22 @@ public final class Peers {
 
     private void put(Peer peer) {
         byName.put(peer.name(), peer);
-        linksChanged = true;
+        index.put(peer.name().value(), peer);
+        links = null;
+        changed(peer);
     }
 
-    private void raiseVersion() {
-        self.version(self.version() + 1);
+    private void raiseVersionAbove(long version) {
+        self.version(version + 1);
+        changed(self);
+    }
+
+    private void changed(Peer peer) {
+        if (links != null) {
+            updated.add(peer);
+        }
+        digest = null;
+        revision++;
     }
 
     /** Takes another short id if a peer with a lower name has ours, because that peer keeps it. */
@@ -402,7 +448,7 @@ public final class Peers {
         shortIds.remove(self);
         self.shortId(free.getAsInt(), true);
         shortIds.add(self);
-        raiseVersion();
+        raiseVersionAbove(self.version());
         ourselvesChanged = true;
     }
 

@@ -57,6 +57,10 @@ final class RecentChanges {
         return Arrays.stream(remotes, first(version), count).sorted().distinct().toArray();
     }
 
+    int countSince(long version) {
+        return count - first(version);
+    }
+
     private int first(long version) {
         int first = count;
         while (first > 0 && Long.compareUnsigned(versions[first - 1], version) > 0) {

@@ -26,8 +26,8 @@ public final class Routes {
     Routes(LinkGraph graph, PeerName self) {
         this.names = graph.names();
         this.self = Arrays.binarySearch(names, self);
-        this.all = new Table(names, this.self, graph.all());
         this.established = new Table(names, this.self, graph.established());
+        this.all = established.over(graph.all());
     }
 
     private Routes(Routes before, Table all, Table established) {
@@ -55,10 +55,9 @@ public final class Routes {
         if (allHolds && establishedHolds) {
             return this;
         }
+        Table frames = established.over(later.established());
         return new Routes(
-                this,
-                allHolds ? all : new Table(names, self, later.all()),
-                establishedHolds ? established : new Table(names, self, later.established()));
+                this, (later.all() == frames.links ? frames : all).over(later.all()), frames);
     }
 
     /** Our own name. */
@@ -110,7 +109,7 @@ public final class Routes {
      * passed on, as numbers. None for sources whose frames cannot reach us.
      */
     List<long[]> broadcasts() {
-        AllFloods floods = established.links.allFloods(self);
+        AllFloods floods = established.allFloods();
         List<long[]> all = new ArrayList<>(names.length);
         for (int source = 0; source < names.length; source++) {
             int[] targets = floods.of(source);
@@ -121,6 +120,14 @@ public final class Routes {
             all.add(neighbours);
         }
         return all;
+    }
+
+    /**
+     * The next hop of frames for the peer at an index of {@link #peers}, or {@link PeerName#NONE}.
+     */
+    PeerName nextHopAt(int index) {
+        int hop = established.hops[index];
+        return hop < 0 ? PeerName.NONE : names[hop];
     }
 
     /** Next hops of frames by destination; ourselves with {@link PeerName#NONE}. */
@@ -190,11 +197,27 @@ public final class Routes {
         private final int[] hops;
         private final Map<PeerName, List<PeerName>> broadcasts = new HashMap<>();
 
+        /** {@code null} until a snapshot has been built from this table. */
+        private AllFloods allFloods;
+
         Table(PeerName[] names, int self, LinkMatrix links) {
             this.names = names;
             this.self = self;
             this.links = links;
             this.hops = links.firstHops(self);
+        }
+
+        /** The table over some links between the same peers; this one if they are its own. */
+        Table over(LinkMatrix other) {
+            return other == links ? this : new Table(names, self, other);
+        }
+
+        /** Requires that all links exist in both directions. */
+        AllFloods allFloods() {
+            if (allFloods == null) {
+                allFloods = links.allFloods(self);
+            }
+            return allFloods;
         }
 
         Optional<PeerName> nextHop(PeerName peer) {
@@ -210,9 +233,13 @@ public final class Routes {
          */
         List<PeerName> broadcast(PeerName source) {
             int index = Arrays.binarySearch(names, source);
-            return index < 0
-                    ? List.of()
-                    : broadcasts.computeIfAbsent(source, ignored -> flood(index));
+            if (index < 0) {
+                return List.of();
+            }
+            return allFloods != null
+                    ? named(allFloods.of(index))
+                    : broadcasts.computeIfAbsent(
+                            source, _ -> named(links.floodTargets(index, self)));
         }
 
         SortedMap<PeerName, PeerName> unicast() {
@@ -227,8 +254,7 @@ public final class Routes {
             return table;
         }
 
-        private List<PeerName> flood(int source) {
-            int[] targets = links.floodTargets(source, self);
+        private List<PeerName> named(int[] targets) {
             List<PeerName> neighbours = new ArrayList<>(targets.length);
             for (int target : targets) {
                 neighbours.add(names[target]);

@@ -1,6 +1,7 @@
 package weave.gossip.topology;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +34,17 @@ public final class ShortIds {
     /** Whether some short id has changed its principal since {@link #takeInvalidated()}. */
     private boolean invalidated;
 
+    /** The short ids with more than one holder. */
+    private final BitSet shared = new BitSet();
+
+    private long revision;
+
     ShortIds() {}
+
+    /** A number that grows whenever a peer takes or gives up a short id. */
+    public long revision() {
+        return revision;
+    }
 
     /**
      * The short id with which a peer begins if it had none before. It follows from the name, so
@@ -51,12 +62,14 @@ public final class ShortIds {
                 : Optional.of(peers.getFirst().name());
     }
 
-    /** Whether {@code peer} has a short id and is the one meant by it. */
+    /** Whether a peer of the database has a short id and is the one meant by it. */
     boolean isPrincipal(Peer peer) {
-        return isIndexed(peer) && principal(peer.shortId()).filter(peer.name()::equals).isPresent();
+        return isIndexed(peer)
+                && (!shared.get(peer.shortId()) || holders.get(peer.shortId()).getFirst() == peer);
     }
 
     void add(Peer peer) {
+        revision++;
         if (!isIndexed(peer)) {
             return;
         }
@@ -69,16 +82,19 @@ public final class ShortIds {
         }
         peers.add(peer);
         peers.sort(BY_NAME);
+        shared.set(peer.shortId(), peers.size() > 1);
         invalidated |= peers.getFirst() == peer;
     }
 
     void remove(Peer peer) {
+        revision++;
         if (!isIndexed(peer)) {
             return;
         }
         List<Peer> peers = holders.get(peer.shortId());
         boolean wasPrincipal = peers.getFirst() == peer;
         peers.remove(peer);
+        shared.set(peer.shortId(), peers.size() > 1);
         invalidated |= wasPrincipal && !peers.isEmpty();
     }
 

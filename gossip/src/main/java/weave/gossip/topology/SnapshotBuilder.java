@@ -25,9 +25,9 @@ public final class SnapshotBuilder {
         for (int i = 0; i < peers.size(); i++) {
             PeerName peer = peers.get(i);
             if (!peer.equals(self)) {
-                builder.route(peer.value(), routes.nextHop(peer).orElse(PeerName.NONE).value());
+                builder.route(peer.value(), routes.nextHopAt(i).value());
             }
-            if (routes.reaches(peer)) {
+            if (broadcasts.get(i).length > 0) {
                 builder.broadcast(peer.value(), broadcasts.get(i));
             }
         }

@@ -86,14 +86,14 @@ final class DeltaCodec {
         return bytes.toByteArray();
     }
 
-    static DeltaMessage decode(byte[] data) throws WireException {
+    static DeltaMessage decode(byte[] data, DeltaMessage.ItemFilter filter) throws WireException {
         ByteBuffer in = ByteBuffer.wrap(data);
         try {
             int kind = in.get();
             return switch (kind) {
                 case DIGEST -> digest(in);
                 case SUMMARY -> new DeltaMessage.Summary(summary(in));
-                case NEWS -> new DeltaMessage.News(news(in));
+                case NEWS -> new DeltaMessage.News(news(in, filter));
                 case WANT -> new DeltaMessage.Want(want(in));
                 case RECORDS ->
                         new DeltaMessage.Records(
@@ -173,7 +173,8 @@ final class DeltaCodec {
         return records;
     }
 
-    private static List<PeerNews> news(ByteBuffer in) throws WireException {
+    private static List<PeerNews> news(ByteBuffer in, DeltaMessage.ItemFilter filter)
+            throws WireException {
         List<PeerNews> news = new ArrayList<>();
         while (in.hasRemaining()) {
             PeerName name = name(in);
@@ -183,22 +184,23 @@ final class DeltaCodec {
             if (form != 0 && form != 1) {
                 throw new WireException("topology deltas: unknown item type " + form);
             }
-            news.add(
-                    new PeerNews(
-                            name,
-                            uid,
-                            version,
-                            form == 0 ? Optional.empty() : Optional.of(delta(in))));
+            if (filter.accepts(name, uid, version)) {
+                news.add(
+                        new PeerNews(
+                                name,
+                                uid,
+                                version,
+                                form == 0 ? Optional.empty() : Optional.of(delta(in))));
+            } else if (form == 1) {
+                skipDelta(in);
+            }
         }
         return news;
     }
 
     private static PeerNews.Delta delta(ByteBuffer in) throws WireException {
         long base = in.getLong();
-        int shortId = Short.toUnsignedInt(in.getShort());
-        if (shortId > SHORT_ID_MAX && shortId != NO_SHORT_ID) {
-            throw new WireException("topology deltas: invalid short ID " + shortId);
-        }
+        int shortId = shortId(in);
         boolean hasShortId = shortId != NO_SHORT_ID;
         long hash = in.getLong();
         List<ConnectionRecord> put = new ArrayList<>();
@@ -214,10 +216,7 @@ final class DeltaCodec {
 
     private static ConnectionRecord put(ByteBuffer in) throws WireException {
         PeerName remote = name(in);
-        int flags = in.get();
-        if ((flags & ~(OUTBOUND | ESTABLISHED | TEXT)) != 0) {
-            throw new WireException("topology deltas: invalid connection flags " + flags);
-        }
+        int flags = flags(in);
         String address;
         if ((flags & TEXT) != 0) {
             byte[] text = new byte[Byte.toUnsignedInt(in.get())];
@@ -231,6 +230,44 @@ final class DeltaCodec {
                 remote, address, (flags & OUTBOUND) != 0, (flags & ESTABLISHED) != 0);
     }
 
+    /** Rejects the same bytes as {@link #delta}. */
+    private static void skipDelta(ByteBuffer in) throws WireException {
+        skip(in, Long.BYTES);
+        shortId(in);
+        skip(in, Long.BYTES);
+        for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+            name(in);
+            boolean isText = (flags(in) & TEXT) != 0;
+            skip(in, isText ? Byte.toUnsignedInt(in.get()) : Integer.BYTES + Short.BYTES);
+        }
+        for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+            name(in);
+        }
+    }
+
+    private static void skip(ByteBuffer in, int length) {
+        if (in.remaining() < length) {
+            throw new BufferUnderflowException();
+        }
+        in.position(in.position() + length);
+    }
+
+    private static int shortId(ByteBuffer in) throws WireException {
+        int shortId = Short.toUnsignedInt(in.getShort());
+        if (shortId > SHORT_ID_MAX && shortId != NO_SHORT_ID) {
+            throw new WireException("topology deltas: invalid short ID " + shortId);
+        }
+        return shortId;
+    }
+
+    private static int flags(ByteBuffer in) throws WireException {
+        int flags = in.get();
+        if ((flags & ~(OUTBOUND | ESTABLISHED | TEXT)) != 0) {
+            throw new WireException("topology deltas: invalid connection flags " + flags);
+        }
+        return flags;
+    }
+
     private static List<PeerName> want(ByteBuffer in) throws WireException {
         List<PeerName> names = new ArrayList<>();
         while (in.hasRemaining()) {
@@ -240,9 +277,8 @@ final class DeltaCodec {
     }
 
     private static PeerName name(ByteBuffer in) throws WireException {
-        byte[] bytes = new byte[PeerName.LENGTH];
-        in.get(bytes);
-        PeerName name = PeerName.fromBytes(bytes);
+        long high = Short.toUnsignedLong(in.getShort());
+        PeerName name = new PeerName(high << Integer.SIZE | Integer.toUnsignedLong(in.getInt()));
         if (name.equals(PeerName.NONE)) {
             throw new WireException("topology deltas: a peer has the all-zero name");
         }

@@ -33,6 +33,19 @@ public sealed interface DeltaMessage {
      * @throws WireException if the message is malformed: the connection it came over must end
      */
     static DeltaMessage decode(byte[] data) throws WireException {
-        return DeltaCodec.decode(data);
+        return decode(data, (_, _, _) -> true);
+    }
+
+    /**
+     * The same, but items of {@link News} that the filter rejects are only checked for their form.
+     */
+    static DeltaMessage decode(byte[] data, ItemFilter filter) throws WireException {
+        return DeltaCodec.decode(data, filter);
+    }
+
+    /** Selects the items worth decoding. */
+    @FunctionalInterface
+    interface ItemFilter {
+        boolean accepts(PeerName name, long uid, long version);
     }
 }

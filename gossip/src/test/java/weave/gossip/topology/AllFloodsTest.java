@@ -33,4 +33,24 @@ class AllFloodsTest {
             }
         }
     }
+
+    @Test
+    void shouldFindTheSameWhenNeighboursNeedSeveralSearches() {
+        int peers = 260;
+        for (int degree : new int[] {62, 63, 64, 126, 127, 200}) {
+            int here = random.nextInt(peers);
+            LinkMatrix links = new LinkMatrix(peers);
+            for (int link = 1; link < degree + peers; link++) {
+                int one = link <= degree ? here : (here + 1 + random.nextInt(peers - 1)) % peers;
+                int other =
+                        (here + (link <= degree ? link : 1 + random.nextInt(peers - 1))) % peers;
+                links.link(one, other);
+                links.link(other, one);
+            }
+            AllFloods floods = links.allFloods(here);
+            for (int source = 0; source < peers; source++) {
+                assertArrayEquals(links.floodTargets(source, here), floods.of(source));
+            }
+        }
+    }
 }
