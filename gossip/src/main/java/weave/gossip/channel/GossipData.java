@@ -15,4 +15,9 @@ public interface GossipData {
 
     /** A new instance that says both; {@code later} was queued after this. */
     GossipData merge(GossipData later);
+
+    /** Whether a busy relay may hold this back for some milliseconds, to merge it with more. */
+    default boolean mayBeBatched() {
+        return false;
+    }
 }

@@ -22,10 +22,17 @@ final class DeltaData implements GossipData {
     /** The most whole records in one message; an answer may need several messages. */
     private static final int RECORDS_MAX = 64;
 
+    /** With up to this many records, no delta is replaced by an announcement. */
+    private static final int SMALL_BATCH = 16;
+
+    /** Nor is a delta of up to this many changes. */
+    private static final int SMALL_DELTA = 4;
+
     private static final Comparator<PeerNews> DELTAS_FIRST =
             Comparator.comparing(news -> news.delta().isEmpty());
 
     private final Peers peers;
+    private final EncodingCache cache = new EncodingCache();
 
     /** For each peer with news, the version that the neighbour may have. */
     private final Map<PeerName, Long> news;
@@ -75,6 +82,10 @@ final class DeltaData implements GossipData {
 
     @Override
     public List<byte[]> encode() {
+        return cache.get(peers, this::encodeNow);
+    }
+
+    private List<byte[]> encodeNow() {
         List<DeltaMessage> messages = new ArrayList<>();
         addRecords(messages);
         addNews(messages);
@@ -119,12 +130,26 @@ final class DeltaData implements GossipData {
     private void addNews(List<DeltaMessage> messages) {
         List<PeerNews> items = new ArrayList<>();
         for (PeerName name : news.keySet().stream().sorted().toList()) {
-            peers.find(name).ifPresent(peer -> items.add(peer.newsSince(news.get(name))));
+            peers.find(name).ifPresent(peer -> items.add(itemOf(peer)));
         }
         if (!items.isEmpty()) {
             items.sort(DELTAS_FIRST);
             messages.add(new DeltaMessage.News(items));
         }
+    }
+
+    /**
+     * In a large batch, a delta with much of its record is only announced. The receiver then
+     * requests the record once, instead of getting it from each of its neighbours.
+     */
+    private PeerNews itemOf(Peer peer) {
+        long base = news.get(peer.name());
+        boolean isBulky =
+                news.size() > SMALL_BATCH
+                        && !peer.hasLostLink()
+                        && peer.changeCountSince(base)
+                                > Math.max(SMALL_DELTA, peer.connections().size() / 4);
+        return isBulky ? who(peer) : peer.newsSince(base);
     }
 
     private PeerNews who(Peer peer) {

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipChannel;
 import weave.gossip.channel.GossipData;
@@ -39,26 +38,29 @@ final class Gossiper {
     private final Set<String> deltaChannels = new HashSet<>();
     private final Map<String, NeighbourChannel> neighbourChannels = new LinkedHashMap<>();
     private final Map<String, GossipChannel> surrogates = new LinkedHashMap<>();
+    private final Map<String, RelayBatcher> relays = new LinkedHashMap<>();
     private final PeerName self;
     private final RouteKeeper routes;
     private final RandomNeighbours random;
     private final Function<PeerName, Optional<? extends GossipPeer>> neighbours;
-    private final long rememberNanos;
-    private final LongSupplier clock;
+    private final MeshTimes times;
+    private final ControlLoop loop;
+    private long unbatchedUntilNanos;
 
     Gossiper(
             PeerName self,
             RouteKeeper routes,
             RandomNeighbours random,
             Function<PeerName, Optional<? extends GossipPeer>> neighbours,
-            long rememberNanos,
-            LongSupplier clock) {
+            MeshTimes times,
+            ControlLoop loop) {
         this.self = self;
         this.routes = routes;
         this.random = random;
         this.neighbours = neighbours;
-        this.rememberNanos = rememberNanos;
-        this.clock = clock;
+        this.times = times;
+        this.loop = loop;
+        this.unbatchedUntilNanos = loop.nanoTime();
     }
 
     /** Registers the channel that hears what comes for {@code name}. */
@@ -161,7 +163,7 @@ final class Gossiper {
         if (channel.isPresent()) {
             channel.get()
                     .onGossip(gossip.data())
-                    .ifPresent(data -> gossipToSome(gossip.channel(), data, from.remoteName()));
+                    .ifPresent(data -> relay(gossip.channel(), data, from.remoteName()));
         }
     }
 
@@ -176,6 +178,26 @@ final class Gossiper {
         for (PeerName name : someNeighbours(except)) {
             neighbours.apply(name).ifPresent(peer -> tell(peer, channel, data));
         }
+    }
+
+    /** Passes on an update from a neighbour to some others. */
+    void relay(String channel, GossipData data, PeerName from) {
+        boolean mayWait = data.mayBeBatched() && loop.nanoTime() - unbatchedUntilNanos >= 0;
+        relays.computeIfAbsent(channel, this::newBatcher).relay(data, from, mayWait);
+    }
+
+    private RelayBatcher newBatcher(String channel) {
+        return new RelayBatcher(
+                loop, times.relayInterval(), (batch, from) -> gossipToSome(channel, batch, from));
+    }
+
+    /** Relays every update at once for a period. */
+    void expedite(long periodNanos) {
+        unbatchedUntilNanos = loop.nanoTime() + periodNanos;
+    }
+
+    void stop() {
+        relays.values().forEach(RelayBatcher::stop);
     }
 
     /** Draws the neighbours for one round of gossip. */
@@ -222,7 +244,7 @@ final class Gossiper {
             channel = surrogates.get(name);
         }
         if (channel == null && surrogates.size() < SURROGATES_MAX) {
-            channel = new SurrogateChannel(rememberNanos, clock);
+            channel = new SurrogateChannel(times.gossipInterval(), loop::nanoTime);
             surrogates.put(name, channel);
         }
         return Optional.ofNullable(channel);

@@ -98,8 +98,8 @@ public final class MeshRouter implements Mesh {
                         routes,
                         new RandomNeighbours(random),
                         neighbours::find,
-                        times.gossipInterval(),
-                        loop::nanoTime);
+                        times,
+                        loop);
         this.topology = new Topology(times, loop, peers, routes, connectionMaker, gossiper);
         this.unattended =
                 new UnattendedPeers(
@@ -165,6 +165,7 @@ public final class MeshRouter implements Mesh {
         connector.stop();
         connectionMaker.stop();
         topology.stop();
+        gossiper.stop();
         unattended.stop();
         parts.handovers().stop();
         routes.stop();

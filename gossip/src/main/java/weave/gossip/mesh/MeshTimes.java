@@ -38,6 +38,11 @@ record MeshTimes(int timeScale) {
         return scaled(SECONDS.toNanos(1));
     }
 
+    /** How long relayed gossip is batched during a burst. */
+    long relayInterval() {
+        return scaled(MILLISECONDS.toNanos(25));
+    }
+
     long collectionDelay() {
         return scaled(SECONDS.toNanos(1));
     }

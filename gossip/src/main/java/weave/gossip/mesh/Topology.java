@@ -134,6 +134,7 @@ final class Topology implements GossipChannel {
     void expedite(long delayNanos, long periodNanos) {
         update.shorten(delayNanos, periodNanos);
         routes.expedite(delayNanos, periodNanos);
+        gossiper.expedite(periodNanos);
     }
 
     void stop() {
@@ -172,7 +173,7 @@ final class Topology implements GossipChannel {
     void merged(UpdateResult result, PeerName from) {
         follow(result);
         if (!result.before().isEmpty()) {
-            gossiper.gossipToSome(CHANNEL, dataOf(result.improved(), result.before()), from);
+            gossiper.relay(CHANNEL, dataOf(result.improved(), result.before()), from);
         }
     }
 

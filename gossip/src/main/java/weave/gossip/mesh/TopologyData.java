@@ -2,10 +2,12 @@ package weave.gossip.mesh;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipData;
 import weave.gossip.channel.Shortened;
+import weave.gossip.topology.Peer;
 import weave.gossip.topology.PeerRecord;
 import weave.gossip.topology.Peers;
 import weave.gossip.wire.TopologyCodec;
@@ -16,6 +18,7 @@ import weave.gossip.wire.TopologyCodec;
  */
 final class TopologyData implements Shortened {
     private final Peers peers;
+    private final EncodingCache cache = new EncodingCache();
     private final Set<PeerName> names;
     private final DeltaData deltas;
 
@@ -41,6 +44,10 @@ final class TopologyData implements Shortened {
     /** The message with all records; none if all these peers have been forgotten meanwhile. */
     @Override
     public List<byte[]> encode() {
+        return cache.get(peers, this::encodeNow);
+    }
+
+    private List<byte[]> encodeNow() {
         List<PeerRecord> records = peers.records(names);
         return records.isEmpty() ? List.of() : List.of(TopologyCodec.encode(records));
     }
@@ -51,5 +58,14 @@ final class TopologyData implements Shortened {
         Set<PeerName> both = new HashSet<>(names);
         both.addAll(other.names);
         return new TopologyData(peers, both, (DeltaData) deltas.merge(other.deltas));
+    }
+
+    /** A lost link never waits, because frames are dropped until the routes avoid it. */
+    @Override
+    public boolean mayBeBatched() {
+        return names.stream()
+                .map(peers::find)
+                .flatMap(Optional::stream)
+                .noneMatch(Peer::hasLostLink);
     }
 }

@@ -71,4 +71,9 @@ public final class SharedData<E extends SharedEntry<E>> implements GossipData {
         long timestamp = Math.max(message.timestamp(), other.timestamp());
         return new SharedData<>(codec, timestamp, List.copyOf(both.values()));
     }
+
+    @Override
+    public boolean mayBeBatched() {
+        return true;
+    }
 }
