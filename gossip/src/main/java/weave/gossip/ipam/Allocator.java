@@ -372,9 +372,7 @@ public final class Allocator {
 
     /** The addresses that we hand out, as the fewest networks. */
     public List<Cidr> own() {
-        return estate.ring().ownedBy(estate.self()).stream()
-                .flatMap(range -> range.cidrs().stream())
-                .toList();
+        return estate.owned().stream().flatMap(range -> range.cidrs().stream()).toList();
     }
 
     public IpamStatus status() {
@@ -394,6 +392,7 @@ public final class Allocator {
             containers.takeExpired(clockNanos.getAsLong()).forEach(estate::releaseAll);
             estate.conflicts().forgetGone(peer -> !estate.mesh().isReachable(peer));
             channel().reconsider();
+            estate.pruneNicknames();
             withSafeguards(Safeguards::tick);
             refuseIfExcluded();
             retry();

@@ -29,6 +29,7 @@ final class Estate {
     private final Conflicts conflicts = new Conflicts();
     private final LostReservations lostReservations = new LostReservations();
     private final Map<PeerName, String> nicknames = new LinkedHashMap<>();
+    private final RingIndex index = new RingIndex();
     private final Journal journal;
     private final PaxosNode voter;
     private final AllocationGate gate;
@@ -42,6 +43,7 @@ final class Estate {
     private UsageRecord published;
     private UnaryOperator<String> names = UnaryOperator.identity();
     private boolean isElector;
+    private boolean isPruningDue;
     private long rankChanges;
     private Restrictions restrictions;
     private long restrictionsVersion;
@@ -50,7 +52,7 @@ final class Estate {
         this.config = config;
         this.mesh = mesh;
         this.gate = new AllocationGate(mesh);
-        this.ring = saved.ring();
+        replaceRing(saved.ring());
         this.voter = saved.voter();
         this.recovery = saved.recovery();
         this.isElector = config.init().mode() != IpamInit.Mode.OBSERVER;
@@ -96,6 +98,16 @@ final class Estate {
 
     Ring ring() {
         return ring;
+    }
+
+    /** The peers that own a part of the ring; a live view. */
+    Set<PeerName> owners() {
+        return index.owners();
+    }
+
+    /** Our ranges in the ring. */
+    List<AddressRange> owned() {
+        return ring.rangesAt(index.ownIndexes());
     }
 
     Space space() {
@@ -210,20 +222,27 @@ final class Estate {
     /** Takes another ring; our space follows it. */
     void ring(Ring changed) {
         if (!changed.equals(ring)) {
-            Set<PeerName> removed = ring.owners();
-            removed.removeAll(changed.owners());
-            removed.stream().filter(peer -> !mesh.isReachable(peer)).forEach(others::remove);
-            ring = changed;
+            for (PeerName former : replaceRing(changed)) {
+                if (!mesh.isReachable(former)) {
+                    others.remove(former);
+                }
+            }
             journal.changed();
             spaceFollowsRing();
         }
     }
 
+    /** Returns the peers that no longer own anything. */
+    private Set<PeerName> replaceRing(Ring changed) {
+        ring = changed;
+        return index.follow(changed);
+    }
+
     /** Writes into the ring how many of our addresses are free. */
     void reportFree() {
-        Ring reported = ring.reportFree(space::freeCount);
+        Ring reported = ring.reportFree(index.ownIndexes(), space::freeCount);
         if (!reported.equals(ring)) {
-            ring = reported;
+            replaceRing(reported);
             journal.changed();
         }
     }
@@ -232,7 +251,7 @@ final class Estate {
     void changeRange(IpamConfig changed) {
         boolean hadPeers = !knownPeers().isEmpty();
         config = changed;
-        ring = Ring.empty(universe(), self());
+        replaceRing(Ring.empty(universe(), self()));
         recovery = new Recovery(hadPeers, List.of());
         gate.mayVote(!hadPeers);
         conflicts.clear();
@@ -255,7 +274,7 @@ final class Estate {
     /** Whether any address of a range is in use here or not ours. Dormant claims do not count. */
     boolean isAnyInUse(AddressRange range) {
         return space.isAnyInUse(range)
-                && (!AddressSet.of(ring.ownedBy(self())).containsAll(range)
+                && (!AddressSet.of(owned()).containsAll(range)
                         || !uses.active().subMap(range.start(), range.end()).isEmpty());
     }
 
@@ -359,7 +378,7 @@ final class Estate {
 
     /** Makes another peer the owner of all our addresses. */
     void leave(PeerName heir) {
-        ring = ring.transfer(self(), heir);
+        replaceRing(ring.transfer(self(), heir));
         space.clear();
         journal.changed();
     }
@@ -387,9 +406,18 @@ final class Estate {
         });
     }
 
+    /** Requests work from the next {@link #pruneNicknames}. */
+    void nicknamesMayBeStale() {
+        isPruningDue = true;
+    }
+
     /** Forgets nicknames of peers that are neither in the ring nor in the mesh. */
     void pruneNicknames() {
-        Set<PeerName> owners = ring.owners();
+        if (!isPruningDue) {
+            return;
+        }
+        isPruningDue = false;
+        Set<PeerName> owners = owners();
         nicknames
                 .keySet()
                 .removeIf(peer ->
@@ -400,7 +428,7 @@ final class Estate {
     private void spaceFollowsRing() {
         AddressSet freed = AddressSet.of(space.used());
         space.clear();
-        space.add(gate.hasLeft() ? List.of() : ring.ownedBy(self()));
+        space.add(gate.hasLeft() ? List.of() : owned());
         taken().forEach(space::claim);
         space.used().forEach(freed::remove);
         if (freed.size() > 0) {

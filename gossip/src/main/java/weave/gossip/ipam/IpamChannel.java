@@ -119,7 +119,7 @@ final class IpamChannel implements GossipChannel {
         } else {
             note(teller, theirs, result);
         }
-        taken(result);
+        taken(result, true);
     }
 
     /** Notes that a peer's whole ring does not contradict ours. */
@@ -129,15 +129,24 @@ final class IpamChannel implements GossipChannel {
         }
     }
 
-    /** Takes over the result of a merge. */
-    void taken(RingMerge.Result result) {
+    /**
+     * Takes over the result of a merge.
+     *
+     * @param isWhole false for a delta, after which the nicknames are pruned only by the next tick,
+     *     unless there are fewer owners
+     */
+    void taken(RingMerge.Result result, boolean isWhole) {
+        int owners = estate.owners().size();
         boolean isFirst = estate.ring().isEmpty() && !result.ring().isEmpty();
         estate.ring(result.ring());
         if (isFirst) {
             allocator.firstRingReceived();
         }
         if (result.updated()) {
-            estate.pruneNicknames();
+            estate.nicknamesMayBeStale();
+            if (isWhole || estate.owners().size() < owners) {
+                estate.pruneNicknames();
+            }
             allocator.ringUpdated();
         }
     }

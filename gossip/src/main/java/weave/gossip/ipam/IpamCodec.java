@@ -6,9 +6,7 @@ import java.util.Map;
 import weave.core.peer.PeerName;
 import weave.gossip.gob.GobException;
 import weave.gossip.gob.GobField;
-import weave.gossip.gob.GobReader;
 import weave.gossip.gob.GobType;
-import weave.gossip.gob.GobWriter;
 
 /** Encodes the values of address management in gob, for the wire and for the disk. */
 final class IpamCodec {
@@ -99,25 +97,8 @@ final class IpamCodec {
 
     private static final GobField<Long> START = new GobField<>("Start", UINT32);
     private static final GobField<Long> END = new GobField<>("End", UINT32);
-    private static final GobField<List<RingEntry>> ENTRIES =
-            new GobField<>("Entries", GobType.list(ENTRY));
     private static final GobField<List<Long>> SEEDS = new GobField<>("Seeds", NAMES);
-    static final GobType<Ring> RING =
-            GobType.struct(
-                    "Ring",
-                    List.of(START, END, PEER, ENTRIES, SEEDS),
-                    row ->
-                            new Ring(
-                                    range(row.get(START), row.get(END)),
-                                    new PeerName(row.get(PEER)),
-                                    row.get(ENTRIES),
-                                    peers(row.get(SEEDS))),
-                    (row, ring) ->
-                            row.set(START, ring.universe().start())
-                                    .set(END, ring.universe().end() % Ipv4.COUNT)
-                                    .set(PEER, ring.self().value())
-                                    .set(ENTRIES, ring.entries())
-                                    .set(SEEDS, numbers(ring.seeds())));
+    static final GobType<Ring> RING = ringType(GobType.list(ENTRY));
 
     private static final GobField<Long> NOW = new GobField<>("Now", GobType.INT);
     private static final GobField<Map<Long, String>> NICKNAMES =
@@ -156,6 +137,30 @@ final class IpamCodec {
 
     private IpamCodec() {}
 
+    /** Writes the same bytes as {@link #RING}, but encodes only the part that has changed. */
+    static GobType<Ring> incrementalRing() {
+        return ringType(GobType.incrementalList(ENTRY));
+    }
+
+    private static GobType<Ring> ringType(GobType<List<RingEntry>> entryList) {
+        GobField<List<RingEntry>> entries = new GobField<>("Entries", entryList);
+        return GobType.struct(
+                "Ring",
+                List.of(START, END, PEER, entries, SEEDS),
+                row ->
+                        new Ring(
+                                range(row.get(START), row.get(END)),
+                                new PeerName(row.get(PEER)),
+                                row.get(entries),
+                                peers(row.get(SEEDS))),
+                (row, ring) ->
+                        row.set(START, ring.universe().start())
+                                .set(END, ring.universe().end() % Ipv4.COUNT)
+                                .set(PEER, ring.self().value())
+                                .set(entries, ring.entries())
+                                .set(SEEDS, numbers(ring.seeds())));
+    }
+
     static byte[] encode(IpamGossip gossip) {
         return encode(GOSSIP, gossip);
     }
@@ -179,7 +184,7 @@ final class IpamCodec {
     }
 
     static <T> byte[] encode(GobType<T> type, T value) {
-        return new GobWriter().write(type, value).drain();
+        return type.encode(value);
     }
 
     /**
@@ -187,7 +192,7 @@ final class IpamCodec {
      */
     static <T> T decode(GobType<T> type, byte[] bytes) throws GobException {
         try {
-            return new GobReader(bytes).next(type);
+            return type.decode(bytes);
         } catch (IllegalArgumentException e) {
             throw new GobException(e.getMessage());
         }

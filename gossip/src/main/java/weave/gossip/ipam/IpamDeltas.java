@@ -127,7 +127,7 @@ final class IpamDeltas implements GossipChannel {
         RingMerge.Result result = RingMerge.merge(ours, theirs.get(), estate::isAnyInUse);
         if (result.refusal() == RingMerge.Refusal.NONE && result.disputes().isEmpty()) {
             estate.learnNicknames(news.nicknames());
-            channel.taken(result);
+            channel.taken(result, false);
         } else {
             askForAll(news.teller());
         }

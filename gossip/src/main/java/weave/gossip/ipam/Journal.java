@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import weave.gossip.gob.GobType;
 
 /**
  * Makes sure that nobody is told anything that a crash could undo. Effects, such as answers and
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
 final class Journal {
     private final IpamStore store;
     private final Supplier<SavedIpam> current;
+    private final GobType<Ring> ringType = IpamCodec.incrementalRing();
     private final List<Effect> asked = new ArrayList<>();
     private final Deque<Effect> waiting = new ArrayDeque<>();
     private SavedIpam durable;
@@ -111,7 +113,7 @@ final class Journal {
         SavedIpam state = current.get();
         long savedVersion = version;
         saving = true;
-        store.save(state.encode(), reason -> saved(state, savedVersion, reason));
+        store.save(state.encode(ringType), reason -> saved(state, savedVersion, reason));
     }
 
     private void saved(SavedIpam state, long savedVersion, String reason) {

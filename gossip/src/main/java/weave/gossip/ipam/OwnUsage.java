@@ -55,14 +55,18 @@ final class OwnUsage {
 
     private UsageRecord build(Restrictions now) {
         boolean allocates = !estate.gate().isChecking() && !estate.gate().hasLeft();
+        List<AddressRange> ranges = allocates ? now.usable().ranges() : List.of();
+        // Ranks only decide between published ranges. A peer without any need not broadcast its
+        // record each time that the number of owners doubles.
+        int rank = Integer.SIZE - Integer.numberOfLeadingZeros(estate.owners().size());
         return new UsageRecord(
                 estate.self(),
                 version,
                 UsageMessage.printable(estate.config().nickname()),
                 estate.universe(),
-                Integer.SIZE - Integer.numberOfLeadingZeros(estate.ring().owners().size()),
+                ranges.isEmpty() ? Math.min(rank, 1) : rank,
                 flags(),
-                allocates ? now.usable().ranges() : List.of(),
+                ranges,
                 estate.gate().hasLeft() ? List.of() : estate.uses().addresses(),
                 estate.gate().hasLeft() ? List.of() : estate.excluded().local(),
                 holdersOfDuplicates(now));

@@ -217,7 +217,7 @@ final class PeerCheck {
         return mesh.arePeersKnown()
                 && (!mesh.inherits() || !answered.isEmpty() || !sentRing.isEmpty())
                 && mesh.peers().stream().noneMatch(this::isSilent)
-                && estate.ring().owners().stream().noneMatch(this::isSilent)
+                && estate.owners().stream().noneMatch(this::isSilent)
                 && mesh.missingPeers().isEmpty();
     }
 

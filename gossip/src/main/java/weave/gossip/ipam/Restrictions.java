@@ -24,7 +24,7 @@ final class Restrictions {
      */
     Restrictions(Estate estate, UsageRecord published) {
         this.estate = estate;
-        estate.ring().ownedBy(estate.self()).forEach(owned::add);
+        estate.owned().forEach(owned::add);
         AddressSet focus = AddressSet.of(owned.ranges());
         estate.uses().addresses().forEach(focus::add);
         overlapping = estate.others().overlapping(focus);

@@ -5,9 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import weave.core.peer.PeerName;
 
 /**
@@ -82,7 +85,7 @@ public record Ring(
 
     /** The token after entry number {@code index}, around the ring. */
     long nextToken(int index) {
-        return entries.get((index + 1) % entries.size()).token();
+        return entries.get(index + 1 == entries.size() ? 0 : index + 1).token();
     }
 
     /** The addresses from one token to another: two ranges if that leads over the end. */
@@ -99,6 +102,29 @@ public record Ring(
     /** Who owns an address of the universe; nobody if the ring is empty. */
     PeerName owner(long address) {
         return isEmpty() ? PeerName.NONE : entries.get(indexOf(address)).peer();
+    }
+
+    /** The entry with exactly this token. */
+    Optional<RingEntry> entryAt(long token) {
+        return isEmpty()
+                ? Optional.empty()
+                : Optional.of(entries.get(indexOf(token))).filter(entry -> entry.token() == token);
+    }
+
+    /** The entries with others added, or in place of those with the same tokens. Not when empty. */
+    List<RingEntry> entriesWith(SortedMap<Long, RingEntry> others) {
+        List<RingEntry> all = new ArrayList<>(entries);
+        // Backwards, so that an insertion moves none of the places still to come.
+        for (RingEntry entry : others.reversed().values()) {
+            int index = indexOf(entry.token());
+            long found = entries.get(index).token();
+            if (found == entry.token()) {
+                all.set(index, entry);
+            } else {
+                all.add(found < entry.token() ? index + 1 : 0, entry);
+            }
+        }
+        return all;
     }
 
     /** The index of the entry to which an address belongs; the ring must not be empty. */
@@ -120,15 +146,24 @@ public record Ring(
      * The ranges of a peer, in ring order. One that leads over the end comes first, in two parts.
      */
     List<AddressRange> ownedBy(PeerName peer) {
+        return rangesAt(indexesOf(peer));
+    }
+
+    private int[] indexesOf(PeerName peer) {
+        return IntStream.range(0, entries.size())
+                .filter(i -> entries.get(i).peer().equals(peer))
+                .toArray();
+    }
+
+    /** The ranges of the entries at ascending indexes, in the order of {@link #ownedBy}. */
+    List<AddressRange> rangesAt(int[] indexes) {
         List<AddressRange> owned = new ArrayList<>();
-        for (int i = 0; i < entries.size(); i++) {
-            if (entries.get(i).peer().equals(peer)) {
-                List<AddressRange> ranges = between(entries.get(i).token(), nextToken(i));
-                if (ranges.size() == 2) {
-                    owned.addFirst(ranges.getFirst());
-                }
-                owned.add(ranges.getLast());
+        for (int i : indexes) {
+            List<AddressRange> ranges = between(entries.get(i).token(), nextToken(i));
+            if (ranges.size() == 2) {
+                owned.addFirst(ranges.getFirst());
             }
+            owned.add(ranges.getLast());
         }
         return owned;
     }
@@ -201,18 +236,21 @@ public record Ring(
      * same, and without any other the ring does.
      */
     Ring reportFree(ToLongFunction<AddressRange> freeIn) {
+        return reportFree(indexesOf(self), freeIn);
+    }
+
+    /** The same, given the indexes of our entries. */
+    Ring reportFree(int[] ownIndexes, ToLongFunction<AddressRange> freeIn) {
         List<RingEntry> changed = null;
-        for (int i = 0; i < entries.size(); i++) {
+        for (int i : ownIndexes) {
             RingEntry entry = entries.get(i);
-            if (entry.peer().equals(self)) {
-                long free = 0;
-                for (AddressRange range : between(entry.token(), nextToken(i))) {
-                    free += freeIn.applyAsLong(range);
-                }
-                if (free != entry.free()) {
-                    changed = changed == null ? new ArrayList<>(entries) : changed;
-                    changed.set(i, entry.withFree(free).withVersion(entry.version() + 1));
-                }
+            long free = 0;
+            for (AddressRange range : between(entry.token(), nextToken(i))) {
+                free += freeIn.applyAsLong(range);
+            }
+            if (free != entry.free()) {
+                changed = changed == null ? new ArrayList<>(entries) : changed;
+                changed.set(i, entry.withFree(free).withVersion(entry.version() + 1));
             }
         }
         return changed == null ? this : with(changed);

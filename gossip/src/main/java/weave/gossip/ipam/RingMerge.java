@@ -20,7 +20,7 @@ final class RingMerge {
     private final Ring ours;
     private final Ring theirs;
     private final Predicate<AddressRange> inUse;
-    private final List<RingEntry> merged = new ArrayList<>();
+    private final List<RingEntry> merged;
     private final List<Dispute> disputes = new ArrayList<>();
 
     /** The owner of the entry merged last if it was one of ours; nobody if it was one of theirs. */
@@ -52,6 +52,7 @@ final class RingMerge {
         this.ours = ours;
         this.theirs = theirs;
         this.inUse = inUse;
+        this.merged = new ArrayList<>(theirs.entries().size());
     }
 
     /**

@@ -182,22 +182,25 @@ sealed interface RingMessage {
                 return Optional.empty();
             }
             TreeMap<Long, RingEntry> entries = new TreeMap<>();
-            ours.entries().forEach(entry -> entries.put(entry.token(), entry));
             List<Item> taken = new ArrayList<>();
             for (Item item : items) {
-                RingEntry known = entries.get(item.entry().token());
+                RingEntry known = ours.entryAt(item.entry().token()).orElse(null);
                 if (known == null || isBetter(item.entry(), known)) {
                     taken.add(item);
                 }
             }
             taken.forEach(item -> entries.put(item.entry().token(), item.entry()));
-            boolean fits = taken.stream().allMatch(item -> entries.containsKey(item.end()));
+            boolean fits =
+                    taken.stream()
+                            .allMatch(item ->
+                                    entries.containsKey(item.end())
+                                            || ours.entryAt(item.end()).isPresent());
             return fits
                     ? Optional.of(
                             new Ring(
                                     ours.universe(),
                                     teller,
-                                    List.copyOf(entries.values()),
+                                    ours.entriesWith(entries),
                                     ours.seeds()))
                     : Optional.empty();
         }

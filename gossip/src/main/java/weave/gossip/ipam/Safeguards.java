@@ -68,7 +68,7 @@ final class Safeguards {
     }
 
     void tick() {
-        estate.others().sweep(estate.mesh()::isReachable, estate.ring().owners());
+        estate.others().sweep(estate.mesh()::isReachable, estate.owners());
         estate.lostReservations().tick();
         problems.tick();
     }

@@ -78,9 +78,9 @@ record SavedIpam(
         return holding != null && holding.cidrs().stream().anyMatch(c -> c.number() == address);
     }
 
-    Map<String, byte[]> encode() {
+    Map<String, byte[]> encode(GobType<Ring> ringType) {
         Map<String, byte[]> values = new LinkedHashMap<>();
-        values.put(RING, IpamCodec.encode(IpamCodec.RING, ring));
+        values.put(RING, IpamCodec.encode(ringType, ring));
         values.put(HOLDINGS, IpamCodec.encode(HOLDINGS_TYPE, holdings));
         values.put(VOTER, IpamCodec.encode(GobType.UINT, voter.uid()));
         values.put(ELECTION, IpamCodec.encode(IpamCodec.ELECTION, election));

@@ -112,7 +112,7 @@ final class UsageChannel implements GossipChannel {
      * Requests a peer's current record, and its ring if we have none or it contradicts our ranges.
      */
     void query(PeerName peer, long id) {
-        List<AddressRange> owned = estate.ring().ownedBy(estate.self());
+        List<AddressRange> owned = estate.owned();
         UsageMessage query = new UsageMessage(UsageMessage.QUERY, estate.self(), id, owned, ours());
         sender.unicast(peer, query.encode());
     }
@@ -228,10 +228,10 @@ final class UsageChannel implements GossipChannel {
 
     /** The records to pass on. Those of removed peers are left out, so that they die out. */
     private List<UsageRecord> shared() {
-        Set<PeerName> owners = estate.ring().owners();
+        Set<PeerName> owners = estate.owners();
         List<UsageRecord> shared = new ArrayList<>(ours());
         for (UsageRecord record : estate.others().all()) {
-            if (owners.contains(record.origin()) || estate.mesh().isReachable(record.origin())) {
+            if (estate.mesh().isReachable(record.origin()) || owners.contains(record.origin())) {
                 shared.add(record);
             }
         }
@@ -301,6 +301,9 @@ final class UsageChannel implements GossipChannel {
         private final List<UsageRecord> records;
         private final boolean hasDigest;
 
+        /** The records, encoded once for all neighbours; {@code null} before the first. */
+        private List<byte[]> encoded;
+
         Gossip(List<UsageRecord> records, boolean hasDigest) {
             this.records = List.copyOf(records);
             this.hasDigest = hasDigest;
@@ -308,7 +311,10 @@ final class UsageChannel implements GossipChannel {
 
         @Override
         public List<byte[]> encode() {
-            List<byte[]> messages = UsageChannel.encode(estate.self(), records);
+            if (encoded == null) {
+                encoded = UsageChannel.encode(estate.self(), records);
+            }
+            List<byte[]> messages = new ArrayList<>(encoded);
             if (hasDigest) {
                 long hash = hash(shared());
                 messages.add(
@@ -323,6 +329,11 @@ final class UsageChannel implements GossipChannel {
         public GossipData merge(GossipData later) {
             Gossip other = (Gossip) later;
             return new Gossip(newest(records, other.records), hasDigest || other.hasDigest);
+        }
+
+        @Override
+        public boolean mayBeBatched() {
+            return true;
         }
     }
 }

@@ -3,6 +3,7 @@ package weave.gossip.ipam;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import weave.core.peer.PeerName;
 import weave.gossip.gob.GobException;
 import weave.gossip.gob.GobField;
@@ -31,6 +32,7 @@ record UsageMessage(
     static final int HOLDERS_MAX = 64;
 
     private static final int TEXT_MAX = 200;
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cs}]");
     private static final GobType<Long> NAME = GobType.uint(8 * PeerName.LENGTH);
     private static final GobType<Long> BYTE = GobType.uint(Byte.SIZE);
     private static final GobType<List<AddressRange>> RANGE_LIST = GobType.list(IpamCodec.RANGE);
@@ -126,11 +128,19 @@ record UsageMessage(
 
     /** A text as it may appear in one line of a log or a status page. */
     static String printable(String text) {
-        return text.substring(0, Math.min(text.length(), TEXT_MAX))
-                .replaceAll("[\\p{Cc}\\p{Cs}]", "?");
+        String shortened = text.substring(0, Math.min(text.length(), TEXT_MAX));
+        for (int i = 0; i < shortened.length(); i++) {
+            if (shortened.charAt(i) < ' ' || shortened.charAt(i) > '~') {
+                return UNPRINTABLE.matcher(shortened).replaceAll("?");
+            }
+        }
+        return shortened;
     }
 
     private static Map<Long, String> printable(Map<Long, String> holders) {
+        if (holders.isEmpty()) {
+            return Map.of();
+        }
         Map<Long, String> kept = new LinkedHashMap<>();
         holders.entrySet().stream()
                 .limit(HOLDERS_MAX)

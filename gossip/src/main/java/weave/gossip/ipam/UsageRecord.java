@@ -9,7 +9,8 @@ import weave.core.peer.PeerName;
  * it (docs/protocol/ipam.md).
  *
  * @param version grows with every change, also across restarts
- * @param rank the binary logarithm of the number of owners in its ring, plus 1; 0 without a ring
+ * @param rank the binary logarithm of the number of owners in its ring, plus 1; 0 without a ring,
+ *     and at most 1 without ranges
  * @param flags {@link #HAS_WORKLOADS}, {@link #MISSES_PEERS} and {@link #IS_OBSERVER}
  * @param ranges the ranges that it allocates from
  * @param addresses the addresses in use on its host
