@@ -188,7 +188,9 @@ final class Gossiper {
 
     private RelayBatcher newBatcher(String channel) {
         return new RelayBatcher(
-                loop, times.relayInterval(), (batch, from) -> gossipToSome(channel, batch, from));
+                loop,
+                times.batchInterval(self),
+                (batch, from) -> gossipToSome(channel, batch, from));
     }
 
     /** Relays every update at once for a period. */

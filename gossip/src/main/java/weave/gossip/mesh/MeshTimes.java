@@ -4,6 +4,9 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import weave.core.peer.PeerName;
+import weave.gossip.topology.Mixing;
+
 /**
  * Every interval of the mesh protocol, in nanoseconds.
  *
@@ -38,9 +41,13 @@ record MeshTimes(int timeScale) {
         return scaled(SECONDS.toNanos(1));
     }
 
-    /** How long relayed gossip is batched during a burst. */
-    long relayInterval() {
-        return scaled(MILLISECONDS.toNanos(25));
+    /**
+     * How long relayed gossip and requests are batched during a burst: 20 to 50 ms. It depends on
+     * the peer, so that a mesh does not send all its batches at the same moment.
+     */
+    long batchInterval(PeerName self) {
+        long spread = Math.floorMod(Mixing.mix(0, self.value()), MILLISECONDS.toNanos(30));
+        return scaled(MILLISECONDS.toNanos(20) + spread);
     }
 
     long collectionDelay() {

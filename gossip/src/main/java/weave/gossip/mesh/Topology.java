@@ -39,6 +39,7 @@ final class Topology implements GossipChannel {
     private final RouteKeeper routes;
     private final ConnectionMaker connectionMaker;
     private final Gossiper gossiper;
+    private final RecordRequests requests;
     private final Delayed update;
     private final Delayed collection;
     private final Set<PeerName> touched = new HashSet<>();
@@ -62,10 +63,9 @@ final class Topology implements GossipChannel {
         this.update = new Delayed(loop, times.topologyDelay(), this::sendUpdate);
         this.collection = new Delayed(loop, times.collectionDelay(), this::collect);
         this.gossiper = gossiper;
+        this.requests = new RecordRequests(times, loop, peers, routes::reaches);
         gossiper.register(CHANNEL, this);
-        gossiper.register(
-                TopologyDeltas.CHANNEL,
-                new TopologyDeltas(peers, this, times.askAgain(), loop::nanoTime));
+        gossiper.register(TopologyDeltas.CHANNEL, new TopologyDeltas(peers, this, requests));
     }
 
     /** Adds somebody who hears of peers that are gone, with their last records. */
@@ -134,11 +134,13 @@ final class Topology implements GossipChannel {
     void expedite(long delayNanos, long periodNanos) {
         update.shorten(delayNanos, periodNanos);
         routes.expedite(delayNanos, periodNanos);
+        requests.expedite(delayNanos, periodNanos);
         gossiper.expedite(periodNanos);
     }
 
     void stop() {
         update.cancel();
+        requests.stop();
         collection.cancel();
     }
 

@@ -3,13 +3,10 @@ package weave.gossip.mesh;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongSupplier;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipException;
 import weave.gossip.topology.Peer;
@@ -34,25 +31,12 @@ final class TopologyDeltas implements NeighbourChannel {
 
     private final Peers peers;
     private final Topology topology;
-    private final long askAgainNanos;
-    private final LongSupplier clock;
+    private final RecordRequests requests;
 
-    /**
-     * The records that we have asked for lately, the oldest question first. Several neighbours tell
-     * the same news, but only one is asked.
-     */
-    private final Map<PeerName, Question> asked = new LinkedHashMap<>();
-
-    private record Question(long version, long nanos) {}
-
-    /**
-     * @param askAgainNanos how long to wait for an answer before somebody else is asked
-     */
-    TopologyDeltas(Peers peers, Topology topology, long askAgainNanos, LongSupplier clock) {
+    TopologyDeltas(Peers peers, Topology topology, RecordRequests requests) {
         this.peers = peers;
         this.topology = topology;
-        this.askAgainNanos = askAgainNanos;
-        this.clock = clock;
+        this.requests = requests;
     }
 
     /**
@@ -127,41 +111,19 @@ final class TopologyDeltas implements NeighbourChannel {
         if (news.isEmpty()) {
             return;
         }
-        Map<PeerName, Long> versions = new HashMap<>();
-        news.forEach(item -> versions.put(item.name(), item.version()));
-        merged(peers.applyNews(news), versions, from);
+        Map<PeerName, PeerNews> announced = new HashMap<>();
+        news.forEach(item -> announced.put(item.name(), item));
+        merged(peers.applyNews(news), announced, from);
     }
 
     /**
      * Follows a merge: passes on what was new, and asks for whole records that are needed.
      *
-     * @param versions for each peer the version that was announced
+     * @param announced the items received, by peer
      */
-    private void merged(UpdateResult result, Map<PeerName, Long> versions, GossipPeer from) {
+    private void merged(UpdateResult result, Map<PeerName, PeerNews> announced, GossipPeer from) {
         topology.merged(result, from.remoteName());
-        Set<PeerName> wanted = new HashSet<>(result.wanted());
-        wanted.removeIf(name -> !mayAsk(name, versions.getOrDefault(name, 0L)));
-        if (!wanted.isEmpty()) {
-            say(from, DeltaData.wanted(peers, wanted));
-        }
-    }
-
-    /**
-     * Whether to ask for a record: not if another neighbour is about to answer the same question.
-     */
-    private boolean mayAsk(PeerName name, long version) {
-        long now = clock.getAsLong();
-        Iterator<Question> oldest = asked.values().iterator();
-        while (oldest.hasNext() && now - oldest.next().nanos() >= askAgainNanos) {
-            oldest.remove();
-        }
-        Question before = asked.get(name);
-        if (before != null && Long.compareUnsigned(before.version(), version) >= 0) {
-            return false;
-        }
-        asked.remove(name);
-        asked.put(name, new Question(version, now));
-        return true;
+        requests.request(result.wanted(), announced, from);
     }
 
     private static void say(GossipPeer to, DeltaData data) {

@@ -4,12 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import weave.core.peer.PeerName;
 import weave.gossip.testkit.InMemoryNetwork;
 import weave.gossip.testkit.VirtualLoop;
 import weave.gossip.topology.ConnectionRecord;
+import weave.gossip.topology.PeerNews;
 import weave.gossip.topology.PeerRecord;
+import weave.gossip.wire.DeltaMessage;
 import weave.gossip.wire.Envelope;
 import weave.gossip.wire.ProtocolMessage;
 import weave.gossip.wire.TopologyCodec;
@@ -19,6 +24,7 @@ import weave.testkit.Seed;
 /** A scripted peer sends a burst of updates to a relay, and another one receives them from it. */
 class RelayBurstTest {
     private static final int UPDATES = 200;
+    private static final double BATCH_SECONDS = 0.055;
 
     /** Two hops of the simulated network, and much less than a batch waits. */
     private static final double TRANSIT_SECONDS = 0.005;
@@ -28,15 +34,15 @@ class RelayBurstTest {
     private final InMemoryNetwork network = new InMemoryNetwork(loop, random);
     private final TestPeer relay =
             TestPeer.start(loop, network, 1, random.nextLong(), b -> b.discovery(false));
-    private final ScriptedPeer source = scripted(2);
-    private final ScriptedPeer receiver = scripted(3);
+    private final ScriptedPeer source = scripted(2, Map.of(TopologyDeltas.FEATURE, "deltas"));
+    private final ScriptedPeer receiver = scripted(3, Map.of());
 
     @Test
     void shouldRelayTheRestInOneMessageWhenABurstIsLong() throws WireException {
         burst(UPDATES);
         assertTrue(newestVersion() < UPDATES);
         receiver.received.clear();
-        loop.runSeconds(0.025);
+        loop.runSeconds(BATCH_SECONDS);
         assertEquals(1, receiver.received.size());
         assertEquals(UPDATES, newestVersion());
     }
@@ -63,8 +69,35 @@ class RelayBurstTest {
         assertEquals(UPDATES + 1, newestVersion());
     }
 
-    private ScriptedPeer scripted(int number) {
-        ScriptedPeer peer = new ScriptedPeer(TestPeer.nameOf(number), 2, null);
+    @Test
+    void shouldRequestEachRecordOnceWhenManyPeersJoinInSeveralVersions() throws WireException {
+        List<PeerName> joining =
+                IntStream.rangeClosed(10, 10 + RecordRequests.BURST)
+                        .mapToObj(TestPeer::nameOf)
+                        .toList();
+        send(1, joining.stream().map(name -> new ConnectionRecord(name, "", true, true)).toList());
+        source.received.clear();
+        for (long version : new long[] {1, 2, 3}) {
+            List<PeerNews> items =
+                    joining.stream().map(name -> PeerNews.announcement(name, 5, version)).toList();
+            ProtocolMessage message =
+                    new Envelope.Gossip(
+                                    TopologyDeltas.CHANNEL,
+                                    source.name,
+                                    new DeltaMessage.News(items).encode())
+                            .encode();
+            source.send(message.tag(), message.payload());
+            loop.runSeconds(TRANSIT_SECONDS);
+        }
+        loop.runSeconds(BATCH_SECONDS);
+        assertEquals(1, source.received.size());
+        assertEquals(
+                new DeltaMessage.Want(joining),
+                DeltaMessage.decode(Envelope.decode(source.received.getFirst()).data()));
+    }
+
+    private ScriptedPeer scripted(int number, Map<String, String> features) {
+        ScriptedPeer peer = new ScriptedPeer(TestPeer.nameOf(number), 2, null, features);
         peer.dial(network, TestPeer.hostOf(number), relay);
         loop.runSeconds(3);
         return peer;
