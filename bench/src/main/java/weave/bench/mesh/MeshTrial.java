@@ -3,7 +3,9 @@ package weave.bench.mesh;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import weave.bench.lab.BenchException;
@@ -29,6 +31,9 @@ public final class MeshTrial {
     /** Long enough for news to reach all peers, and for what follows from it. */
     private static final double CHANGE_SECONDS = 5;
 
+    /** The real time between two progress lines of one phase. */
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final SimulatedMesh mesh;
     private final Consumer<String> progress;
     private final long startNanos;
@@ -38,6 +43,13 @@ public final class MeshTrial {
      * in it.
      */
     private long cpuNanos;
+
+    private String phase = "";
+
+    /** How far the phase is, if it has several rounds. */
+    private String round = "";
+
+    private long reportedNanos;
 
     private MeshTrial(SimulatedMesh mesh, Consumer<String> progress) {
         this.mesh = mesh;
@@ -63,18 +75,24 @@ public final class MeshTrial {
 
     private MeshFigures run(boolean deltas, int changes, long heapBefore) {
         int peers = mesh.peers().size();
-        Cost formation =
-                during("forms", () -> runUntil(() -> mesh.isAgreed() && mesh.isEstablished()));
+        begin("forms");
+        Cost formation = during(() -> runUntil(() -> mesh.isAgreed() && mesh.isEstablished()));
+        begin("rests");
         pass(REST_SECONDS);
-        Cost restPerSecond = during("rests", () -> pass(REST_SECONDS)).times(1 / REST_SECONDS);
+        Cost restPerSecond = during(() -> pass(REST_SECONDS)).times(1 / REST_SECONDS);
         int connections = mesh.connectionCount();
         double known = (double) peers * peers;
         double heap = heapUsed() - heapBefore;
         double heapPerPeer = (heap - 32.0 * peers * connections) / known;
+        begin("loses and regains a connection");
         Cost change = changes(changes, mesh::breakOff);
+        begin("loses a connection");
         Cost loss = changes(changes, mesh::cut);
+        begin("grants an address");
         Cost grant = grants();
-        Cost death = event("loses a peer", mesh::kill);
+        begin("loses a peer");
+        Cost death = event(mesh::kill);
+        begin("removes the dead");
         Cost burial = burial();
         return new MeshFigures(
                 peers,
@@ -94,8 +112,9 @@ public final class MeshTrial {
     private Cost changes(int count, Consumer<List<MeshPeer>> change) {
         List<Cost> costs = new ArrayList<>();
         for (int i = 0; i < count; i++) {
+            round = ", " + (i + 1) + " of " + count;
             List<MeshPeer> link = mesh.link();
-            costs.add(event("loses a connection", () -> change.accept(link)));
+            costs.add(event(() -> change.accept(link)));
             mesh.mend(link);
             runUntil(() -> mesh.isLinked(link) && mesh.isEstablished() && mesh.isAgreed());
         }
@@ -106,9 +125,10 @@ public final class MeshTrial {
     private Cost grants() {
         List<Cost> costs = new ArrayList<>();
         for (MeshPeer peer : mesh.peers()) {
+            round = ", " + (costs.size() + 1) + " of " + mesh.peers().size();
             awaitQuiet(1);
             Future<Cidr> answer = peer.allocator().allocate("one", MeshPeer.UNIVERSE, true);
-            costs.add(during("grants an address", () -> runUntil(answer::isDone)));
+            costs.add(during(() -> runUntil(answer::isDone)));
         }
         return Cost.average(costs);
     }
@@ -116,34 +136,31 @@ public final class MeshTrial {
     /** Has one peer take over the addresses of the dead one. */
     private Cost burial() {
         MeshPeer heir = mesh.peers().getFirst();
-        return event(
-                "removes the dead", () -> heir.allocator().takeOver(mesh.lastDead().toString()));
+        return event(() -> heir.allocator().takeOver(mesh.lastDead().toString()));
     }
 
     /** Measures what an event causes within the next seconds. */
-    private Cost event(String what, Runnable event) {
+    private Cost event(Runnable event) {
         awaitQuiet(CHANGE_SECONDS);
         double[] heard = new double[1];
         Cost all =
-                during(
-                        what,
-                        () -> {
-                            measured(event);
-                            for (double t = 0; t < CHANGE_SECONDS; t += STEP_SECONDS) {
-                                pass(STEP_SECONDS);
-                                heard[0] = mesh.isAgreed() ? heard[0] : t + STEP_SECONDS;
-                            }
-                        });
+                during(() -> {
+                    measured(event);
+                    for (double t = 0; t < CHANGE_SECONDS; t += STEP_SECONDS) {
+                        pass(STEP_SECONDS);
+                        heard[0] = mesh.isAgreed() ? heard[0] : t + STEP_SECONDS;
+                    }
+                });
         return all.withSeconds(heard[0]);
     }
 
     /** Lets time pass until no periodic gossip is due for {@code seconds}. */
     private void awaitQuiet(double seconds) {
-        double phase = 1e-9 * (mesh.loop().nanoTime() - startNanos) % PERIOD_SECONDS;
-        if (phase < PERIOD_OVER_SECONDS) {
-            pass(PERIOD_OVER_SECONDS - phase);
-        } else if (phase + seconds > PERIOD_SECONDS) {
-            pass(PERIOD_SECONDS + PERIOD_OVER_SECONDS - phase);
+        double offset = 1e-9 * (mesh.loop().nanoTime() - startNanos) % PERIOD_SECONDS;
+        if (offset < PERIOD_OVER_SECONDS) {
+            pass(PERIOD_OVER_SECONDS - offset);
+        } else if (offset + seconds > PERIOD_SECONDS) {
+            pass(PERIOD_SECONDS + PERIOD_OVER_SECONDS - offset);
         }
     }
 
@@ -158,8 +175,7 @@ public final class MeshTrial {
         }
     }
 
-    private Cost during(String what, Runnable work) {
-        progress.accept("the mesh of " + mesh.peers().size() + " " + what);
+    private Cost during(Runnable work) {
         Cost before = mesh.traffic().soFar();
         long cpuNanosBefore = cpuNanos;
         long start = mesh.loop().nanoTime();
@@ -173,7 +189,32 @@ public final class MeshTrial {
     }
 
     private void pass(double seconds) {
-        measured(() -> mesh.loop().runSeconds(seconds));
+        for (double left = seconds; left > 0; left--) {
+            double step = Math.min(left, 1);
+            measured(() -> mesh.loop().runSeconds(step));
+            if (System.nanoTime() - reportedNanos >= PROGRESS_NANOS) {
+                report();
+            }
+        }
+    }
+
+    private void begin(String nextPhase) {
+        phase = nextPhase;
+        round = "";
+        report();
+    }
+
+    private void report() {
+        reportedNanos = System.nanoTime();
+        progress.accept(
+                String.format(
+                        Locale.ROOT,
+                        "the mesh of %d %s%s (%.2f s simulated, %.0f s CPU)",
+                        mesh.peers().size(),
+                        phase,
+                        round,
+                        1e-9 * (mesh.loop().nanoTime() - startNanos),
+                        1e-9 * cpuNanos));
     }
 
     private void measured(Runnable work) {

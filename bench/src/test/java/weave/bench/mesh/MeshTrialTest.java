@@ -39,6 +39,7 @@ class MeshTrialTest {
         assertGrowth("IPAM messages of a grant", small, large, f -> f.grant().ipamMessages());
         assertGrowth("IPAM bytes at rest", small, large, f -> f.rest().ipamBytes());
         assertTrue(large.heapPerPeer() < HEAP_MAX, large::toString);
+        assertTrue(large.change().topologyBytes() < 4096 * LARGE, large::toString);
     }
 
     @Test
@@ -57,6 +58,15 @@ class MeshTrialTest {
         assertTrue(
                 deltas.rest().ipamBytes() < whole.rest().ipamBytes() / 2,
                 () -> deltas + " " + whole);
+    }
+
+    @Test
+    void shouldSendFewerMessagesOnAConnectionThanThereArePeersWhenAllStartTogether() {
+        int peers = 128;
+        SimulatedMesh mesh = new SimulatedMesh(peers, DEGREE, true, 1);
+        assertTrue(mesh.loop().runUntil(5, 0.05, () -> mesh.isAgreed() && mesh.isEstablished()));
+        double messages = mesh.traffic().soFar().topologyMessages() / mesh.connectionCount();
+        assertTrue(messages < 0.6 * peers, () -> messages + " messages");
     }
 
     private static MeshFigures trial(int peers, boolean deltas) {
