@@ -45,20 +45,28 @@ public final class IpamRoutes {
     private final Allocator allocator;
     private final Liveness liveness;
     private final Executor loop;
+    private final Runnable onLeave;
 
-    private IpamRoutes(Allocator allocator, Liveness liveness, Executor loop) {
+    private IpamRoutes(Allocator allocator, Liveness liveness, Executor loop, Runnable onLeave) {
         this.allocator = allocator;
         this.liveness = liveness;
         this.loop = loop;
+        this.onLeave = onLeave;
     }
 
     /**
      * Adds what hands out addresses, takes them back and tells whose they are.
      *
      * @param loop the thread on which the allocator is used
+     * @param onLeave called when this host gives up its ranges
      */
-    public static void addTo(Routes routes, Allocator allocator, Liveness liveness, Executor loop) {
-        IpamRoutes ipam = new IpamRoutes(allocator, liveness, loop);
+    public static void addTo(
+            Routes routes,
+            Allocator allocator,
+            Liveness liveness,
+            Executor loop,
+            Runnable onLeave) {
+        IpamRoutes ipam = new IpamRoutes(allocator, liveness, loop, onLeave);
         routes.add("GET", "/ip", ipam::all)
                 .add("GET", "/ip/{id}", r -> ipam.lookup(r, allocator.defaultSubnet()))
                 .add("POST", "/ip/{id}", r -> ipam.allocate(r, allocator.defaultSubnet()))
@@ -178,6 +186,7 @@ public final class IpamRoutes {
     }
 
     private CompletionStage<Response> leave(Request request) {
+        onLeave.run();
         return answered(allocator.shutDown(), _ -> Response.text(Response.NO_CONTENT, ""), "");
     }
 

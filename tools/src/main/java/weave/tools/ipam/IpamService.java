@@ -50,6 +50,7 @@ public final class IpamService implements Service {
     private final BooleanSupplier haveSourcesAnswered;
     private final Ipam ipam;
     private final InventoryWatch watch;
+    private final OwnedRanges owned;
 
     /**
      * Joins a mesh that is about to start. Blocks, so it must not run on the control loop.
@@ -84,6 +85,7 @@ public final class IpamService implements Service {
                 new HostInventory(found.addresses(), isStateLost(hasAdoptedBridge));
         this.ipam = CompletableFuture.supplyAsync(() -> start(config, inventory), loop).join();
         this.watch = new InventoryWatch(found, ipam.allocator(), loop);
+        this.owned = new OwnedRanges(ipam.allocator(), () -> identity.allocationHold().isPresent());
     }
 
     private Ipam start(IpamConfig config, HostInventory inventory) {
@@ -153,6 +155,11 @@ public final class IpamService implements Service {
                                 .anyMatch(peer::equals));
     }
 
+    /** Creates the service that passes this host's ranges to an operator's command. */
+    public RangesService ranges(RangesSettings settings) {
+        return new RangesService(settings, owned::current, owned::hasLeft, loop);
+    }
+
     /** How they are shared. On the control loop. */
     public IpamStatus status() {
         return ipam.allocator().status();
@@ -160,7 +167,7 @@ public final class IpamService implements Service {
 
     @Override
     public void addRoutes(Routes routes) {
-        IpamRoutes.addTo(routes, ipam.allocator(), liveness, loop);
+        IpamRoutes.addTo(routes, ipam.allocator(), liveness, loop, owned::markLeft);
     }
 
     @Override

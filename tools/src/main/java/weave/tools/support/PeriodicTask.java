@@ -44,6 +44,16 @@ public final class PeriodicTask implements AutoCloseable {
         }
     }
 
+    /** Interrupts the task, and waits for it to end. */
+    public void closeAndWait(Duration atMost) {
+        close();
+        try {
+            thread.join(atMost.toMillis());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Interrupts the task, and does not wait for it. */
     @Override
     public void close() {

@@ -32,7 +32,9 @@ public final class AbsentOptions {
      */
     public void check() {
         if (awsvpc) {
-            throw new UsageException("--awsvpc: AWS VPC routing is not supported: remove the flag");
+            throw new UsageException(
+                    "--awsvpc: AWS VPC routing is not supported: remove the flag, and update"
+                            + " route tables with --ranges-command");
         }
     }
 }

@@ -47,6 +47,8 @@ import weave.tools.host.SwitchPorts;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.ipam.IpamService;
 import weave.tools.ipam.IpamSettings;
+import weave.tools.ipam.RangesOptions;
+import weave.tools.ipam.RangesService;
 import weave.tools.kubernetes.ApiClient;
 import weave.tools.kubernetes.ClusterNodes;
 import weave.tools.kubernetes.ClusterPolicies;
@@ -154,6 +156,7 @@ final class NodeServices {
         var discovery = services.require(DiscoveryService.NAME, this::discovery);
         var ipam = services.add("ipam", () -> ipam(identity, discovery));
         services.add(ReclaimService.NAME, () -> ipam.flatMap(own -> reclaim(discovery, own)));
+        services.add(RangesService.NAME, () -> ipam.flatMap(this::ranges));
         AddressPool pool = ipam.map(IpamService::pool).orElse(AddressPool.none());
         Optional<Supplier<IpamStatus>> ring = ipam.map(service -> service::status);
         var findings = new NodeFindings(mesh, loop, services, isReady, neighbours, ring);
@@ -226,6 +229,10 @@ final class NodeServices {
     private Optional<ReclaimService> reclaim(
             Optional<DiscoveryService> discovery, IpamService ipam) {
         return discovery.flatMap(sources -> ReclaimService.of(sources, ipam, mesh, loop));
+    }
+
+    private Optional<RangesService> ranges(IpamService ipam) {
+        return config.of(RangesOptions.class).map(ipam::ranges);
     }
 
     private BridgeInventory inventory() {

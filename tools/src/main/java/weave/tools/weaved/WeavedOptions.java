@@ -22,6 +22,7 @@ import weave.tools.docker.autoattach.AutoAttachOptions;
 import weave.tools.docker.plugin.PluginOptions;
 import weave.tools.docker.proxy.ProxyOptions;
 import weave.tools.ipam.IpamOptions;
+import weave.tools.ipam.RangesOptions;
 import weave.tools.kubernetes.KubernetesOptions;
 import weave.tools.mesh.traversal.TraversalOptions;
 import weave.tools.policy.NodeEgressOptions;
@@ -246,6 +247,8 @@ final class WeavedOptions {
     @Mixin CniSetupOptions cniSetup = new CniSetupOptions();
 
     @Mixin IpamOptions ipam = new IpamOptions();
+
+    @Mixin RangesOptions ranges = new RangesOptions(ipam);
 
     @Mixin DiscoveryOptions discovery = new DiscoveryOptions(ipam);
 

@@ -92,7 +92,7 @@ class IpamRoutesTest {
                                     (_, _) -> new Silence(),
                                     new Random(1),
                                     Clock.systemUTC());
-                    IpamRoutes.addTo(routes, ipam.allocator(), Liveness.unknown(), loop);
+                    IpamRoutes.addTo(routes, ipam.allocator(), Liveness.unknown(), loop, () -> {});
                 };
         CompletableFuture.runAsync(start, loop).join();
     }

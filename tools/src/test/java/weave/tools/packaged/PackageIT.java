@@ -102,6 +102,30 @@ class PackageIT {
     }
 
     @Test
+    void shouldRunTheRangesCommandWhenConfinedByTheUnit() {
+        machine.run(
+                """
+                mkdir /etc/weave
+                cat >/etc/weave/ranges <<'END'
+                #!/bin/sh -e
+                for cidr; do ip route replace blackhole "$cidr" table 77; done
+                echo "[$*]" >>/var/lib/weave/ranges.log
+                END
+                chmod +x /etc/weave/ranges
+                echo --ranges-command=/etc/weave/ranges >/etc/weave/weaved.conf
+                """);
+        String awaitRuns =
+                "timeout 60 sh -c 'until grep -c . /var/lib/weave/ranges.log | grep -qx $0;"
+                        + " do sleep 0.1; done' ";
+        machine.run(INSTALL + "weave prime; " + awaitRuns + 1);
+        machine.run("systemctl reload weaved; " + awaitRuns + 2);
+        machine.run("weave reset");
+        assertEquals(
+                "[10.32.0.0/12]\n[10.32.0.0/12]\n[]",
+                machine.run("cat /var/lib/weave/ranges.log").strip());
+    }
+
+    @Test
     void shouldRestrictOnlyANewInstallationAndSurviveADowngrade() {
         String active = "grep '^--' /etc/weave/weaved.conf || true";
         String restrictions =

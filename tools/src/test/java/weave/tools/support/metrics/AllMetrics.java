@@ -15,6 +15,7 @@ import weave.tools.datapath.FastDatapathMetrics;
 import weave.tools.datapath.uplink.UplinkMetrics;
 import weave.tools.dns.DnsMetrics;
 import weave.tools.ipam.IpamMetrics;
+import weave.tools.ipam.RangesMetrics;
 import weave.tools.kubernetes.ClusterMetrics;
 import weave.tools.kubernetes.TranslationMetrics;
 import weave.tools.mesh.MeshMetrics;
@@ -34,6 +35,7 @@ public final class AllMetrics {
                     new BypassMetrics(() -> null, () -> null),
                     new UplinkMetrics(() -> null),
                     new IpamMetrics(PeerName.NONE, () -> null),
+                    new RangesMetrics(() -> 0, () -> 0),
                     new DnsMetrics(() -> 0, () -> 0, Optional.empty()),
                     new ClusterMetrics(() -> null),
                     new TranslationMetrics(() -> null),

@@ -1,0 +1,66 @@
+package weave.tools.ipam;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import weave.tools.daemon.config.Arguments;
+import weave.tools.daemon.config.Durations;
+import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.FlagGroup;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.config.UsageException;
+
+/** The flags about the ranges command, as they were given; {@code null} if not. */
+public final class RangesOptions implements FlagGroup<Optional<RangesSettings>> {
+    static final String COMMAND = "--ranges-command";
+
+    private static final String INTERVAL = "--ranges-interval";
+    private static final Duration INTERVAL_DEFAULT = Duration.ofMinutes(1);
+    private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
+    private static final Duration INTERVAL_MAX = Duration.ofHours(1);
+
+    private final IpamOptions ipam;
+
+    @Option(
+            names = COMMAND,
+            paramLabel = "<file>",
+            description =
+                    "Run this program with the IP address ranges (CIDRs) that this host owns as its"
+                            + " arguments, to update external routes.")
+    String command;
+
+    @Option(
+            names = INTERVAL,
+            paramLabel = "<time>",
+            description =
+                    "Interval at which that program runs while the ranges are unchanged. [1m]")
+    String interval;
+
+    public RangesOptions(IpamOptions ipam) {
+        this.ipam = ipam;
+    }
+
+    /** Empty without a command. */
+    @Override
+    public Optional<RangesSettings> settings(NodeConfig node, Environment environment) {
+        Optional<Path> program = Arguments.path(COMMAND, command, "a path");
+        if (program.isEmpty() && !Arguments.isEmpty(interval)) {
+            throw new UsageException(INTERVAL + ": requires " + COMMAND);
+        }
+        if (program.isPresent() && ipam.settings(node, environment).isEmpty()) {
+            throw new UsageException(COMMAND + ": requires --ipalloc-range");
+        }
+        return program.map(path -> new RangesSettings(path.toAbsolutePath(), interval()));
+    }
+
+    private Duration interval() {
+        if (Arguments.isEmpty(interval)) {
+            return INTERVAL_DEFAULT;
+        }
+        return Durations.parse(interval)
+                .filter(time -> time.compareTo(INTERVAL_MIN) >= 0)
+                .filter(time -> time.compareTo(INTERVAL_MAX) <= 0)
+                .orElseThrow(() -> Arguments.wrong(INTERVAL, interval, "a duration from 1s to 1h"));
+    }
+}
