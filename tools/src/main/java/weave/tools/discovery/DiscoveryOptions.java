@@ -23,8 +23,6 @@ public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySetti
     private static final String INTERVAL = "--peers-interval";
     private static final String RECLAIM = "--peers-reclaim-after";
     private static final Duration INTERVAL_DEFAULT = Duration.ofSeconds(30);
-    private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
-    private static final Duration INTERVAL_MAX = Duration.ofHours(1);
 
     /** A shorter time would reclaim the addresses of hosts that are merely rebooting. */
     private static final Duration RECLAIM_MIN = Duration.ofMinutes(10);
@@ -151,12 +149,6 @@ public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySetti
     }
 
     private Duration interval() {
-        if (Arguments.isEmpty(interval)) {
-            return INTERVAL_DEFAULT;
-        }
-        return Durations.parse(interval)
-                .filter(time -> time.compareTo(INTERVAL_MIN) >= 0)
-                .filter(time -> time.compareTo(INTERVAL_MAX) <= 0)
-                .orElseThrow(() -> Arguments.wrong(INTERVAL, interval, "a duration from 1s to 1h"));
+        return Arguments.interval(INTERVAL, interval, INTERVAL_DEFAULT);
     }
 }

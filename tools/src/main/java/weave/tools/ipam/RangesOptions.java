@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import weave.tools.daemon.config.Arguments;
-import weave.tools.daemon.config.Durations;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
@@ -17,8 +16,6 @@ public final class RangesOptions implements FlagGroup<Optional<RangesSettings>> 
 
     private static final String INTERVAL = "--ranges-interval";
     private static final Duration INTERVAL_DEFAULT = Duration.ofMinutes(1);
-    private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
-    private static final Duration INTERVAL_MAX = Duration.ofHours(1);
 
     private final IpamOptions ipam;
 
@@ -55,12 +52,6 @@ public final class RangesOptions implements FlagGroup<Optional<RangesSettings>> 
     }
 
     private Duration interval() {
-        if (Arguments.isEmpty(interval)) {
-            return INTERVAL_DEFAULT;
-        }
-        return Durations.parse(interval)
-                .filter(time -> time.compareTo(INTERVAL_MIN) >= 0)
-                .filter(time -> time.compareTo(INTERVAL_MAX) <= 0)
-                .orElseThrow(() -> Arguments.wrong(INTERVAL, interval, "a duration from 1s to 1h"));
+        return Arguments.interval(INTERVAL, interval, INTERVAL_DEFAULT);
     }
 }

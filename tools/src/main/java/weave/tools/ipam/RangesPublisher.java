@@ -3,6 +3,7 @@ package weave.tools.ipam;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -50,14 +51,24 @@ final class RangesPublisher {
             retry = RETRY_FIRST;
         }
         if (isNew || clockNanos.getAsLong() - dueNanos >= 0) {
+            List<String> arguments = ranges.stream().map(Cidr::toString).toList();
             try {
-                command.run(ranges.stream().map(Cidr::toString).toList());
+                command.run(arguments);
                 succeed(ranges, isNew);
             } catch (IOException e) {
-                fail(e.getMessage());
+                fail(e.getMessage(), arguments, isNew);
             }
         }
         return failure.isEmpty();
+    }
+
+    /** Reports a wrong path before the first run, for which a new network may wait long. */
+    void checkProgram() {
+        if (lastAttempt.isEmpty()) {
+            boolean canRun =
+                    Files.isRegularFile(command.program()) && Files.isExecutable(command.program());
+            failure = canRun ? Optional.empty() : Optional.of(message("not an executable file"));
+        }
     }
 
     private void succeed(List<Cidr> ranges, boolean isNew) {
@@ -70,10 +81,15 @@ final class RangesPublisher {
         retry = RETRY_FIRST;
     }
 
-    private void fail(String reason) {
+    private void fail(String reason, List<String> arguments, boolean isNew) {
         String message = message(reason);
-        if (!failure.equals(Optional.of(message))) {
-            LOG.log(Level.WARNING, message + "; retrying");
+        if (isNew || !failure.equals(Optional.of(message))) {
+            LOG.log(
+                    Level.WARNING,
+                    message
+                            + "; retrying with the arguments ["
+                            + String.join(" ", arguments)
+                            + "]");
         }
         failures.incrementAndGet();
         failure = Optional.of(message);
@@ -86,7 +102,9 @@ final class RangesPublisher {
     }
 
     Optional<Finding> finding() {
-        String remedy = "fix the command; external routes to this host may be out of date";
+        String remedy =
+                "fix the command. Test it with the arguments from the log: without any, it"
+                        + " withdraws this host's routes";
         return failure.map(message ->
                 Finding.warn("RangesCommandFailing", RangesOptions.COMMAND, message, remedy));
     }

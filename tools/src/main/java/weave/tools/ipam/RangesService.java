@@ -69,6 +69,7 @@ public final class RangesService implements Service {
     }
 
     private void poll() {
+        publisher.checkProgram();
         // Read first: a list from before the host left must not count as the withdrawal.
         boolean isFinal = hasLeft.getAsBoolean();
         FutureTask<Optional<List<Cidr>>> query = new FutureTask<>(ranges);

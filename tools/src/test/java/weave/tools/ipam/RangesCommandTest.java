@@ -90,6 +90,20 @@ class RangesCommandTest {
     }
 
     @Test
+    void shouldReportAMissingProgramWhenTheRangesAreStillUnknown() throws IOException {
+        ranges = Optional.empty();
+        try (RangesService service = begin("")) {
+            Files.delete(folder.resolve("ranges"));
+            Await.until(
+                    "a finding",
+                    SOON,
+                    () -> service.findings().toString().contains("not an executable file"));
+            program("");
+            Await.until("no finding", SOON, () -> service.findings().isEmpty());
+        }
+    }
+
+    @Test
     void shouldNotRunWhenTheRangesAreUnknown() throws IOException {
         ranges = Optional.empty();
         try (RangesService service = begin("")) {

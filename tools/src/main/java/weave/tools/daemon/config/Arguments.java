@@ -7,6 +7,7 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -327,6 +328,17 @@ public final class Arguments {
             throw wrong(flag, given, accepted);
         }
         return Optional.of(Path.of(given));
+    }
+
+    /** The interval of a periodic task, from a second to an hour. */
+    public static Duration interval(String flag, String given, Duration byDefault) {
+        if (isEmpty(given)) {
+            return byDefault;
+        }
+        return Durations.parse(given)
+                .filter(time -> time.compareTo(Duration.ofSeconds(1)) >= 0)
+                .filter(time -> time.compareTo(Duration.ofHours(1)) <= 0)
+                .orElseThrow(() -> wrong(flag, given, "a duration from 1s to 1h"));
     }
 
     /** One of several words, in any case. */
