@@ -24,7 +24,7 @@ public record DirectStatus(State state, String reason) {
         UNAVAILABLE,
         /** No probe has decided yet. */
         PENDING,
-        /** Probes get no response. */
+        /** Probes or container packets are lost. */
         BLOCKED,
         ACTIVE;
 
@@ -36,6 +36,10 @@ public record DirectStatus(State state, String reason) {
 
     public static DirectStatus unavailable(String reason) {
         return new DirectStatus(State.UNAVAILABLE, reason);
+    }
+
+    public static DirectStatus blocked(String reason) {
+        return new DirectStatus(State.BLOCKED, reason);
     }
 
     public static DirectStatus pending(String reason) {

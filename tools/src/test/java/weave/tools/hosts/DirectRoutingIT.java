@@ -85,7 +85,7 @@ class DirectRoutingIT {
     void shouldFallBackWhenTheSwitchPassesOnlyProbes() {
         hosts.dropOnSwitch("-s 10.32.0.0/12 ! -p udp");
         try (Pings pings = Pings.between(left, right, "0.05")) {
-            awaitStatus(one, "frames were lost");
+            awaitStatus(one, "blocked: frames were lost");
             pings.awaitMore(10);
         }
     }

@@ -182,7 +182,8 @@ public final class DirectRouting {
             return link;
         }
         if (peers.isPlain(peer)) {
-            return NeighbourLink.none("frames were lost, and now take the plain kernel path");
+            return NeighbourLink.none(
+                    DirectStatus.blocked("frames were lost; see weave status dataplane"));
         }
         boolean isCarried =
                 peers.probeIdOf(peer) != ForwardingSnapshot.NO_SHORT_ID

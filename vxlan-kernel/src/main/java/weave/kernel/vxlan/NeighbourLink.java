@@ -1,6 +1,8 @@
 package weave.kernel.vxlan;
 
 import java.io.IOException;
+import java.util.Optional;
+import weave.core.fastdp.DirectStatus;
 import weave.kernel.link.Link;
 import weave.kernel.link.Route;
 import weave.kernel.netfilter.BridgeNetfilter;
@@ -11,11 +13,15 @@ import weave.kernel.netfilter.BridgeNetfilter;
  * @param mac this host's on that link; 0 if there is an obstacle
  * @param obstacle why there is no such link; empty if there is one
  */
-record NeighbourLink(int index, long mac, int remoteIp, String obstacle) {
+record NeighbourLink(int index, long mac, int remoteIp, Optional<DirectStatus> obstacle) {
     static final NeighbourLink NO_ROUTE = none("no Ethernet route leads to the peer");
 
-    static NeighbourLink none(String obstacle) {
-        return new NeighbourLink(0, 0, 0, obstacle);
+    static NeighbourLink none(String reason) {
+        return none(DirectStatus.unavailable(reason));
+    }
+
+    static NeighbourLink none(DirectStatus obstacle) {
+        return new NeighbourLink(0, 0, 0, Optional.of(obstacle));
     }
 
     /** The link of the kernel's route to the neighbour, if that allows direct routing. */
@@ -26,7 +32,7 @@ record NeighbourLink(int index, long mac, int remoteIp, String obstacle) {
         if (isFilteredBridge(link)) {
             return none(link.name() + " is a bridge with bridge-nf-call-iptables on");
         }
-        return new NeighbourLink(link.index(), link.mac(), remoteIp, "");
+        return new NeighbourLink(link.index(), link.mac(), remoteIp, Optional.empty());
     }
 
     /** There, conntrack and NAT would process received packets before the BPF program does. */

@@ -88,7 +88,7 @@ final class RouteHealth {
                     "probes between the container addresses "
                             + outstanding.addresses()
                             + " are lost";
-            status = new DirectStatus(DirectStatus.State.BLOCKED, reason);
+            status = DirectStatus.blocked(reason);
         }
         if (hasResponse) {
             outstanding = null;

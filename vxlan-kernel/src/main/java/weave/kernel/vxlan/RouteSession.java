@@ -92,7 +92,7 @@ final class RouteSession {
 
     private Optional<DirectStatus> obstacle(NeighbourLink link) {
         if (!link.isUsable()) {
-            return Optional.of(DirectStatus.unavailable(link.obstacle()));
+            return link.obstacle();
         }
         if (received == null) {
             return Optional.of(NEGOTIATING);

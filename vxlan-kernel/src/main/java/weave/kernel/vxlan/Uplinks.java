@@ -184,6 +184,10 @@ final class Uplinks implements AutoCloseable {
 
     /** Direct routing skips the IP stack as {@link DirectSending} does, and has no outer header. */
     private NeighbourLink qualify(Target target, Route route, Link link) {
+        NeighbourLink candidate = NeighbourLink.of(route, link, target.ip);
+        if (!candidate.isUsable()) {
+            return candidate;
+        }
         if (!mayLead(target)) {
             return NeighbourLink.none(
                     "this host has output rules or IPsec policies; see weave status dataplane");
@@ -192,7 +196,7 @@ final class Uplinks implements AutoCloseable {
             return NeighbourLink.none("--dscp=" + config.dscp() + " needs an outer header");
         }
         return served.containsKey(link.index())
-                ? NeighbourLink.of(route, link, target.ip)
+                ? candidate
                 : NeighbourLink.none("cannot attach a BPF program to " + link.name());
     }
 

@@ -89,7 +89,9 @@ final class DaemonChecks {
                 count
                         + (count == 1 ? " unencrypted peer is" : " unencrypted peers are")
                         + " on this host's subnet";
-        String advice = "for more speed, start weaved with --direct-routing here and there";
+        String advice =
+                "if you trust that network, --direct-routing on both ends is faster; see"
+                        + " docs/operating/direct-routing.md";
         return count == 0
                 ? Optional.empty()
                 : Optional.of(new CheckLine(CheckLine.Level.OK, "routing", text, advice));
