@@ -195,11 +195,7 @@ final class DirectSending {
 
     /** Loads the address of the packet's beginning into R1. */
     private void packet(int atLeast, String shorter) {
-        asm.load32(R1, context, SkBuff.DATA_OFFSET)
-                .load32(R3, context, SkBuff.DATA_END_OFFSET)
-                .mov(R2, R1)
-                .add(R2, atLeast)
-                .jumpIf(R2, GREATER, R3, shorter);
+        Snippets.packet(asm, context, R1, atLeast, shorter);
     }
 
     private void writeIp() {
@@ -214,7 +210,7 @@ final class DirectSending {
         asm.xor(R4, 0xFFFF)
                 .bigEndian16(R4)
                 .store16(R1, IP + Ipv4.CHECKSUM_OFFSET, R4)
-                .store8(R1, IP, 0x45)
+                .store8(R1, IP, Snippets.VERSION_4_WITHOUT_OPTIONS)
                 .store8(R1, IP + Ipv4.TYPE_OF_SERVICE_OFFSET, R2)
                 .bigEndian16(R3)
                 .store16(R1, IP + Ipv4.TOTAL_LENGTH_OFFSET, R3)

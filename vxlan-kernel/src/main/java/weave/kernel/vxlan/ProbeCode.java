@@ -83,8 +83,8 @@ final class ProbeCode {
     static void receive(
             BpfAssembler asm, DatapathMaps maps, LifeSign daemon, int keyLength, String other) {
         recognise(asm, 0, other);
-        asm.load8(R1, R10, COPY + ProbeFrame.KIND)
-                .jumpIf(R1, EQUAL, ProbeFrame.REQUEST, "probe request")
+        loadKind(asm, R1);
+        asm.jumpIf(R1, EQUAL, ProbeFrame.REQUEST, "probe request")
                 .jumpIf(R1, NOT_EQUAL, ProbeFrame.RESPONSE, "drop");
         record(asm, maps);
         asm.label("probe request")
@@ -116,11 +116,9 @@ final class ProbeCode {
                 .bigEndian64(R1)
                 .store64(R0, DatapathMaps.PROBE_NAME, R1)
                 .load8(R1, R10, COPY + ProbeFrame.STATE)
-                .store32(R0, DatapathMaps.PROBE_STATE, R1)
-                .load32(R1, R10, COPY + ProbeFrame.TOKEN)
-                .bigEndian32(R1)
-                .store32(R0, DatapathMaps.PROBE_TOKEN, R1)
-                .jump("drop");
+                .store32(R0, DatapathMaps.PROBE_STATE, R1);
+        loadToken(asm, R1);
+        asm.store32(R0, DatapathMaps.PROBE_TOKEN, R1).jump("drop");
     }
 
     private static void writeBack(BpfAssembler asm) {

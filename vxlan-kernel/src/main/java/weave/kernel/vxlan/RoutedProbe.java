@@ -21,7 +21,7 @@ record RoutedProbe(AddressPair addresses, int token, boolean isFullSize) {
                 Math.max(RoutingCode.HEADERS_LENGTH + request.length, isFullSize ? ip + mtu : 0);
         byte[] frame = new byte[length];
         ByteBuffer.wrap(frame)
-                .put(ip, (byte) RoutingCode.VERSION_4_WITHOUT_OPTIONS)
+                .put(ip, (byte) Snippets.VERSION_4_WITHOUT_OPTIONS)
                 .putShort(ip + Ipv4.TOTAL_LENGTH_OFFSET, (short) (length - ip))
                 .putShort(ip + Ipv4.FRAGMENT_OFFSET, (short) Ipv4.FLAG_DF)
                 .put(ip + Ipv4.TIME_TO_LIVE_OFFSET, (byte) DirectSending.TTL)

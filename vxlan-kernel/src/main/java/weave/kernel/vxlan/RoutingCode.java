@@ -3,7 +3,6 @@ package weave.kernel.vxlan;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_lookup_elem;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
-import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.NetworkOrder.network32;
@@ -21,7 +20,6 @@ import weave.core.frame.Udp;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Register;
-import weave.linux.bpf.SkBuff;
 
 /**
  * BPF code that {@link RoutedSending} and {@link RoutedReceiving} share. It expects the context in
@@ -36,19 +34,13 @@ final class RoutingCode {
     /** Ethernet, IPv4 and UDP; no TCP or ICMP packet is shorter. */
     static final int HEADERS_LENGTH = IP + Ipv4.HEADER_LENGTH_MIN + Udp.HEADER_LENGTH;
 
-    static final int VERSION_4_WITHOUT_OPTIONS = 0x45;
-
     private static final int KEY = -176;
 
     private RoutingCode() {}
 
     /** Loads the packet into R7, or jumps if its headers are not linear. Changes R2 and R3. */
     static void loadPacket(BpfAssembler asm, String shorter) {
-        asm.load32(R7, R6, SkBuff.DATA_OFFSET)
-                .load32(R3, R6, SkBuff.DATA_END_OFFSET)
-                .mov(R2, R7)
-                .add(R2, HEADERS_LENGTH)
-                .jumpIf(R2, GREATER, R3, shorter);
+        Snippets.packet(asm, R6, R7, HEADERS_LENGTH, shorter);
     }
 
     /**
@@ -60,7 +52,7 @@ final class RoutingCode {
         asm.load16(R1, R7, Ethernet.TYPE_OFFSET)
                 .jumpIf(R1, NOT_EQUAL, network16(Ethernet.TYPE_IPV4), other)
                 .load8(R1, R7, IP)
-                .jumpIf(R1, NOT_EQUAL, VERSION_4_WITHOUT_OPTIONS, other)
+                .jumpIf(R1, NOT_EQUAL, Snippets.VERSION_4_WITHOUT_OPTIONS, other)
                 .load16(R1, R7, IP + Ipv4.FRAGMENT_OFFSET)
                 .jumpIf(R1, ANY_BIT_OF, network16(Ipv4.FLAG_MF | Ipv4.FRAGMENT_OFFSET_MASK), other)
                 .load8(R1, R7, IP + Ipv4.PROTOCOL_OFFSET)

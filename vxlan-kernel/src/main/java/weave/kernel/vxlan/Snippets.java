@@ -40,6 +40,9 @@ final class Snippets {
     private static final int MAC_SPARE_BITS = 16;
     static final int PACKET_HOST = 0;
 
+    /** The first byte of an IPv4 header. */
+    static final int VERSION_4_WITHOUT_OPTIONS = 0x45;
+
     /** The bit of a MAC address, as a key, that marks groups and broadcast. */
     static final int MULTICAST = 1;
 
@@ -50,10 +53,16 @@ final class Snippets {
      * the packet has no whole Ethernet header.
      */
     static void ethernet(BpfAssembler asm, Register context, Register data, String shorter) {
+        packet(asm, context, data, ETHERNET_HEADER_LENGTH, shorter);
+    }
+
+    /** The same for any number of linear bytes. Changes R2 and R3. */
+    static void packet(
+            BpfAssembler asm, Register context, Register data, int length, String shorter) {
         asm.load32(data, context, SkBuff.DATA_OFFSET)
                 .load32(R3, context, SkBuff.DATA_END_OFFSET)
                 .mov(R2, data)
-                .add(R2, ETHERNET_HEADER_LENGTH)
+                .add(R2, length)
                 .jumpIf(R2, GREATER, R3, shorter);
     }
 

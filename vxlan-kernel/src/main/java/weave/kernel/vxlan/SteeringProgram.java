@@ -7,7 +7,6 @@ import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_pull_data;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_store_bytes;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
-import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.NetworkOrder.network32;
@@ -59,7 +58,6 @@ final class SteeringProgram {
     /** The upper half of the priority that steered packets get. */
     static final int MARK = 0x5756_0000;
 
-    private static final int VERSION_4_WITHOUT_OPTIONS = 0x45;
     private static final int FRAGMENT = 0x3FFF;
     private static final int RESERVED = 0xFF;
 
@@ -131,7 +129,7 @@ final class SteeringProgram {
     private void recognise() {
         packet(VXLAN, "next");
         asm.load8(R1, R9, IP)
-                .jumpIf(R1, NOT_EQUAL, VERSION_4_WITHOUT_OPTIONS, "next")
+                .jumpIf(R1, NOT_EQUAL, Snippets.VERSION_4_WITHOUT_OPTIONS, "next")
                 .load8(R1, R9, IP_PROTOCOL)
                 .jumpIf(R1, NOT_EQUAL, Ipv4.PROTOCOL_UDP, "next")
                 .load16(R1, R9, UDP_DESTINATION)
@@ -154,11 +152,7 @@ final class SteeringProgram {
     }
 
     private void packet(int length, String shorter) {
-        asm.load32(R9, R6, SkBuff.DATA_OFFSET)
-                .load32(R3, R6, SkBuff.DATA_END_OFFSET)
-                .mov(R2, R9)
-                .add(R2, length)
-                .jumpIf(R2, GREATER, R3, shorter);
+        Snippets.packet(asm, R6, R9, length, shorter);
     }
 
     /**
