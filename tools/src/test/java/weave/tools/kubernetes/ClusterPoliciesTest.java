@@ -207,8 +207,13 @@ class ClusterPoliciesTest {
     @Test
     void shouldKnowAPodByItsNameWhenItStarts() throws Exception {
         stage.with(PODS, pod("web-1", "10.32.0.3").with("/status", "{\"phase\":\"Pending\"}"));
+        // Watches start and restart at any time, so only the lookups are counted.
+        Queue<String> lookups = new ConcurrentLinkedQueue<>();
         FakeApiServer.Handler player =
                 (request, answer) -> {
+                    if (request.path().startsWith("/api/v1/namespaces/")) {
+                        lookups.add(request.path());
+                    }
                     if (request.path().equals("/api/v1/namespaces/shop/pods/web-2")) {
                         answer.whole(200, pod("web-2", "10.32.0.4").toString());
                     } else if (request.path().endsWith("/slow")) {
@@ -220,13 +225,13 @@ class ClusterPoliciesTest {
         try (FakeApiServer api = FakeApiServer.start(player);
                 ClusterPolicies source = follow(api)) {
             untilTold();
-            int asked = api.requests().size();
+
             Workload web = source.identify(endpoint("shop/web-1")).orElseThrow();
             assertEquals("web", web.labels().get("app"));
             assertEquals(List.of(address("10.32.0.77")), web.addresses());
             assertEquals(Optional.empty(), source.identify(endpoint("")));
             assertEquals(Optional.empty(), source.identify(endpoint("shop/../nodes/n1")));
-            assertEquals(asked, api.requests().size(), "the server was asked in vain");
+            assertEquals(List.of(), List.copyOf(lookups), "a cached pod needs no request");
             web = source.identify(endpoint("shop/web-2")).orElseThrow();
             assertEquals("shop/web-2", web.fullName());
             assertEquals(List.of(address("10.32.0.77")), web.addresses());
@@ -234,9 +239,12 @@ class ClusterPoliciesTest {
             long began = System.nanoTime();
             assertEquals(Optional.empty(), source.identify(endpoint("shop/slow")));
             assertTrue(System.nanoTime() - began < 10_000_000_000L, "waited for ever");
-            asked = api.requests().size();
+
             assertEquals(Optional.empty(), source.identify(endpoint("shop/web-2")));
-            assertEquals(asked, api.requests().size(), "each pod waits for a server that is away");
+            assertEquals(
+                    1,
+                    lookups.stream().filter(path -> path.endsWith("/web-2")).count(),
+                    "lookups pause after a timeout");
         }
     }
 
