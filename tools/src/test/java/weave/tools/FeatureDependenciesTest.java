@@ -41,8 +41,10 @@ class FeatureDependenciesTest {
                     Set.of("workload"),
                     "policy",
                     Set.of("datapath", "workload"),
+                    "flows",
+                    Set.of("datapath", "policy", "workload"),
                     "kubernetes",
-                    Set.of("datapath", "ipam", "mesh", "policy", "workload"),
+                    Set.of("datapath", "flows", "ipam", "mesh", "policy", "workload"),
                     "observe",
                     Set.of("workload"));
 

@@ -1,0 +1,49 @@
+package weave.tools.flows.model;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * All connections from one end to one port of another with the same verdict.
+ *
+ * @param masqueradedAs the host that the destination saw, and its policy judged, in place of the
+ *     source
+ * @param service what the source addressed if not the destination: {@code namespace/name} or {@code
+ *     address:port}
+ * @param protocol {@code TCP}, {@code UDP}, {@code SCTP}, {@code ICMP} or a number; empty with
+ *     {@link #MANY_PORTS}
+ * @param port the destination's; 0 if the protocol has none
+ * @param policies that decided; empty if none selects either end
+ * @param firstSeen within the report's period, in milliseconds since the Unix epoch
+ */
+public record Flow(
+        FlowEnd source,
+        FlowEnd destination,
+        Optional<FlowEnd> masqueradedAs,
+        String service,
+        String protocol,
+        int port,
+        Verdict verdict,
+        List<String> policies,
+        FlowCounts counts,
+        long firstSeen,
+        long lastSeen) {
+    /** The port of a flow that sums the traffic beyond a limit, such as a port scan. */
+    public static final int MANY_PORTS = -1;
+
+    /** The decision of network policy. */
+    public enum Verdict {
+        ALLOWED,
+        DENIED_AT_EGRESS,
+        DENIED_AT_INGRESS
+    }
+
+    public boolean isDenied() {
+        return verdict != Verdict.ALLOWED;
+    }
+
+    /** Whether its ports, and perhaps one end, are unknown. */
+    public boolean isOverflow() {
+        return port == MANY_PORTS;
+    }
+}

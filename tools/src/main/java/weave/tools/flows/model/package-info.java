@@ -1,0 +1,2 @@
+/** COLD. Flow queries and reports, as the daemon and its clients exchange them. */
+package weave.tools.flows.model;
