@@ -23,6 +23,7 @@ module weave.gossip {
     exports weave.gossip.ipam;
     exports weave.gossip.links;
     exports weave.gossip.mesh;
+    exports weave.gossip.query;
     exports weave.gossip.shared;
     exports weave.gossip.store;
     exports weave.gossip.testkit;
