@@ -3,9 +3,7 @@ package weave.tools.kubernetes;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -15,12 +13,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Workload;
+import weave.tools.flows.directory.ClusterMetadata.Pod;
 import weave.tools.policy.LocalEndpoint;
-import weave.tools.policy.PolicyControl;
 import weave.tools.policy.PolicySource;
 
 /**
@@ -28,9 +25,8 @@ import weave.tools.policy.PolicySource;
  * cannot be parsed isolates the pods it selects and allows nothing.
  *
  * <pre>
- *   pods ─────────────▶ ObjectWatch ─▶ ObjectCache ──┐
- *   namespaces ───────▶ ObjectWatch ─▶ ObjectCache ──┼─▶ snapshot(), identify()
- *   networkpolicies ──▶ ObjectWatch ─▶ ObjectCache ──┤
+ *   pods, namespaces ─────────▶ ClusterPods ─────────┐
+ *   networkpolicies ──▶ ObjectWatch ─▶ ObjectCache ──┼─▶ snapshot(), identify()
  *   services, endpoints ──────▶ ClusterServices ─────┘
  * </pre>
  */
@@ -51,13 +47,11 @@ public final class ClusterPolicies implements PolicySource {
     private final ApiClient api;
     private final Semaphore changes = new Semaphore(0);
     private final Interner interner = new Interner();
-    private final ObjectCache<Workload, List<Workload>> pods =
-            new ObjectCache<>(_ -> true, Stream::toList, changes::release);
-    private final ObjectCache<Map<String, String>, Map<String, Map<String, String>>> namespaces =
-            new ObjectCache<>(_ -> true, ClusterPolicies::byName, changes::release);
+    private final Runnable podsListener = changes::release;
     private final ObjectCache<ClusterPolicy, PolicyView> policies =
             new ObjectCache<>(_ -> true, PolicyView::of, changes::release);
-    private final List<ObjectWatch<?>> watches = new ArrayList<>();
+    private final ObjectWatch<ClusterPolicy> watch;
+    private final ClusterPods pods;
     private final ClusterServices services;
     private Thread notifier;
 
@@ -74,21 +68,21 @@ public final class ClusterPolicies implements PolicySource {
         this(api, ObjectWatch.Timeouts.DEFAULT);
     }
 
-    /** With watches of services that it shares with others. */
-    public ClusterPolicies(ApiClient api, ClusterServices services) {
-        this(api, ObjectWatch.Timeouts.DEFAULT, services);
+    /** With watches that it shares with others. */
+    public ClusterPolicies(ApiClient api, ClusterServices services, ClusterPods pods) {
+        this(api, ObjectWatch.Timeouts.DEFAULT, services, pods);
     }
 
     ClusterPolicies(ApiClient api, ObjectWatch.Timeouts times) {
-        this(api, times, new ClusterServices(api, times));
+        this(api, times, new ClusterServices(api, times), new ClusterPods(api, times));
     }
 
-    private ClusterPolicies(ApiClient api, ObjectWatch.Timeouts times, ClusterServices services) {
+    private ClusterPolicies(
+            ApiClient api, ObjectWatch.Timeouts times, ClusterServices services, ClusterPods pods) {
         this.api = api;
         this.services = services;
-        watches.add(new ObjectWatch<>(api, PodParser.kind(interner), times, pods));
-        watches.add(new ObjectWatch<>(api, NamespaceParser.kind(interner), times, namespaces));
-        watches.add(new ObjectWatch<>(api, ClusterPolicy.kind(interner), times, policies));
+        this.pods = pods;
+        watch = new ObjectWatch<>(api, ClusterPolicy.kind(interner), times, policies);
         services.addListener(changes::release);
     }
 
@@ -96,12 +90,6 @@ public final class ClusterPolicies implements PolicySource {
     public ClusterPolicies joinedBy(UnaryOperator<List<Workload>> join) {
         withAddresses = join;
         return this;
-    }
-
-    private static Map<String, Map<String, String>> byName(Stream<Map<String, String>> all) {
-        return all.collect(
-                Collectors.toUnmodifiableMap(
-                        labels -> labels.get(PolicyControl.NAMESPACE_LABEL), labels -> labels));
     }
 
     /**
@@ -130,7 +118,8 @@ public final class ClusterPolicies implements PolicySource {
     @Override
     public void begin(Runnable changed) {
         notifier = Thread.ofVirtual().name("weaved-policies").start(() -> notifyChanges(changed));
-        watches.forEach(ObjectWatch::start);
+        pods.subscribe(podsListener);
+        watch.start();
         services.start();
     }
 
@@ -152,10 +141,7 @@ public final class ClusterPolicies implements PolicySource {
     /** Enforcing policies before the pods and services they allow are known would block those. */
     @Override
     public boolean isReady() {
-        return pods.isSynced()
-                && namespaces.isSynced()
-                && policies.isSynced()
-                && services.isSynced();
+        return pods.isSynced() && policies.isSynced() && services.isSynced();
     }
 
     @Override
@@ -163,8 +149,8 @@ public final class ClusterPolicies implements PolicySource {
         return isReady()
                 ? new Snapshot(
                         policies.view().all(),
-                        namespaces.view(),
-                        withAddresses.apply(pods.view()),
+                        pods.namespaces(),
+                        withAddresses.apply(pods.all()),
                         services.all())
                 : Snapshot.EMPTY;
     }
@@ -177,6 +163,7 @@ public final class ClusterPolicies implements PolicySource {
             return Optional.empty();
         }
         return pods.find(pod.group(1), pod.group(2))
+                .map(Pod::workload)
                 .or(() -> lookUp(pod.group(1), pod.group(2)))
                 .map(found -> found.at(endpoint.addresses()));
     }
@@ -195,7 +182,8 @@ public final class ClusterPolicies implements PolicySource {
                                             in.nextToken();
                                             return PodParser.read(in, interner);
                                         })
-                                .flatMap(ObjectWatch.Item::object));
+                                .flatMap(ObjectWatch.Item::object)
+                                .map(Pod::workload));
         Thread.ofVirtual().name("weaved-pod").start(lookup);
         String reason;
         try {
@@ -224,16 +212,16 @@ public final class ClusterPolicies implements PolicySource {
 
     @Override
     public Optional<String> trouble() {
-        return watches.stream()
-                .flatMap(watch -> watch.trouble().stream())
-                .findFirst()
+        return pods.trouble()
+                .or(watch::trouble)
                 .or(services::trouble)
                 .or(() -> policies.view().trouble());
     }
 
     @Override
     public void close() {
-        watches.forEach(ObjectWatch::close);
+        pods.unsubscribe(podsListener);
+        watch.close();
         services.close();
         if (notifier != null) {
             notifier.interrupt();

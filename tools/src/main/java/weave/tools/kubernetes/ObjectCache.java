@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ final class ObjectCache<T, V> implements ObjectWatch.Store<T> {
     private int size;
     private boolean isSynced;
     private V view;
+    private Consumer<T> deleted = _ -> {};
 
     /**
      * @param isVisible whether an object is in the view; changes to others are not reported
@@ -31,6 +33,11 @@ final class ObjectCache<T, V> implements ObjectWatch.Store<T> {
         this.isVisible = isVisible;
         this.viewBuilder = viewBuilder;
         this.changed = changed;
+    }
+
+    /** Sets the listener for objects that a watch event deletes; it must not block. */
+    synchronized void onDeleted(Consumer<T> listener) {
+        deleted = listener;
     }
 
     @Override
@@ -49,6 +56,9 @@ final class ObjectCache<T, V> implements ObjectWatch.Store<T> {
     public synchronized void update(ObjectWatch.Item<T> item) {
         T before = put(item);
         T after = item.object().orElse(null);
+        if (before != null && after == null) {
+            deleted.accept(before);
+        }
         if (!Objects.equals(before, after)
                 && (before != null && isVisible.test(before)
                         || after != null && isVisible.test(after))) {

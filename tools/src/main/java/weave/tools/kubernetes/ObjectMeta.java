@@ -17,12 +17,24 @@ record ObjectMeta(String namespace, String name, String version, Map<String, Str
      */
     static ObjectMeta ofObject(JsonParser in, Interner interner, JsonFields.FieldReader content)
             throws IOException {
+        return ofObject(in, interner, content, _ -> {});
+    }
+
+    /**
+     * @param otherMetadata reads the metadata fields that this record lacks
+     */
+    static ObjectMeta ofObject(
+            JsonParser in,
+            Interner interner,
+            JsonFields.FieldReader content,
+            JsonFields.FieldReader otherMetadata)
+            throws IOException {
         ObjectMeta[] metadata = {NONE};
         JsonFields.forEachField(
                 in,
                 field -> {
                     if (field.equals("metadata")) {
-                        metadata[0] = read(in, interner);
+                        metadata[0] = read(in, interner, otherMetadata);
                     } else {
                         content.read(field);
                     }
@@ -35,7 +47,8 @@ record ObjectMeta(String namespace, String name, String version, Map<String, Str
         return new ObjectWatch.Item<>(namespace, name, version, object);
     }
 
-    private static ObjectMeta read(JsonParser in, Interner interner) throws IOException {
+    private static ObjectMeta read(JsonParser in, Interner interner, JsonFields.FieldReader other)
+            throws IOException {
         String[] texts = {"", "", ""};
         Map<String, String> labels = new HashMap<>();
         JsonFields.forEachField(
@@ -46,9 +59,7 @@ record ObjectMeta(String namespace, String name, String version, Map<String, Str
                         case "name" -> texts[1] = in.getValueAsString("");
                         case "resourceVersion" -> texts[2] = in.getValueAsString("");
                         case "labels" -> labels(in, interner, labels);
-                        default -> {
-                            // Not needed.
-                        }
+                        default -> other.read(field);
                     }
                 });
         return new ObjectMeta(texts[0], texts[1], texts[2], interner.intern(Map.copyOf(labels)));

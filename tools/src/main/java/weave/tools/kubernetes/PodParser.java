@@ -8,11 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload;
+import weave.tools.flows.directory.ClusterMetadata.Pod;
 
 /**
- * Parses the fields of a Pod that policies refer to. Two kinds of pod are ignored: a terminated
- * one, which keeps its address in the API server although another pod may have it by now, and one
- * on the host network, which counts as its host.
+ * Parses the fields of a Pod that policies and flows refer to. Two kinds of pod are ignored: a
+ * terminated one, which keeps its address in the API server although another pod may have it by
+ * now, and one on the host network, which counts as its host.
  */
 final class PodParser {
     private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
@@ -27,6 +28,7 @@ final class PodParser {
     private final Interner interner;
     private final List<Workload.NamedPort> ports = new ArrayList<>();
     private final List<AddressPrefix> addresses = new ArrayList<>();
+    private final PodOwnerParser owners = new PodOwnerParser();
     private String nodeName = "";
     private boolean isHostNetwork;
     private boolean isTerminated;
@@ -36,7 +38,7 @@ final class PodParser {
     }
 
     /** All pods of the cluster. */
-    static ObjectWatch.Kind<Workload> kind(Interner interner) {
+    static ObjectWatch.Kind<Pod> kind(Interner interner) {
         return new ObjectWatch.Kind<>(
                 "pods",
                 "/api/v1/pods",
@@ -47,10 +49,16 @@ final class PodParser {
     }
 
     /** Parses the pod at the current token. */
-    static ObjectWatch.Item<Workload> read(JsonParser in, Interner interner) throws IOException {
+    static ObjectWatch.Item<Pod> read(JsonParser in, Interner interner) throws IOException {
         PodParser pod = new PodParser(interner);
         ObjectMeta metadata = pod.parse(in);
-        return metadata.item(pod.workload(metadata));
+        return metadata.item(
+                pod.workload(metadata)
+                        .map(workload ->
+                                new Pod(
+                                        workload,
+                                        interner.intern(pod.owners.owner(metadata)),
+                                        interner.intern(pod.nodeName))));
     }
 
     /** Parses the pod at the current token; empty if it is ignored, or on another node. */
@@ -72,7 +80,8 @@ final class PodParser {
                             // Not needed.
                         }
                     }
-                });
+                },
+                field -> owners.read(in, field));
     }
 
     private Optional<Workload> workload(ObjectMeta metadata) {

@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Node;
@@ -101,6 +102,16 @@ final class HostGossip {
     }
 
     HostTable.Peers peers() {
+        return new HostTable.Peers(
+                announced(), silent(), ring.map(Supplier::get).map(this::ranges).orElse(Map.of()));
+    }
+
+    /** The other hosts; those that announce nothing lack bridge addresses. */
+    List<Node> others() {
+        return Stream.concat(announced().values().stream(), silent().values().stream()).toList();
+    }
+
+    private Map<PeerName, Node> announced() {
         if (announced == null) {
             Map<PeerName, Node> all = new HashMap<>();
             directory
@@ -112,14 +123,17 @@ final class HostGossip {
             all.remove(mesh.name());
             announced = Map.copyOf(all);
         }
+        return announced;
+    }
+
+    private Map<PeerName, Node> silent() {
         Map<PeerName, Node> silent = new HashMap<>();
         for (Peer peer : mesh.peers().all()) {
-            if (!peer.name().equals(mesh.name()) && !announced.containsKey(peer.name())) {
+            if (!peer.name().equals(mesh.name()) && !announced().containsKey(peer.name())) {
                 silent.put(peer.name(), node(peer));
             }
         }
-        return new HostTable.Peers(
-                announced, silent, ring.map(Supplier::get).map(this::ranges).orElse(Map.of()));
+        return silent;
     }
 
     private static Node node(PeerName peer, Entry entry) {

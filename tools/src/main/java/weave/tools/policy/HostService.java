@@ -4,6 +4,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +28,9 @@ import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 
 /**
- * Announces this host's bridge addresses, whether or not it enforces policies: other hosts may.
- * With policy, it also tracks the addresses of all hosts.
+ * Announces this host's bridge addresses, whether or not it enforces policies: other hosts may. It
+ * also lists the addresses of all hosts. With policy, it probes for those that are not announced,
+ * and retains those of absent hosts.
  *
  * <pre>
  *   LocalHost ───────────────▶ HostGossip ─▶ mesh
@@ -63,6 +65,9 @@ public final class HostService implements Service {
     private volatile Runnable listener = () -> {};
     private volatile Optional<String> trouble = Optional.empty();
 
+    /** Read in one task, so that a poll wakes the control loop only once. */
+    private record MeshView(Set<AddressPrefix> ownAddresses, List<Node> others) {}
+
     /**
      * @param mesh has not started yet
      * @param ring called on the control loop; empty without IPAM
@@ -91,7 +96,7 @@ public final class HostService implements Service {
     @Override
     public void begin() {
         try {
-            publish(localNode(LocalHost.read(config.bridge())));
+            publish(localNode(LocalHost.read(config.bridge())), table.hosts().values());
         } catch (LinuxException refused) {
             failed(refused);
         }
@@ -127,7 +132,11 @@ public final class HostService implements Service {
 
     private void refresh() throws InterruptedException, ExecutionException {
         LocalHost host = LocalHost.read(config.bridge());
-        Set<AddressPrefix> seen = onLoop(gossip::ownAddresses);
+        MeshView view =
+                onLoop(() ->
+                        new MeshView(
+                                gossip.ownAddresses(), hasPolicy ? List.of() : gossip.others()));
+        Set<AddressPrefix> seen = view.ownAddresses();
         knownAddresses.addAll(seen);
         knownAddresses.retainAll(host.reachable());
         Node local = localNode(host);
@@ -142,7 +151,7 @@ public final class HostService implements Service {
                 updateTable(host);
             }
         } finally {
-            publish(local);
+            publish(local, hasPolicy ? table.hosts().values() : view.others());
         }
     }
 
@@ -176,14 +185,21 @@ public final class HostService implements Service {
                 true);
     }
 
-    private void publish(Node local) {
+    private void publish(Node local, Collection<Node> others) {
         List<Node> all = new ArrayList<>(List.of(local));
-        all.addAll(table.hosts().values());
-        if (hasPolicy && !all.equals(nodes)) {
+        all.addAll(others);
+        if (!all.equals(nodes)) {
             nodes = List.copyOf(all);
             listener.run();
-            SavedHosts.write(store, table.hosts());
+            if (hasPolicy) {
+                SavedHosts.write(store, table.hosts());
+            }
         }
+    }
+
+    /** All hosts, this one first; the same list until one changes. */
+    public List<Node> nodes() {
+        return nodes;
     }
 
     /** Supplies the hosts to network policy. */

@@ -15,7 +15,7 @@ import weave.tools.workload.WorkloadRegistry;
  * Identifies local containers from the workload registry: with the name and labels that their
  * runtime reports, or else by name alone.
  */
-final class HostSource implements PolicySource {
+public final class HostSource implements PolicySource {
     /** A container ID with an optional prefix and suffix, as in {@code cni:<id>:eth0}. */
     private static final Pattern ID = Pattern.compile("(?:[^:]*:)?([^:]+)(?::.*)?");
 
@@ -60,7 +60,7 @@ final class HostSource implements PolicySource {
     }
 
     /** The name that policies match: without a name, the short container ID. */
-    static String nameOr(String name, String ident) {
+    public static String nameOr(String name, String ident) {
         if (!name.isEmpty()) {
             return name;
         }

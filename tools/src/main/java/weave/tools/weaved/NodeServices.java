@@ -51,6 +51,7 @@ import weave.tools.ipam.RangesOptions;
 import weave.tools.ipam.RangesService;
 import weave.tools.kubernetes.ApiClient;
 import weave.tools.kubernetes.ClusterNodes;
+import weave.tools.kubernetes.ClusterPods;
 import weave.tools.kubernetes.ClusterPolicies;
 import weave.tools.kubernetes.ClusterServices;
 import weave.tools.kubernetes.KubernetesOptions;
@@ -318,7 +319,8 @@ final class NodeServices {
                 translation
                         .map(ServiceTranslation::services)
                         .orElseGet(() -> new ClusterServices(api));
-        return new ClusterPolicies(api, shared).joinedBy(new PodAddresses(workloads)::join);
+        return new ClusterPolicies(api, shared, new ClusterPods(api))
+                .joinedBy(new PodAddresses(workloads)::join);
     }
 
     private List<Workload> nodePods() throws IOException {
