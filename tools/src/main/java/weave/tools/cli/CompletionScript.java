@@ -75,6 +75,9 @@ final class CompletionScript {
                     case "$command" in
                         '') case " $commands " in *" $word "*) command=$word ;; esac ;;
                         ipam) case $word in check | repair) command="ipam $word" ;; esac ;;
+                        policy) case $word in
+                            status | explain | log | check | suggest) command="policy $word" ;;
+                        esac ;;
                     esac
                     i=$((i + 1))
                 done

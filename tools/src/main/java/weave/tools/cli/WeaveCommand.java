@@ -71,6 +71,7 @@ import weave.tools.weaved.WholeWords;
             PrimeCommand.class,
             RmpeerCommand.class,
             IpamCommand.class,
+            FlowsCommand.class,
             PolicyCommand.class,
             PasswordCommand.class,
             CheckCommand.class,

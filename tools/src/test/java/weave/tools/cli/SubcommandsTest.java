@@ -64,6 +64,7 @@ class SubcommandsTest {
                     new Row("password").works().refuses("", "x", UNKNOWN),
                     new Row("password generate").works().refuses("x", UNKNOWN),
                     new Row("password status").refuses("x", UNKNOWN),
+                    new Row("flows").refuses("x", "--port=0", "--since=2h", "--since=x", UNKNOWN),
                     new Row("policy status").refuses("x", UNKNOWN),
                     new Row("policy explain a b").refuses("", "a", "a b c d", UNKNOWN),
                     new Row("policy log").refuses("x", UNKNOWN),

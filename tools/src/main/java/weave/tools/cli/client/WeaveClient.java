@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import weave.tools.flows.model.FlowQuery;
 import weave.tools.support.http.BareHttp.Reply;
 import weave.tools.support.http.HttpAddress;
 
@@ -58,6 +59,11 @@ public final class WeaveClient {
     public Reply ping(String peer, int size, int timeoutMillis) throws IOException {
         Form form = new Form().add("peer", peer).add("size", size).add("timeout", timeoutMillis);
         return http.post("/ping", form);
+    }
+
+    /** The flows of all hosts, as JSON. */
+    public Reply flows(FlowQuery query) throws IOException {
+        return http.get(query.target());
     }
 
     /** The hops of frames between two places. */

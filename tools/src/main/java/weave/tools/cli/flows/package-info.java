@@ -1,0 +1,2 @@
+/** COLD. Prints flow reports as tables and as JSON. */
+package weave.tools.cli.flows;
