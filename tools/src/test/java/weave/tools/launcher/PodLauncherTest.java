@@ -72,6 +72,13 @@ class PodLauncherTest {
     }
 
     @Test
+    void shouldPassTheFlowSwitchesWhenTheyAreSet() throws Exception {
+        assertFalse(run(Map.of()).contains("--flow"));
+        assertTrue(run(Map.of("FLOWS", "0")).contains(" --flows=0 "));
+        assertTrue(run(Map.of("FLOW_METRICS", "1")).contains(" --flow-metrics=1 "));
+    }
+
+    @Test
     void shouldPassTheTranslationSwitchWhenItIsSet() throws Exception {
         assertFalse(run(Map.of()).contains("--service-translation"));
         assertTrue(run(Map.of("SERVICE_TRANSLATION", "0")).contains(" --service-translation=0 "));
