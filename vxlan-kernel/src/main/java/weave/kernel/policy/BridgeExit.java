@@ -104,6 +104,7 @@ final class BridgeExit {
         pipeline.jumpIfDifferent(
                 Connection.SERVER_PORT.at(R9), pipeline.destinationPort(), changed);
         asm.jump(done).label(changed);
+        FlowCounter.withdraw(pipeline, origin);
         PolicyCheck.evaluate(
                 pipeline,
                 new PolicyCheck.Query(
@@ -114,7 +115,9 @@ final class BridgeExit {
                 denied);
         pipeline.copy(Connection.PEER.at(R9), pipeline.destination());
         pipeline.copy(Connection.SERVER_PORT.at(R9), pipeline.destinationPort());
+        FlowCounter.recount(pipeline, origin, /* isAllowed= */ true);
         asm.jump(done).label(denied);
+        FlowCounter.recount(pipeline, origin, /* isAllowed= */ false);
         pipeline.setBits(Connection.FLAGS.at(R9), Connection.BRIDGED);
         pipeline.copy(pipeline.wire.get(ConnectionKey.IFINDEX), origin.get(ConnectionKey.IFINDEX));
         pipeline.copy(pipeline.peer, pipeline.destination());

@@ -55,6 +55,16 @@ final class Connection {
 
     static final Field RECEIVED = LAYOUT.u8();
 
+    /**
+     * The flags of {@link FlowCounter}. They use padding, so that tables without them can be
+     * adopted.
+     */
+    static final Field FLOW_STATE =
+            new Field(TRANSLATION.offset() + Translation.PADDING.offset(), Byte.BYTES);
+
+    /** The interval in which the connection was counted. */
+    static final Field FLOW_INTERVAL = new Field(FLOW_STATE.offset() + 1, Byte.BYTES);
+
     /** Values of {@link #OPENER}; {@link LegacyFlows} has the same. */
     static final int OPENED_BY_OTHER = 0;
 

@@ -45,7 +45,7 @@ final class ConnectionAllocator {
     private static final int SAMPLES = 32;
 
     private static final int REMOTE_ACCOUNTS = ACCOUNTS / 2;
-    private static final int GOLDEN_RATIO = 0x9E37_79B1;
+
     private static final int NO_SLOT = -1;
 
     private final Pipeline pipeline;
@@ -117,12 +117,7 @@ final class ConnectionAllocator {
         pipeline.jumpIf(
                 draft.get(Connection.OPENER), EQUAL, Connection.OPENED_BY_CONTAINER, chosen);
         asm.mov(R2, 0);
-        for (int offset = 0; offset < Addresses.LENGTH; offset += Integer.BYTES) {
-            asm.load(R1, draft.get(Connection.PEER).slice(offset, Integer.BYTES))
-                    .bigEndian32(R1)
-                    .add32(R2, R1)
-                    .mul32(R2, GOLDEN_RATIO);
-        }
+        pipeline.hashAddress(draft.get(Connection.PEER));
         asm.shiftRight32(R2, Integer.numberOfLeadingZeros(REMOTE_ACCOUNTS - 1))
                 .or(R2, REMOTE_ACCOUNTS)
                 .label(chosen)

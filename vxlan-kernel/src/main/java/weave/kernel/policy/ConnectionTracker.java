@@ -139,12 +139,15 @@ final class ConnectionTracker {
         asm.jump(current).label(denied);
         // Without a SYN the flow starts anew: its other end may be allowed to open it, or
         // netfilter may have chosen another backend since.
-        pipeline.jumpIfSet(
-                Connection.FLAGS.at(R9), Connection.BEGUN | Connection.TRANSLATED, pipeline.deny);
+        pipeline.jumpIfClear(
+                Connection.FLAGS.at(R9), Connection.BEGUN | Connection.TRANSLATED, fresh);
+        FlowCounter.countRevoked(pipeline);
+        asm.jump(pipeline.deny);
     }
 
     private void open() {
         Label allowed = new Label("new connection allowed");
+        Label denied = new Label("new connection denied");
         asm.label(fresh);
         LegacyFlows.adopt(pipeline, allowed);
         if (pipeline.isOutbound) {
@@ -160,11 +163,14 @@ final class ConnectionTracker {
                         pipeline.opener,
                         pipeline.peer,
                         pipeline.serverPort),
-                pipeline.deny);
+                denied);
         choosePath();
         asm.label(allowed);
         pipeline.mergeStates();
         store();
+        asm.label(denied);
+        FlowCounter.countDenied(pipeline);
+        asm.jump(pipeline.deny);
     }
 
     /** Conntrack must see both directions of a connection or neither. */
@@ -197,9 +203,11 @@ final class ConnectionTracker {
             if (pipeline.isOutbound) {
                 ServiceTranslator.storeAlias(pipeline, draft);
             }
+            FlowCounter.prepare(pipeline, draft);
             ConnectionAllocator.store(pipeline, pipeline.key, draft, noRoom);
         }
         asm.jump(current).label(noRoom);
+        FlowAllocator.countLost(pipeline);
         // An untracked connection works only where no stage needs its entry.
         pipeline.jumpIfSet(pipeline.flags, Connection.TRANSLATED, pipeline.drop);
         PolicyCheck.requireOpen(pipeline, Subject.INGRESS, Subject.EGRESS);
@@ -220,6 +228,7 @@ final class ConnectionTracker {
         pipeline.expireIn(draft, timeout);
         for (Field field :
                 List.of(
+                        Connection.FLOW_STATE,
                         Connection.SLOT,
                         Connection.ACCOUNT,
                         Connection.SENT,

@@ -1,8 +1,6 @@
 package weave.kernel.policy;
 
 import static weave.linux.bpf.BpfConstants.BPF_ANY;
-import static weave.linux.bpf.Condition.EQUAL;
-import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 
@@ -77,20 +75,13 @@ final class DropCounter {
 
     private static Location key(Pipeline pipeline) {
         Location key = pipeline.stack.allocate(Key.LAYOUT);
-        Label echo = new Label("an echo's identifier is no port");
-        Label done = new Label("drop key complete");
         pipeline.copy(key.get(Key.IFINDEX), pipeline.wire.get(ConnectionKey.IFINDEX));
         pipeline.copy(key.get(Key.SIDE), pipeline.side);
         pipeline.copy(key.get(Key.PEER), pipeline.peer);
         pipeline.copy(key.get(Key.PORT), pipeline.serverPort);
         pipeline.copy(key.get(Key.PROTOCOL), pipeline.protocol());
         pipeline.copy(key.get(Key.REASON), pipeline.dropReason);
-        pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.ICMP, echo);
-        pipeline.asm
-                .jumpIf32(R1, NOT_EQUAL, PacketParser.ICMPV6, done)
-                .label(echo)
-                .store(key.get(Key.PORT), 0)
-                .label(done);
+        pipeline.clearIfEcho(key.get(Key.PORT));
         return key;
     }
 

@@ -15,6 +15,9 @@ final class EndpointMaps implements AutoCloseable {
     private static final Set<Table> CONNECTION_TABLE =
             EnumSet.of(Table.CONNECTIONS, Table.SLOTS, Table.ACCOUNTS);
 
+    private static final Set<Table> FLOW_TABLE =
+            EnumSet.range(Table.FLOW_COUNTS, Table.FLOW_QUOTAS);
+
     private static final Set<Table> WITHOUT_POLICY = EnumSet.range(Table.STATE, Table.TRAFFIC);
     private static final Set<Table> WITH_POLICY = EnumSet.range(Table.STATE, Table.DROPS);
 
@@ -24,12 +27,12 @@ final class EndpointMaps implements AutoCloseable {
     private EndpointMaps() {}
 
     /**
-     * Adopts a predecessor's connections, and creates the other maps empty.
+     * Adopts a predecessor's connections and unread flow counts, and creates the other maps empty.
      *
      * @param predecessor the ids of the maps that a predecessor's program uses
      * @throws weave.linux.LinuxException if the kernel refuses
      */
-    static EndpointMaps open(List<Integer> predecessor, boolean hasPolicy) {
+    static EndpointMaps open(List<Integer> predecessor, boolean hasPolicy, boolean countsFlows) {
         EndpointMaps opened = new EndpointMaps();
         try {
             predecessor.forEach(id -> opened.adopt(BpfMap.ofId(id)));
@@ -43,6 +46,7 @@ final class EndpointMaps implements AutoCloseable {
             for (Table table : hasPolicy ? WITH_POLICY : WITHOUT_POLICY) {
                 opened.maps.computeIfAbsent(table, Table::create);
             }
+            opened.openFlowTable(hasPolicy, countsFlows);
             return opened;
         } catch (RuntimeException failure) {
             opened.close();
@@ -50,9 +54,22 @@ final class EndpointMaps implements AutoCloseable {
         }
     }
 
+    private void openFlowTable(boolean hasPolicy, boolean countsFlows) {
+        if (!countsFlows) {
+            FLOW_TABLE.forEach(this::discard);
+            return;
+        }
+        FLOW_TABLE.forEach(table -> maps.computeIfAbsent(table, Table::create));
+        if (hasPolicy) {
+            maps.put(Table.FLOW_DENIALS, Table.FLOW_DENIALS.create());
+        }
+    }
+
     private void adopt(BpfMap map) {
-        for (Table table :
-                EnumSet.of(Table.CONNECTIONS, Table.SLOTS, Table.ACCOUNTS, Table.FLOWS)) {
+        Set<Table> adoptable = EnumSet.of(Table.FLOWS);
+        adoptable.addAll(CONNECTION_TABLE);
+        adoptable.addAll(FLOW_TABLE);
+        for (Table table : adoptable) {
             if (table.matches(map.description()) && maps.putIfAbsent(table, map) == null) {
                 return;
             }

@@ -154,6 +154,7 @@ final class EndpointProgram {
         asm.jump(pipeline.accept).label(tracked);
         related.passDhcp();
         ConnectionTracker.track(pipeline);
+        FlowCounter.countAllowed(pipeline);
         if (pipeline.isOutbound) {
             BridgeExit.tag(pipeline);
             allowBypass();

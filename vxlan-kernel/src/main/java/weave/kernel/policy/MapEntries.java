@@ -1,6 +1,7 @@
 package weave.kernel.policy;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -69,9 +70,14 @@ final class MapEntries {
 
     /** A copy of an array's first value. */
     static MemorySegment first(BpfMap array) {
+        return at(array, 0);
+    }
+
+    /** A copy of one value of an array. */
+    static MemorySegment at(BpfMap array, int index) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment value = arena.allocate(array.valueLength(), Long.BYTES);
-            array.lookup(arena.allocate(Integer.BYTES), value);
+            array.lookup(arena.allocateFrom(JAVA_INT, index), value);
             return MemorySegment.ofArray(value.toArray(JAVA_BYTE));
         }
     }

@@ -22,6 +22,7 @@ final class Pipeline extends ProgramWriter {
     final ProgramHook hook;
     final boolean isOutbound;
     final boolean hasPolicy;
+    final boolean countsFlows;
 
     /** The key as it is in the packet; for an ICMP error, as in the quoted packet. */
     final Location wire = stack.allocate(ConnectionKey.LAYOUT);
@@ -104,6 +105,7 @@ final class Pipeline extends ProgramWriter {
         this.hook = hook;
         this.isOutbound = hook.isOutbound();
         this.hasPolicy = maps.has(Table.SUBJECTS);
+        this.countsFlows = maps.has(Table.FLOW_COUNTS);
     }
 
     /** For places where paths with different variables join. */
@@ -169,6 +171,17 @@ final class Pipeline extends ProgramWriter {
         Label isEither = new Label("TCP or UDP");
         jumpIf(protocol(), EQUAL, PacketParser.TCP, isEither);
         asm.jumpIf32(R1, NOT_EQUAL, PacketParser.UDP, target).label(isEither);
+    }
+
+    /** Clears the ports in a counter's key for ICMP, where they hold an echo's identifier. */
+    void clearIfEcho(Location ports) {
+        Label echo = new Label("echo");
+        Label done = new Label("no identifier");
+        jumpIf(protocol(), EQUAL, PacketParser.ICMP, echo);
+        asm.jumpIf32(R1, NOT_EQUAL, PacketParser.ICMPV6, done)
+                .label(echo)
+                .store(ports, 0)
+                .label(done);
     }
 
     /** Returns the frame to the bridge if the datapath allows that; otherwise continues. */

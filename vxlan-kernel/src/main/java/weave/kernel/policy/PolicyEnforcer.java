@@ -7,6 +7,7 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
 import weave.kernel.link.Link;
@@ -33,17 +34,26 @@ public final class PolicyEnforcer implements AutoCloseable {
     private final Map<ProgramHook, BpfProgram> programs = new EnumMap<>(ProgramHook.class);
     private final SourceTable sources;
     private final ServiceTable services;
+    private final Optional<FlowTable> flows;
     private int generation;
     private Epoch epoch;
 
     /** Is kept until the next change, as packets may still be reading it. */
     private Optional<Epoch> before = Optional.empty();
 
+    /** The stages that the programs may omit. */
+    public enum Stage {
+        POLICY,
+        FLOWS
+    }
+
     private PolicyEnforcer(EndpointMaps maps, int arrivalOffset) {
         this.maps = maps;
         this.arrivalOffset = arrivalOffset;
         this.sources = new SourceTable(maps);
         this.services = new ServiceTable(maps);
+        this.flows =
+                maps.has(Table.FLOW_COUNTS) ? Optional.of(new FlowTable(maps)) : Optional.empty();
         this.generation = maps.inheritedGeneration();
         this.epoch = new Epoch(maps, 0, PolicyTables.NONE, List.of());
     }
@@ -55,7 +65,7 @@ public final class PolicyEnforcer implements AutoCloseable {
      * @param bridge whose ports are looked at; another one's are another daemon's
      */
     public static PolicyEnforcer open(String bridge) {
-        return open(bridge, true, SkBuff.INGRESS_IFINDEX_OFFSET);
+        return open(bridge, Set.of(Stage.POLICY));
     }
 
     /**
@@ -64,14 +74,22 @@ public final class PolicyEnforcer implements AutoCloseable {
      * apply.
      */
     public static PolicyEnforcer openWithoutPolicy(String bridge) {
-        return open(bridge, false, SkBuff.INGRESS_IFINDEX_OFFSET);
+        return open(bridge, Set.of());
+    }
+
+    /** The same with a choice of the optional stages. */
+    public static PolicyEnforcer open(String bridge, Set<Stage> stages) {
+        return open(bridge, stages, SkBuff.INGRESS_IFINDEX_OFFSET);
     }
 
     /** Tests pass another offset where the kernel's test runs cannot set that field. */
-    static PolicyEnforcer open(String bridge, boolean hasPolicy, int arrivalOffset) {
-        PolicyEnforcer enforcer =
-                new PolicyEnforcer(
-                        EndpointMaps.open(predecessorMaps(bridge), hasPolicy), arrivalOffset);
+    static PolicyEnforcer open(String bridge, Set<Stage> stages, int arrivalOffset) {
+        EndpointMaps maps =
+                EndpointMaps.open(
+                        predecessorMaps(bridge),
+                        stages.contains(Stage.POLICY),
+                        stages.contains(Stage.FLOWS));
+        PolicyEnforcer enforcer = new PolicyEnforcer(maps, arrivalOffset);
         try {
             enforcer.publishNextGeneration();
             int clock = Clock.findHelper();
@@ -175,6 +193,14 @@ public final class PolicyEnforcer implements AutoCloseable {
         return maps.has(Table.DROPS) ? DropCounter.read(maps.of(Table.DROPS)) : List.of();
     }
 
+    /**
+     * The flows since the previous call, by any process. Takes milliseconds, without delaying other
+     * calls.
+     */
+    public FlowBatch drainFlows() {
+        return flows.map(FlowTable::drain).orElse(FlowBatch.EMPTY);
+    }
+
     /** The traffic on each path. */
     public synchronized PathTraffic traffic() {
         return TrafficCounter.read(maps.of(Table.TRAFFIC));
@@ -231,6 +257,7 @@ public final class PolicyEnforcer implements AutoCloseable {
     public synchronized void close() {
         programs.values().forEach(BpfProgram::close);
         attachments.close();
+        flows.ifPresent(FlowTable::stop);
         maps.close();
     }
 }

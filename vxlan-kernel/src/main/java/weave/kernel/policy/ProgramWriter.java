@@ -26,6 +26,9 @@ import weave.linux.bpf.StackAllocator;
  * context. The sequences change R1 and R2, and those that call a helper R0 to R5.
  */
 class ProgramWriter {
+    /** The factor of a multiplicative hash, whose upper bits are the best. */
+    static final int GOLDEN_RATIO = 0x9E37_79B1;
+
     private static final int INVALID_FLAGS = -1;
 
     final BpfAssembler asm = new BpfAssembler();
@@ -68,6 +71,16 @@ class ProgramWriter {
 
     final void setBits(Location flags, int bits) {
         asm.load(R1, flags).or(R1, bits).store(flags, R1);
+    }
+
+    /** Mixes an IP address into the hash in R2. */
+    final void hashAddress(Location address) {
+        for (int offset = 0; offset < Addresses.LENGTH; offset += Integer.BYTES) {
+            asm.load(R1, address.slice(offset, Integer.BYTES))
+                    .bigEndian32(R1)
+                    .add32(R2, R1)
+                    .mul32(R2, GOLDEN_RATIO);
+        }
     }
 
     /** Splits two locations into the largest words that are aligned in both. */

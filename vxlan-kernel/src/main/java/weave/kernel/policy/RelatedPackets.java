@@ -122,6 +122,7 @@ final class RelatedPackets {
         } else {
             pipeline.findLive(pipeline.wire, unrelated);
         }
+        FlowCounter.countError(pipeline);
         follow();
     }
 

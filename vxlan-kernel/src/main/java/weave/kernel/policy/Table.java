@@ -48,6 +48,15 @@ enum Table {
     STRICT(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
     DROPS(BPF_MAP_TYPE_LRU_HASH, DropCounter.Key.LAYOUT, DropCounter.Value.LAYOUT, 8192),
 
+    FLOW_COUNTS(
+            BPF_MAP_TYPE_HASH,
+            FlowLayouts.Key.LAYOUT,
+            FlowLayouts.Counts.LAYOUT,
+            FlowAllocator.ENTRIES),
+    FLOW_CLOCK(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
+    FLOW_QUOTAS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, FlowLayouts.Quota.LAYOUT, FlowAllocator.QUOTAS),
+    FLOW_DENIALS(BPF_MAP_TYPE_LRU_HASH, ConnectionKey.LAYOUT, FlowLayouts.Denial.LAYOUT, 8192),
+
     /** Only adopted, never created. */
     FLOWS(BPF_MAP_TYPE_LRU_HASH, ConnectionKey.LAYOUT, LegacyFlows.LAYOUT, 1 << 18);
 

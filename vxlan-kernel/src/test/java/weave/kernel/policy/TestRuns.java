@@ -1,5 +1,6 @@
 package weave.kernel.policy;
 
+import java.util.Set;
 import weave.linux.bpf.SkBuff;
 
 /** Loads the endpoint programs so that test runs can say which interface a frame arrived by. */
@@ -13,10 +14,10 @@ final class TestRuns {
     private TestRuns() {}
 
     static PolicyEnforcer open() {
-        return PolicyEnforcer.open("lo", true, ARRIVAL_OFFSET);
+        return PolicyEnforcer.open("lo", Set.of(PolicyEnforcer.Stage.values()), ARRIVAL_OFFSET);
     }
 
     static PolicyEnforcer openWithoutPolicy() {
-        return PolicyEnforcer.open("lo", false, ARRIVAL_OFFSET);
+        return PolicyEnforcer.open("lo", Set.of(PolicyEnforcer.Stage.FLOWS), ARRIVAL_OFFSET);
     }
 }

@@ -2,6 +2,7 @@ package weave.kernel.vxlan;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.kernel.policy.PolicyEnforcer;
@@ -15,6 +16,12 @@ class DatapathProgramLoadTest {
     void shouldLoadTheEndpointProgramsWhenOpened(boolean hasPolicy) {
         String bridge = "absent";
         (hasPolicy ? PolicyEnforcer.open(bridge) : PolicyEnforcer.openWithoutPolicy(bridge))
+                .close();
+        PolicyEnforcer.open(
+                        bridge,
+                        hasPolicy
+                                ? Set.of(PolicyEnforcer.Stage.values())
+                                : Set.of(PolicyEnforcer.Stage.FLOWS))
                 .close();
     }
 
