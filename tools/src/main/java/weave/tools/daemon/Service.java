@@ -42,6 +42,9 @@ public interface Service extends AutoCloseable {
     /** Adds its routes for browsers, served wherever {@code --page} allows. */
     default void addPages(Routes routes) {}
 
+    /** Adds the routes that the control socket serves even without the page. */
+    default void addSocketRoutes(Routes routes) {}
+
     /** Adds its own scrape routes, served beside {@code /metrics}. */
     default void addNumbers(Routes routes) {}
 

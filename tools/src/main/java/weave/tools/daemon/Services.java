@@ -174,6 +174,10 @@ public final class Services implements AutoCloseable {
         forEach(service -> service.addPages(routes));
     }
 
+    public void addSocketRoutes(Routes routes) {
+        forEach(service -> service.addSocketRoutes(routes));
+    }
+
     public void addNumbers(Routes routes) {
         forEach(service -> service.addNumbers(routes));
     }

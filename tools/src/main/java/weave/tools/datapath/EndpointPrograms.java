@@ -3,14 +3,18 @@ package weave.tools.datapath;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import weave.kernel.link.Link;
 import weave.kernel.policy.ConnectionCounts;
+import weave.kernel.policy.FlowBatch;
 import weave.kernel.policy.Frontend;
 import weave.kernel.policy.PathTraffic;
 import weave.kernel.policy.PolicyEnforcer;
+import weave.kernel.policy.PolicyEnforcer.Stage;
 import weave.kernel.vxlan.BypassMode;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
@@ -18,7 +22,8 @@ import weave.linux.LinuxException;
 /**
  * Owns the daemon's {@link PolicyEnforcer}. With network policy it is always open, and the policy
  * service guards the containers' ports. Without policy it is open, and all ports are guarded here,
- * only while the bypass works per connection or service addresses are translated.
+ * only while flows are counted, the bypass works per connection or service addresses are
+ * translated.
  *
  * <p>May be used by any thread; methods block, and throw a {@link LinuxException} if the kernel
  * refuses.
@@ -34,6 +39,9 @@ final class EndpointPrograms implements AutoCloseable {
 
     /** How long unneeded programs stay, so that a brief change of the rules loses no connection. */
     private static final Duration LINGER = Duration.ofSeconds(30);
+
+    /** How often programs that only flows need are tried again after a refusal. */
+    private static final Duration FLOWS_RETRY = Duration.ofSeconds(30);
 
     private final String bridge;
     private final NodeBypass bypass;
@@ -52,6 +60,13 @@ final class EndpointPrograms implements AutoCloseable {
     /** Whether the enforcer's frontends may be translated; empty if they are out of date. */
     private Optional<Boolean> writtenAsTranslated = Optional.empty();
 
+    private volatile boolean countsFlows;
+    private volatile Optional<String> flowObstacle =
+            Optional.of("recording is off (--flows=false)");
+
+    /** Flows need the programs from the first container on. */
+    private boolean hasSeenContainer;
+
     private boolean isAccelerated;
     private boolean hasAdopted;
     private boolean isClosed;
@@ -67,10 +82,47 @@ final class EndpointPrograms implements AutoCloseable {
 
     synchronized PolicyEnforcer openWithPolicy(BooleanSupplier hasPolicies) {
         if (enforcer == null) {
-            use(PolicyEnforcer.open(bridge));
+            use(open(Stage.POLICY));
         }
         isEnforcing = hasPolicies;
         return enforcer;
+    }
+
+    void enableFlows() {
+        countsFlows = true;
+        flowObstacle = Optional.empty();
+    }
+
+    /** Policy and services must work even if the kernel refuses the counting stage. */
+    private PolicyEnforcer open(Stage... required) {
+        if (countsFlows) {
+            try {
+                PolicyEnforcer counting =
+                        PolicyEnforcer.open(bridge, EnumSet.of(Stage.FLOWS, required));
+                flowObstacle = Optional.empty();
+                return counting;
+            } catch (LinuxException refused) {
+                String reason =
+                        "cannot load the BPF programs: "
+                                + refused.getMessage().lines().findFirst().orElse("");
+                if (flowObstacle.isEmpty()) {
+                    LOG.log(Level.INFO, "flows are unavailable: " + reason);
+                }
+                flowObstacle = Optional.of(reason);
+            }
+        }
+        return PolicyEnforcer.open(bridge, Set.of(required));
+    }
+
+    Optional<String> flowObstacle() {
+        return flowObstacle;
+    }
+
+    /** Takes no lock, so that it delays no attach request. */
+    FlowBatch drainFlows() {
+        return Optional.ofNullable(enforcer)
+                .map(PolicyEnforcer::drainFlows)
+                .orElse(FlowBatch.EMPTY);
     }
 
     private void use(PolicyEnforcer opened) {
@@ -119,8 +171,12 @@ final class EndpointPrograms implements AutoCloseable {
 
     /** Guards a port that is about to join the bridge, if the programs run without policy. */
     void guardNew(Link port) {
-        if (!hasPolicy() && enforcer != null) {
+        if (!hasPolicy() && (enforcer != null || countsFlows)) {
             synchronized (this) {
+                if (countsFlows && hasAdopted && !hasSeenContainer) {
+                    hasSeenContainer = true;
+                    reconcile();
+                }
                 if (enforcer != null) {
                     enforcer.guard(port);
                 }
@@ -130,7 +186,9 @@ final class EndpointPrograms implements AutoCloseable {
 
     /** Whether the bridge's links must be watched for {@link #reconcile}. */
     synchronized boolean followsLinks() {
-        return enforcer != null || bypass.state().mode() == BypassMode.PER_CONNECTION;
+        return enforcer != null
+                || flowObstacle.isEmpty()
+                || bypass.state().mode() == BypassMode.PER_CONNECTION;
     }
 
     /**
@@ -171,11 +229,12 @@ final class EndpointPrograms implements AutoCloseable {
             }
             hasAdopted = true;
         }
+        hasSeenContainer |= links.stream().anyMatch(BridgeGuard::leadsToContainer);
         boolean isNeeded = isNeeded(links);
-        if (isNeeded) {
+        if (isNeeded || countsFlows && hasSeenContainer) {
             removalNanos = Optional.empty();
-            if (enforcer == null) {
-                use(PolicyEnforcer.openWithoutPolicy(bridge));
+            if (enforcer == null && !load(isNeeded)) {
+                return Optional.of(FLOWS_RETRY);
             }
         } else if (enforcer == null || removeIfDue()) {
             return Optional.empty();
@@ -189,6 +248,19 @@ final class EndpointPrograms implements AutoCloseable {
         return removalNanos.map(due -> Duration.ofNanos(due - System.nanoTime()));
     }
 
+    /** Returns false if the kernel refuses programs that only flows would use. */
+    private boolean load(boolean isRequired) {
+        try {
+            use(open());
+            return true;
+        } catch (LinuxException refused) {
+            if (isRequired) {
+                throw refused;
+            }
+            return false;
+        }
+    }
+
     /** Takes over a predecessor's connections. Its policies end, whatever the kernel refuses. */
     private void adopt(List<Link> links) {
         if (!BridgeGuard.hasPrograms(links)) {
@@ -198,7 +270,7 @@ final class EndpointPrograms implements AutoCloseable {
         }
         bypass.wake();
         try {
-            use(PolicyEnforcer.openWithoutPolicy(bridge));
+            use(open());
             LOG.log(Level.INFO, "network policy is off: no port is restricted");
         } catch (RuntimeException refused) {
             PolicyEnforcer.removeAll(bridge);

@@ -17,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.policy.ConnectionCounts;
+import weave.kernel.policy.FlowBatch;
 import weave.kernel.policy.Frontend;
 import weave.kernel.policy.PathTraffic;
 import weave.kernel.policy.PolicyEnforcer;
@@ -26,9 +27,9 @@ import weave.tools.host.SwitchPorts;
 import weave.tools.support.metrics.MetricGroup;
 
 /**
- * The endpoint programs, as network policy, service translation and the bypass share them. It
- * reconciles {@link EndpointPrograms} when links, rules or services change. While the programs are
- * not needed it has no thread.
+ * The endpoint programs, as network policy, service translation, flows and the bypass share them.
+ * It reconciles {@link EndpointPrograms} when links, rules or services change. While the programs
+ * are not needed it has no thread.
  */
 public final class EndpointService implements Service {
     private static final Logger LOG = System.getLogger("weaved");
@@ -124,6 +125,23 @@ public final class EndpointService implements Service {
     /** Why service addresses may not be translated; "" if they may. Does not block. */
     public String translationObstacle() {
         return bypass.state().translationObstacle();
+    }
+
+    /**
+     * Adds the stage that counts flows. Call it before {@link #openWithPolicy} and {@link #begin}.
+     */
+    public void enableFlows() {
+        programs.enableFlows();
+    }
+
+    /** Why no flows are counted; empty if they are. Does not block. */
+    public Optional<String> flowObstacle() {
+        return programs.flowObstacle();
+    }
+
+    /** The flows since the previous call. May block. */
+    public FlowBatch drainFlows() {
+        return programs.drainFlows();
     }
 
     /** Reads the whole connection table; empty while the programs are not in use. */

@@ -207,6 +207,11 @@ public final class PolicyService implements Service, WorkloadListener {
         return control.state().applyNanos() > 0;
     }
 
+    /** What is enforced now. Does not block. */
+    public PolicyState state() {
+        return control.state();
+    }
+
     /** Ports with a predecessor's programs keep its policies; the others must not stay open. */
     private void blockUnguarded() {
         try {

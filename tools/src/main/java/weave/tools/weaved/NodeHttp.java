@@ -77,9 +77,11 @@ final class NodeHttp {
             ReadOnlyApi api = new ReadOnlyApi();
             HttpAddress unix = new HttpAddress.Unix(socket.get());
             isControlSocket = unix.equals(address);
+            Routes privileged = withPage(unix, all);
+            services.addSocketRoutes(privileged);
             listenForControl(
                     socket.get(),
-                    api.forSocket(withPage(unix, all)),
+                    api.forSocket(privileged),
                     isControlSocket ? "--http-addr" : "--control-socket");
             if (!(address instanceof HttpAddress.Tcp)) {
                 published = unix;

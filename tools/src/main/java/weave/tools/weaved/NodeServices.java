@@ -42,6 +42,9 @@ import weave.tools.docker.plugin.PluginService;
 import weave.tools.docker.plugin.PluginSettings;
 import weave.tools.docker.proxy.ProxyOptions;
 import weave.tools.docker.proxy.ProxyService;
+import weave.tools.flows.FlowOptions;
+import weave.tools.flows.FlowService;
+import weave.tools.flows.directory.NetworkDirectory;
 import weave.tools.host.LocalSwitch;
 import weave.tools.host.SwitchPorts;
 import weave.tools.ipam.IpamOptions;
@@ -50,6 +53,7 @@ import weave.tools.ipam.IpamSettings;
 import weave.tools.ipam.RangesOptions;
 import weave.tools.ipam.RangesService;
 import weave.tools.kubernetes.ApiClient;
+import weave.tools.kubernetes.ClusterMetadataService;
 import weave.tools.kubernetes.ClusterNodes;
 import weave.tools.kubernetes.ClusterPods;
 import weave.tools.kubernetes.ClusterPolicies;
@@ -166,10 +170,20 @@ final class NodeServices {
         services.add("directory", this::directory);
         services.add(DirectRoutingService.NAME, this::directRouting);
         var translation = services.add(ServiceTranslation.NAME, this::translation);
-        services.require("endpoints", () -> host.datapath().map(NodeDatapath::endpoints));
+        services.require("endpoints", this::endpoints);
+        Optional<ClusterPods> pods =
+                config.of(KubernetesOptions.class)
+                        .map(KubernetesService::client)
+                        .map(ClusterPods::new);
         var hosts = services.require("hosts", () -> hosts(ring));
         var policy =
-                services.require("policy", () -> hosts.flatMap(all -> policy(all, translation)));
+                services.require(
+                        "policy", () -> hosts.flatMap(all -> policy(all, translation, pods)));
+        var metadata =
+                services.add(
+                        ClusterMetadataService.NAME,
+                        () -> pods.flatMap(all -> metadata(all, translation)));
+        services.add(FlowService.NAME, () -> hosts.map(all -> flows(all, metadata, policy)));
         Optional<LocalSwitch> target = localSwitch(policy);
         var attach = services.require("containers", () -> attach(target, pool, names));
         services.add("cni", () -> attach.map(here -> cni(target.orElseThrow(), here, pool, dns)));
@@ -275,6 +289,14 @@ final class NodeServices {
                         programs.map(own -> new ServiceTranslation(settings, workloads, own)));
     }
 
+    private Optional<EndpointService> endpoints() {
+        Optional<EndpointService> endpoints = host.datapath().map(NodeDatapath::endpoints);
+        if (config.of(FlowOptions.class).isOn()) {
+            endpoints.ifPresent(EndpointService::enableFlows);
+        }
+        return endpoints;
+    }
+
     private Optional<HostService> hosts(Optional<Supplier<IpamStatus>> ring) {
         boolean hasPolicy = config.of(PolicyOptions.class).isOn();
         return host.datapath().map(_ -> new HostService(node, mesh, loop, store, ring, hasPolicy));
@@ -294,8 +316,10 @@ final class NodeServices {
     }
 
     private Optional<PolicyService> policy(
-            HostService hosts, Optional<ServiceTranslation> translation) {
-        Supplier<PolicySource> cluster = () -> clusterPolicies(translation);
+            HostService hosts,
+            Optional<ServiceTranslation> translation,
+            Optional<ClusterPods> pods) {
+        Supplier<PolicySource> cluster = () -> clusterPolicies(translation, pods.orElseThrow());
         Supplier<List<PolicySource>> nodes = () -> nodeSources(hosts);
         PolicySettings settings = config.of(PolicyOptions.class);
         host.datapath().ifPresent(_ -> workloads.protectIdentities(settings.isOn(), store));
@@ -313,18 +337,37 @@ final class NodeServices {
                                 loop));
     }
 
-    private PolicySource clusterPolicies(Optional<ServiceTranslation> translation) {
+    private PolicySource clusterPolicies(
+            Optional<ServiceTranslation> translation, ClusterPods pods) {
         ApiClient api = KubernetesService.client(config.of(KubernetesOptions.class).orElseThrow());
         ClusterServices shared =
                 translation
                         .map(ServiceTranslation::services)
                         .orElseGet(() -> new ClusterServices(api));
-        return new ClusterPolicies(api, shared, new ClusterPods(api))
-                .joinedBy(new PodAddresses(workloads)::join);
+        return new ClusterPolicies(api, shared, pods).joinedBy(new PodAddresses(workloads)::join);
     }
 
     private List<Workload> nodePods() throws IOException {
         return NodePods.of(config.of(KubernetesOptions.class).orElseThrow()).list();
+    }
+
+    private Optional<ClusterMetadataService> metadata(
+            ClusterPods pods, Optional<ServiceTranslation> translation) {
+        boolean hasPolicy = config.of(PolicyOptions.class).ofCluster();
+        return host.datapath()
+                .filter(_ -> config.of(FlowOptions.class).isOn())
+                .map(_ -> new ClusterMetadataService(pods, translation, workloads, hasPolicy));
+    }
+
+    private FlowService flows(
+            HostService hosts,
+            Optional<ClusterMetadataService> metadata,
+            Optional<PolicyService> policy) {
+        var directory = NetworkDirectory.of(mesh, workloads, hosts, metadata);
+        var inputs =
+                new FlowService.Inputs(
+                        host.datapath().orElseThrow().endpoints(), workloads, directory, policy);
+        return new FlowService(config.of(FlowOptions.class), node.nickname(), mesh, loop, inputs);
     }
 
     /** Services add ports only through this, so none can join the switch without network policy. */

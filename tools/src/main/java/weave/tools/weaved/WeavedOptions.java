@@ -21,6 +21,7 @@ import weave.tools.dns.DnsOptions;
 import weave.tools.docker.autoattach.AutoAttachOptions;
 import weave.tools.docker.plugin.PluginOptions;
 import weave.tools.docker.proxy.ProxyOptions;
+import weave.tools.flows.FlowOptions;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.ipam.RangesOptions;
 import weave.tools.kubernetes.KubernetesOptions;
@@ -249,6 +250,7 @@ final class WeavedOptions {
     @Mixin IpamOptions ipam = new IpamOptions();
 
     @Mixin RangesOptions ranges = new RangesOptions(ipam);
+    @Mixin FlowOptions flows = new FlowOptions();
 
     @Mixin DiscoveryOptions discovery = new DiscoveryOptions(ipam);
 

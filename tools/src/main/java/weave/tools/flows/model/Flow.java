@@ -42,6 +42,42 @@ public record Flow(
         return verdict != Verdict.ALLOWED;
     }
 
+    public Flow withEnds(FlowEnd client, FlowEnd server, Optional<FlowEnd> seenAs) {
+        return new Flow(
+                client, server, seenAs, service, protocol, port, verdict, policies, counts,
+                firstSeen, lastSeen);
+    }
+
+    public Flow withNames(String serviceName, List<String> policyNames) {
+        return new Flow(
+                source,
+                destination,
+                masqueradedAs,
+                serviceName,
+                protocol,
+                port,
+                verdict,
+                policyNames,
+                counts,
+                firstSeen,
+                lastSeen);
+    }
+
+    public Flow withCounts(FlowCounts totals, long first, long last) {
+        return new Flow(
+                source,
+                destination,
+                masqueradedAs,
+                service,
+                protocol,
+                port,
+                verdict,
+                policies,
+                totals,
+                first,
+                last);
+    }
+
     /** Whether its ports, and perhaps one end, are unknown. */
     public boolean isOverflow() {
         return port == MANY_PORTS;

@@ -14,6 +14,9 @@ import weave.tools.datapath.DataplaneMetrics;
 import weave.tools.datapath.FastDatapathMetrics;
 import weave.tools.datapath.uplink.UplinkMetrics;
 import weave.tools.dns.DnsMetrics;
+import weave.tools.flows.FlowMetrics;
+import weave.tools.flows.model.FlowCounts;
+import weave.tools.flows.model.FlowEnd;
 import weave.tools.ipam.IpamMetrics;
 import weave.tools.ipam.RangesMetrics;
 import weave.tools.kubernetes.ClusterMetrics;
@@ -36,6 +39,7 @@ public final class AllMetrics {
                     new UplinkMetrics(() -> null),
                     new IpamMetrics(PeerName.NONE, () -> null),
                     new RangesMetrics(() -> 0, () -> 0),
+                    flows(),
                     new DnsMetrics(() -> 0, () -> 0, Optional.empty()),
                     new ClusterMetrics(() -> null),
                     new TranslationMetrics(() -> null),
@@ -63,5 +67,11 @@ public final class AllMetrics {
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private static FlowMetrics flows() {
+        FlowMetrics flows = new FlowMetrics();
+        flows.add(FlowEnd.OVERFLOW, FlowEnd.OVERFLOW, true, false, FlowCounts.ZERO);
+        return flows;
     }
 }

@@ -1,0 +1,199 @@
+package weave.tools.flows;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import weave.tools.flows.model.Flow;
+import weave.tools.flows.model.FlowCounts;
+import weave.tools.flows.model.FlowEnd;
+import weave.tools.flows.model.FlowEnd.Kind;
+
+/**
+ * Merges the hosts' flows so that each connection counts once. Both ends of a connection count it.
+ * The client's port knows the service and the attempts that never arrived, so its counts are used,
+ * unless the server's port has denied connections or has seen more.
+ */
+final class FlowMerger {
+    private final Map<Edge, Views> edges = new LinkedHashMap<>();
+
+    /** The overflow edges of all pairs with an ingress denial on any port. */
+    private final Set<Edge> denyingPairs = new HashSet<>();
+
+    private final boolean trustsClients;
+
+    /** What identifies an end on all hosts, which may differ in its other fields. */
+    private record Identity(Kind kind, String name, String host) {
+        static final Identity OVERFLOW = of(FlowEnd.OVERFLOW);
+
+        static Identity of(FlowEnd end) {
+            return new Identity(
+                    end.kind(), end.displayName(), end.kind() == Kind.CONTAINER ? end.host() : "");
+        }
+    }
+
+    /** What both ends know of a flow. */
+    private record Edge(Identity source, Identity destination, String protocol, int port) {
+        static Edge of(FlowEnd source, Flow flow) {
+            return new Edge(
+                    Identity.of(source),
+                    Identity.of(flow.destination()),
+                    flow.protocol(),
+                    flow.port());
+        }
+
+        static Edge overflow(Identity source, Identity destination) {
+            return new Edge(source, destination, "", Flow.MANY_PORTS);
+        }
+
+        Edge anyPort() {
+            return overflow(source, destination);
+        }
+    }
+
+    /**
+     * The flows of an edge that have left the client's port, and those that have reached the
+     * server's.
+     */
+    private record Views(List<Flow> sent, List<Flow> received) {
+        static final Views NONE = new Views(List.of(), List.of());
+
+        boolean hasDenial() {
+            return received.stream().anyMatch(Flow::isDenied);
+        }
+    }
+
+    private FlowMerger(boolean trustsClients) {
+        this.trustsClients = trustsClients;
+    }
+
+    /**
+     * Merges responses.
+     *
+     * @param trustsClients whether to ignore a server's surplus of containers' connections. In
+     *     short consecutive periods it would count twice, as the hosts' periods do not end at the
+     *     same instant
+     */
+    static List<Flow> merge(List<HostFlows> hosts, boolean trustsClients) {
+        FlowMerger merger = new FlowMerger(trustsClients);
+        List<Flow> outbound = hosts.stream().flatMap(host -> host.outbound().stream()).toList();
+        List<Flow> sent = outbound.stream().filter(flow -> !flow.isDenied()).toList();
+        Map<Edge, List<Flow>> context =
+                hosts.stream()
+                        .flatMap(host -> host.context().stream())
+                        .collect(Collectors.groupingBy(flow -> Edge.of(flow.source(), flow)));
+        hosts.forEach(host -> host.inbound().forEach(merger::addReceived));
+        sent.forEach(flow -> merger.addSent(flow, context));
+        Stream<Flow> merged =
+                merger.edges.entrySet().stream()
+                        .flatMap(edge -> merger.choose(edge.getKey(), edge.getValue()));
+        return FlowSums.joined(
+                Stream.concat(outbound.stream().filter(Flow::isDenied), merged)
+                        .filter(flow -> !flow.counts().equals(FlowCounts.ZERO)));
+    }
+
+    private Views viewsOf(Flow flow) {
+        return edges.computeIfAbsent(
+                Edge.of(flow.source(), flow),
+                _ -> new Views(new ArrayList<>(1), new ArrayList<>(1)));
+    }
+
+    private Views at(Edge edge) {
+        return edges.getOrDefault(edge, Views.NONE);
+    }
+
+    private void addReceived(Flow flow) {
+        viewsOf(flow).received.add(flow);
+        if (flow.isDenied()) {
+            denyingPairs.add(Edge.of(flow.source(), flow).anyPort());
+        }
+    }
+
+    private void addSent(Flow flow, Map<Edge, List<Flow>> context) {
+        Edge arrival = Edge.of(flow.masqueradedAs().orElse(flow.source()), flow);
+        boolean isFiltered = at(arrival).received.isEmpty();
+        List<Flow> received =
+                isFiltered ? context.getOrDefault(arrival, List.of()) : at(arrival).received;
+        if (flow.masqueradedAs().isPresent() && !received.isEmpty()) {
+            Flow sent =
+                    flow.withEnds(
+                            flow.source(),
+                            flow.destination(),
+                            Optional.of(received.getFirst().source()));
+            viewsOf(sent).sent.add(sent);
+            unmask(sent, received).forEach(this::addReceived);
+        } else {
+            viewsOf(flow).sent.add(flow);
+            if (isFiltered) {
+                received.forEach(this::addReceived);
+            }
+        }
+    }
+
+    /**
+     * Takes a masqueraded flow's share out of what the server has counted for the client's host.
+     */
+    private static List<Flow> unmask(Flow sent, List<Flow> fromHost) {
+        List<Flow> shares = new ArrayList<>();
+        FlowCounts left = sent.counts();
+        for (int i = 0; i < fromHost.size(); i++) {
+            Flow flow = fromHost.get(i);
+            FlowCounts rest = flow.counts().minus(left).atLeastZero();
+            // The two ends count slightly different packets, which must not leave a flow behind.
+            if (rest.connections() == 0 && rest.bytes() < flow.counts().bytes() / 2) {
+                rest = FlowCounts.ZERO;
+            }
+            FlowCounts share = flow.counts().minus(rest);
+            left = left.minus(share).atLeastZero();
+            fromHost.set(i, flow.withCounts(rest, flow.firstSeen(), flow.lastSeen()));
+            shares.add(
+                    flow.withEnds(sent.source(), flow.destination(), sent.masqueradedAs())
+                            .withCounts(share, flow.firstSeen(), flow.lastSeen()));
+        }
+        return shares;
+    }
+
+    private Stream<Flow> choose(Edge edge, Views views) {
+        if (isDeniedAtServer(edge, views) || hasServerSeenMore(edge, views)) {
+            String service = views.sent.isEmpty() ? "" : views.sent.getFirst().service();
+            return views.received.stream()
+                    .map(flow ->
+                            flow.withNames(
+                                    service,
+                                    FlowSums.policies(
+                                            flow, flow.isDenied() ? List.of() : views.sent)));
+        }
+        return views.sent.stream()
+                .map(flow ->
+                        flow.withNames(flow.service(), FlowSums.policies(flow, views.received)));
+    }
+
+    /**
+     * The two ends may have summed different ports of a scan, so one of them must count all ports.
+     */
+    private boolean isDeniedAtServer(Edge edge, Views views) {
+        return views.hasDenial()
+                || denyingPairs.contains(edge.anyPort()) && edges.containsKey(edge.anyPort());
+    }
+
+    private boolean hasServerSeenMore(Edge edge, Views views) {
+        if (views.received.isEmpty()
+                || trustsClients && views.received.getFirst().source().isContainer()
+                || isInClientOverflow(edge)) {
+            return false;
+        }
+        return views.sent.isEmpty()
+                || FlowSums.connections(views.received) > FlowSums.connections(views.sent)
+                        && views.sent.stream().map(Flow::service).distinct().count() == 1;
+    }
+
+    private boolean isInClientOverflow(Edge edge) {
+        return !at(edge.anyPort()).sent.isEmpty()
+                || !at(Edge.overflow(edge.source, Identity.OVERFLOW)).sent.isEmpty();
+    }
+}

@@ -1,0 +1,163 @@
+package weave.tools.flows;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import weave.gossip.mesh.ControlLoop;
+import weave.gossip.mesh.MeshRouter;
+import weave.gossip.query.MeshQuery;
+import weave.linux.LinuxException;
+import weave.tools.flows.model.Flow;
+import weave.tools.flows.model.FlowEnd;
+import weave.tools.flows.model.FlowJson;
+import weave.tools.flows.model.FlowQuery;
+import weave.tools.flows.model.FlowReport;
+import weave.tools.flows.model.FlowReport.Gap;
+import weave.tools.support.http.RefusalException;
+import weave.tools.support.http.Request;
+import weave.tools.support.http.Response;
+
+/** Serves {@code GET /flows} by querying all hosts, and responds to the queries of other hosts. */
+final class MeshFlows {
+    private static final String CHANNEL = "weaved-flows";
+    private static final int REPORT_FLOWS_MAX = 50_000;
+
+    /** The hosts share this many flows in each direction, which bounds the memory of a merge. */
+    private static final int MESH_FLOWS_MAX = 60_000;
+
+    private static final int QUERIES_MAX = 4;
+    private static final int TARGET_LENGTH_MAX = 8000;
+
+    private final String nickname;
+    private final MeshRouter mesh;
+    private final FlowRecorder recorder;
+    private final FlowRecorder.Sources sources;
+    private final Supplier<Optional<String>> obstacle;
+    private final MeshQuery peers;
+    private final Semaphore queries = new Semaphore(QUERIES_MAX);
+    private final Executor worker;
+
+    /**
+     * @param mesh has not started yet
+     * @param obstacle why this host counts no flows; empty if it does
+     * @param worker runs one task at a time, so that concurrent queries do not multiply CPU and
+     *     memory use
+     */
+    MeshFlows(
+            String nickname,
+            MeshRouter mesh,
+            ControlLoop loop,
+            FlowRecorder recorder,
+            Supplier<Optional<String>> obstacle,
+            Executor worker) {
+        this.nickname = nickname;
+        this.mesh = mesh;
+        this.recorder = recorder;
+        this.sources = recorder.sources();
+        this.obstacle = obstacle;
+        this.worker = worker;
+        this.peers =
+                MeshQuery.join(
+                        mesh,
+                        loop,
+                        CHANNEL,
+                        request -> CompletableFuture.supplyAsync(() -> respond(request), worker));
+    }
+
+    private byte[] respond(byte[] target) {
+        Request request = Request.of("GET", new String(target, StandardCharsets.UTF_8), "");
+        return local(FlowRequests.parse(request), request.number("limit", 1, Integer.MAX_VALUE))
+                .encode();
+    }
+
+    private HostFlows local(FlowQuery query, int limit) {
+        Optional<String> reason = obstacle.get();
+        if (reason.isPresent()) {
+            throw new RefusalException(Response.SERVICE_UNAVAILABLE, reason.get());
+        }
+        return new FlowSelection(query).apply(recorder.read(query), limit);
+    }
+
+    /** Call on the control loop. */
+    CompletionStage<Response> serve(Request request) {
+        FlowQuery query = FlowRequests.parseStrictly(request);
+        if (query.target().length() > TARGET_LENGTH_MAX) {
+            throw new RefusalException(
+                    Response.BAD_REQUEST,
+                    "the query is too long: want at most " + TARGET_LENGTH_MAX + " bytes");
+        }
+        if (!queries.tryAcquire()) {
+            throw new RefusalException(
+                    Response.SERVICE_UNAVAILABLE, "too many flow queries: try again later");
+        }
+        long askedAt = System.currentTimeMillis();
+        int limit = Math.ceilDiv(MESH_FLOWS_MAX, mesh.peers().all().size());
+        return peers.askOthers(
+                        (query.target() + "&limit=" + limit).getBytes(StandardCharsets.UTF_8))
+                .thenApplyAsync(replies -> collect(query, replies, askedAt), worker)
+                .thenApply(json -> new Response(Response.OK, "application/json", json))
+                .whenComplete((_, _) -> queries.release());
+    }
+
+    private byte[] collect(FlowQuery query, List<MeshQuery.Reply> replies, long askedAt) {
+        List<HostFlows> hosts = new ArrayList<>();
+        List<Gap> gaps = new ArrayList<>();
+        try {
+            hosts.add(local(query, FlowHistory.FLOWS_MAX));
+        } catch (RefusalException | LinuxException failure) {
+            gaps.add(new Gap(nickname, failure.getMessage()));
+        }
+        for (MeshQuery.Reply reply : replies) {
+            try {
+                if (reply.body().isPresent()) {
+                    hosts.add(HostFlows.decode(reply.body().get(), askedAt));
+                } else {
+                    gaps.add(new Gap(reply.nickname(), reply.failure()));
+                }
+            } catch (IOException malformed) {
+                gaps.add(new Gap(reply.nickname(), "its response is malformed or too large"));
+            }
+        }
+        gaps.sort(Comparator.comparing(Gap::host));
+        return FlowJson.write(report(query, hosts, gaps));
+    }
+
+    private FlowReport report(FlowQuery query, List<HostFlows> hosts, List<Gap> gaps) {
+        FlowSelection selection = new FlowSelection(query);
+        long now = System.currentTimeMillis();
+        long from = hosts.stream().mapToLong(HostFlows::from).min().orElse(now);
+        boolean isIncremental =
+                !query.follower().isEmpty() && now - from < FlowRecorder.FOLLOWER_TIMEOUT_MILLIS;
+        List<Flow> flows =
+                FlowMerger.merge(hosts, isIncremental && gaps.isEmpty()).stream()
+                        .filter(selection::includes)
+                        .toList();
+        List<FlowEnd> inventory =
+                query.hasInventory()
+                        ? sources.workloads().get().all().stream()
+                                .map(sources.directory()::describe)
+                                .map(selection::single)
+                                .toList()
+                        : List.of();
+        return new FlowReport(
+                from,
+                now,
+                FlowSums.first(flows, REPORT_FLOWS_MAX),
+                hosts.size(),
+                gaps,
+                hosts.stream().mapToLong(HostFlows::omitted).sum()
+                        + Math.max(0, flows.size() - REPORT_FLOWS_MAX),
+                hosts.stream().mapToLong(HostFlows::lostPackets).sum(),
+                inventory,
+                query.hasDetails() ? sources.directory().namespaces() : Map.of());
+    }
+}

@@ -1,0 +1,145 @@
+package weave.tools.flows;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import weave.core.policy.AddressPrefix;
+import weave.core.policy.Protocol;
+import weave.core.policy.Service;
+import weave.kernel.policy.FlowSample;
+import weave.kernel.policy.FlowSample.Client;
+import weave.kernel.policy.FlowSample.Target;
+import weave.tools.flows.model.Flow;
+import weave.tools.flows.model.FlowEnd;
+import weave.tools.flows.model.FlowEnd.Kind;
+
+/** Turns the ports and addresses of the kernel's samples into workloads, hosts and services. */
+record SampleResolver(EndTracker ends, EndDirectory directory) {
+    private static final int ICMP = 1;
+    private static final int ICMPV6 = 58;
+
+    /** Empty if the sample describes no flow of its own. */
+    Optional<FlowKey> resolve(FlowSample sample) {
+        EndRef own = ends.atPort(sample.ifindex());
+        EndRef peer =
+                sample.peer()
+                        .map(sample.client() == Client.HOST ? ends::ownHost : ends::atAddress)
+                        .orElse(EndRef.OVERFLOW);
+        boolean isOutbound = sample.client() == Client.CONTAINER;
+        if (sample.target().isEmpty()) {
+            return Optional.of(
+                    new FlowKey(
+                            own,
+                            peer,
+                            isOutbound,
+                            sample.isDenied(),
+                            false,
+                            "",
+                            "",
+                            Flow.MANY_PORTS));
+        }
+        Target target = sample.target().get();
+        if (isOutbound) {
+            return outbound(sample, target, own, peer);
+        }
+        boolean isForwarded = sample.client() == Client.PEER && ends.isOwnHost(peer);
+        return Optional.of(
+                new FlowKey(
+                        own,
+                        peer,
+                        false,
+                        sample.isDenied(),
+                        isForwarded,
+                        "",
+                        protocol(target),
+                        target.port()));
+    }
+
+    private Optional<FlowKey> outbound(FlowSample sample, Target target, EndRef own, EndRef peer) {
+        boolean isTranslated =
+                !sample.peer().equals(Optional.of(target.frontend()))
+                        || target.port() != target.frontendPort();
+        Optional<Service> service =
+                Protocol.of(target.protocol())
+                        .flatMap(protocol ->
+                                directory.serviceAt(
+                                        target.frontend(), protocol, target.frontendPort()));
+        if (service.isPresent()
+                && !isTranslated
+                && !peer.end().isContainer()
+                && peer.end().kind() != Kind.HOST) {
+            return toFrontend(sample, target, own, service.get());
+        }
+        String name =
+                service.map(Service::name).orElseGet(() -> isTranslated ? frontend(target) : "");
+        // A local destination's port sees the real client.
+        boolean isMasqueraded =
+                sample.isMasqueraded() && !peer.end().host().equals(own.end().host());
+        return Optional.of(
+                new FlowKey(
+                        own,
+                        peer,
+                        true,
+                        sample.isDenied(),
+                        isMasqueraded,
+                        name,
+                        protocol(target),
+                        target.port()));
+    }
+
+    private Optional<FlowKey> toFrontend(
+            FlowSample sample, Target target, EndRef own, Service service) {
+        List<Service.Backend> backends = service.backends();
+        boolean isOnOverlay =
+                !backends.isEmpty()
+                        && backends.stream().allMatch(one -> ends.isWorkload(one.address()));
+        if (isOnOverlay
+                && !sample.isDenied()
+                && sample.totals().connections() == 0
+                && sample.totals().refused() == 0) {
+            // Packets that were queued behind the first one while netfilter chose its backend.
+            return Optional.empty();
+        }
+        int slash = service.name().indexOf('/');
+        String name = service.name().substring(slash + 1);
+        List<String> addresses =
+                backends.stream().map(one -> one.address().toString()).distinct().sorted().toList();
+        FlowEnd end =
+                new FlowEnd(
+                        Kind.SERVICE,
+                        service.name().substring(0, Math.max(slash, 0)),
+                        name,
+                        "",
+                        name,
+                        "",
+                        addresses,
+                        Map.of(),
+                        List.of());
+        int port = backends.isEmpty() ? target.port() : backends.getFirst().port();
+        return Optional.of(
+                new FlowKey(
+                        own,
+                        ends.fixed(end),
+                        true,
+                        sample.isDenied(),
+                        false,
+                        service.name(),
+                        protocol(target),
+                        port));
+    }
+
+    private static String frontend(Target target) {
+        AddressPrefix address = target.frontend();
+        return (address.isIpv4() ? address.toString() : "[" + address + "]")
+                + ":"
+                + target.frontendPort();
+    }
+
+    private static String protocol(Target target) {
+        int number = target.protocol();
+        return Protocol.of(number)
+                .map(Protocol::name)
+                .orElseGet(() ->
+                        number == ICMP || number == ICMPV6 ? "ICMP" : Integer.toString(number));
+    }
+}
