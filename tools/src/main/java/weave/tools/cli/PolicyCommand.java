@@ -3,9 +3,16 @@ package weave.tools.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import weave.core.policy.NamespacePolicy;
 import weave.tools.policy.PolicyCheck;
 import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.Response;
@@ -13,13 +20,14 @@ import weave.tools.support.http.Response;
 /** {@code weave policy}. */
 @Command(
         name = "policy",
-        description = "Inspects and validates network policies.",
+        description = "Inspects, validates and suggests network policies.",
         footer = {
             "",
             "Examples:",
             "  weave policy status",
             "  weave policy explain web db 5432",
             "  weave policy log",
+            "  weave policy suggest --namespace shop",
             "  weave policy check /etc/weave/policy.yaml"
         })
 final class PolicyCommand extends Subcommand {
@@ -30,7 +38,7 @@ final class PolicyCommand extends Subcommand {
     /** Without a command of its own. */
     @Override
     public Integer call() {
-        throw usageError("want status, explain, log or check");
+        throw usageError("want status, explain, log, check or suggest");
     }
 
     @Command(
@@ -104,18 +112,58 @@ final class PolicyCommand extends Subcommand {
             footer = {
                 "",
                 "Errors and warnings go to stderr, with line numbers. An error exits with 1.",
+                "With --against-flows, so does observed TCP, UDP or SCTP traffic that the file",
+                "would block. --namespace and --since select that traffic.",
                 "",
                 "Examples:",
                 "  weave policy check /etc/weave/policy.yaml",
-                "  weave policy check --strict policy.yaml >/dev/null"
+                "  weave policy check --strict policy.yaml >/dev/null",
+                "  weave policy check --against-flows policy.yaml --since 30m"
             })
     int check(
             @Option(names = "--strict", description = "Exit with 1 on warnings, too.")
                     boolean isStrict,
+            @Option(
+                            names = "--against-flows",
+                            description = "List the observed traffic that the file would block.")
+                    boolean isAgainstFlows,
+            @Mixin FlowScope scope,
             @Parameters(
                             paramLabel = "<file>",
                             description = "YAML or JSON file with NetworkPolicy objects.")
-                    Path file) {
+                    Path file)
+            throws IOException {
+        if (!isAgainstFlows) {
+            CommandLine check = spec.subcommands().get("check");
+            if (Stream.of("--namespace", "--since")
+                    .anyMatch(check.getParseResult()::hasMatchedOption)) {
+                throw new ParameterException(check, "--namespace and --since need --against-flows");
+            }
+            return describe(file, isStrict);
+        }
+        List<NamespacePolicy> policies = new ArrayList<>();
+        if (!new PolicyCheck(_ -> {}, weave::complain, policies::add).run(file, isStrict)) {
+            return WeaveCommand.FAILED;
+        }
+        return new FlowPolicies(weave, out(), scope).check(file, policies, isStrict);
+    }
+
+    @Command(
+            name = "suggest",
+            description = "Prints policies that allow only the observed traffic and DNS.",
+            footer = {
+                "",
+                "Comments state the period, and the traffic and workloads that were left out.",
+                "",
+                "Examples:",
+                "  weave policy suggest >policy.yaml",
+                "  weave policy suggest --namespace shop --since 30m >shop.yaml"
+            })
+    int suggest(@Mixin FlowScope scope) throws IOException {
+        return new FlowPolicies(weave, out(), scope).suggest();
+    }
+
+    private int describe(Path file, boolean isStrict) {
         PrintWriter out = out();
         try {
             // Unlike println, print does not flush each of perhaps a million lines.

@@ -26,6 +26,7 @@ import weave.gossip.store.StateStore;
 import weave.linux.LinuxException;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.support.http.Routes;
 
 /**
  * Announces this host's bridge addresses, whether or not it enforces policies: other hosts may. It
@@ -228,6 +229,12 @@ public final class HostService implements Service {
                 return Optional.of(behaviour);
             }
         };
+    }
+
+    /** {@link PolicyService} replaces the route, because it also knows the cluster's nodes. */
+    @Override
+    public void addRoutes(Routes routes) {
+        KnownHosts.addRoute(routes, () -> KnownHosts.of(nodes, false));
     }
 
     @Override

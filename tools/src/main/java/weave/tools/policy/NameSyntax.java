@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** The syntax of names and labels: Kubernetes' rules, and the looser ones of other runtimes. */
-final class NameSyntax {
+public final class NameSyntax {
     private static final int LABEL_MAX = 63;
     private static final int SUBDOMAIN_MAX = 253;
     private static final int PORT_NAME_MAX = 15;
@@ -20,7 +20,7 @@ final class NameSyntax {
 
     private NameSyntax() {}
 
-    static boolean isNamespace(String text) {
+    public static boolean isNamespace(String text) {
         return text.length() <= LABEL_MAX && DNS_LABEL.matcher(text).matches();
     }
 
@@ -28,12 +28,12 @@ final class NameSyntax {
         return text.length() <= SUBDOMAIN_MAX && DNS_SUBDOMAIN.matcher(text).matches();
     }
 
-    static boolean isLabelValue(String text) {
+    public static boolean isLabelValue(String text) {
         return text.isEmpty()
                 || (text.length() <= LABEL_MAX && LABEL_VALUE.matcher(text).matches());
     }
 
-    static boolean isLabelKey(String text) {
+    public static boolean isLabelKey(String text) {
         int slash = text.indexOf('/');
         String name = text.substring(slash + 1);
         return !name.isEmpty()
@@ -62,7 +62,7 @@ final class NameSyntax {
         return DOCKER_LABEL.matcher(text).matches() && !text.contains(":");
     }
 
-    static boolean isContainerGlob(String text) {
+    public static boolean isContainerGlob(String text) {
         return CONTAINER_GLOB.matcher(text).matches();
     }
 }

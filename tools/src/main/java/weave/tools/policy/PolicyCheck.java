@@ -12,6 +12,7 @@ public final class PolicyCheck implements PolicyFile.Listener {
 
     private final Consumer<String> out;
     private final Consumer<String> err;
+    private final Consumer<NamespacePolicy> parsed;
     private int policies;
     private int errors;
     private int warnings;
@@ -21,6 +22,13 @@ public final class PolicyCheck implements PolicyFile.Listener {
      * @param err receives errors and warnings
      */
     public PolicyCheck(Consumer<String> out, Consumer<String> err) {
+        this(out, err, _ -> {});
+    }
+
+    /** Also passes each policy to {@code parsed}. */
+    public PolicyCheck(
+            Consumer<String> out, Consumer<String> err, Consumer<NamespacePolicy> parsed) {
+        this.parsed = parsed;
         this.out = out;
         this.err = err;
     }
@@ -52,6 +60,7 @@ public final class PolicyCheck implements PolicyFile.Listener {
     @Override
     public void policy(String name, List<NamespacePolicy> enforced, List<PolicyProblem> problems) {
         policies++;
+        enforced.forEach(parsed);
         for (PolicyProblem problem : problems) {
             int count = problem.isError() ? ++errors : ++warnings;
             if (count <= SHOWN_MAX) {

@@ -245,6 +245,7 @@ public final class PolicyService implements Service, WorkloadListener {
 
     @Override
     public void addRoutes(Routes routes) {
+        KnownHosts.addRoute(routes, () -> KnownHosts.of(control.state().enforced().network()));
         PolicyRoutes.addTo(
                 routes,
                 control::state,

@@ -32,6 +32,7 @@ public final class ReadOnlyApi {
                     "/password",
                     "/policy",
                     "/policy/explain",
+                    "/policy/hosts",
                     "/proxyaddrs",
                     "/ps",
                     "/trace");

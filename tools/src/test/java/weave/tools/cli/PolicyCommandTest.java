@@ -153,7 +153,8 @@ class PolicyCommandTest {
     void shouldWantToKnowWhat() {
         assertEquals(2, run("policy"));
         assertEquals(
-                "weave policy: want status, explain, log or check; see weave policy --help\n",
+                "weave policy: want status, explain, log, check or suggest; see weave policy"
+                        + " --help\n",
                 err.toString());
     }
 }

@@ -67,6 +67,7 @@ class SubcommandsTest {
                     new Row("flows").refuses("x", "--port=0", "--since=2h", "--since=x", UNKNOWN),
                     new Row("policy status").refuses("x", UNKNOWN),
                     new Row("policy explain a b").refuses("", "a", "a b c d", UNKNOWN),
+                    new Row("policy suggest").refuses("x", "--since=0", UNKNOWN),
                     new Row("policy log").refuses("x", UNKNOWN),
                     new Row("policy check /nowhere/x")
                             .fails("/nowhere/x: there is no such file")

@@ -61,6 +61,11 @@ public final class WeaveClient {
         return http.post("/ping", form);
     }
 
+    /** The hosts as policies see them, as JSON. */
+    public Reply policyHosts() throws IOException {
+        return http.get("/policy/hosts");
+    }
+
     /** The flows of all hosts, as JSON. */
     public Reply flows(FlowQuery query) throws IOException {
         return http.get(query.target());

@@ -1,0 +1,113 @@
+package weave.tools.cli;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import weave.core.policy.NamespacePolicy;
+import weave.tools.cli.flows.Coverage;
+import weave.tools.cli.flows.FlowTable;
+import weave.tools.flows.model.Flow;
+import weave.tools.flows.model.FlowReport;
+import weave.tools.flows.policy.FlowReplay;
+import weave.tools.flows.policy.Observation;
+import weave.tools.flows.policy.Observation.Category;
+import weave.tools.flows.policy.PolicySuggestion;
+import weave.tools.policy.KnownHosts;
+import weave.tools.support.TerminalText;
+import weave.tools.support.http.BareHttp;
+
+/** Runs {@code weave policy suggest} and {@code weave policy check --against-flows}. */
+final class FlowPolicies {
+    private final WeaveCommand weave;
+    private final PrintWriter out;
+    private final Observation observation;
+    private final KnownHosts hosts;
+    private final String period;
+    private final List<String> warnings;
+
+    /** Requests the flows and the hosts. */
+    FlowPolicies(WeaveCommand weave, PrintWriter out, FlowScope scope) throws IOException {
+        this.weave = weave;
+        this.out = out;
+        FlowReport report =
+                FlowReports.fetch(weave, Observation.query(scope.namespace, scope.sinceSeconds));
+        observation = new Observation(report, scope.namespace);
+        period =
+                (scope.namespace.isEmpty() ? "" : "in " + scope.namespace + " ")
+                        + "from "
+                        + Coverage.period(report);
+        warnings = new ArrayList<>(Coverage.warnings(report));
+        BareHttp.Reply reply = weave.client().policyHosts();
+        hosts = reply.isSuccess() ? KnownHosts.fromJson(reply.body()) : KnownHosts.NONE;
+        if (!reply.isSuccess()) {
+            warnings.add("incomplete: this daemon does not report the addresses of hosts");
+        }
+        warnings.forEach(weave::complain);
+    }
+
+    int suggest() {
+        // Policies for no traffic at all would only cut every workload off.
+        if (observation.flows(Category.REQUIRED).isEmpty()) {
+            throw new CommandException(noTraffic() + "; run the application first");
+        }
+        PolicySuggestion suggestion = new PolicySuggestion(observation, hosts);
+        if (suggestion.isEmpty()) {
+            suggestion.notes().forEach(note -> weave.complain(TerminalText.oneLine(note)));
+            return WeaveCommand.FAILED;
+        }
+        List<String> heading = new ArrayList<>();
+        heading.add("Allows DNS and the traffic " + period + ".");
+        heading.add("Review before applying: traffic that did not occur then will be blocked.");
+        heading.addAll(warnings);
+        out.print(suggestion.toYaml(heading));
+        return WeaveCommand.OK;
+    }
+
+    int check(Path file, List<NamespacePolicy> policies, boolean isStrict) {
+        FlowReplay replay = new FlowReplay(observation, hosts, policies);
+        List<Flow> blocked = replay.blocked();
+        List<Flow> portless = replay.blockedWithoutPorts();
+        new FlowTable(out).print(Stream.concat(blocked.stream(), portless.stream()).toList());
+        int total = observation.flows(Category.REQUIRED).size();
+        out.println(
+                file
+                        + " would block "
+                        + blocked.size()
+                        + " of "
+                        + Coverage.count(total, "flow")
+                        + " "
+                        + period);
+        if (total == 0) {
+            warn(noTraffic());
+        }
+        warn("it would also block", portless, Category.PORTLESS);
+        for (Category skipped : List.of(Category.SCAN, Category.UNIDENTIFIED)) {
+            warn("skipped", observation.flows(skipped), skipped);
+        }
+        boolean passes = blocked.isEmpty() && (!isStrict || warnings.isEmpty());
+        return passes ? WeaveCommand.OK : WeaveCommand.FAILED;
+    }
+
+    private String noTraffic() {
+        return "no successful connections were observed " + period;
+    }
+
+    private void warn(String action, List<Flow> flows, Category category) {
+        if (!flows.isEmpty()) {
+            warn(
+                    action
+                            + " "
+                            + Coverage.count(flows.size(), "flow")
+                            + ": "
+                            + category.description());
+        }
+    }
+
+    private void warn(String line) {
+        warnings.add(line);
+        weave.complain(line);
+    }
+}
