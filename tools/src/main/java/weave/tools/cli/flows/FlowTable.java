@@ -77,8 +77,7 @@ public final class FlowTable {
         return List.of(
                 LocalTime.ofInstant(Coverage.instant(flow.lastSeen()), ZoneOffset.UTC)
                         .format(DateTimeFormatter.ISO_LOCAL_TIME),
-                name(flow.source())
-                        + flow.masqueradedAs().map(host -> " as " + name(host)).orElse(""),
+                source(flow),
                 name(flow.destination()) + (isIndirect ? " via " + flow.service() : ""),
                 port(flow),
                 Long.toString(counts.connections()),
@@ -86,6 +85,15 @@ public final class FlowTable {
                 Long.toString(counts.packets()),
                 bytes(counts.bytes()),
                 verdict(flow));
+    }
+
+    private static String source(Flow flow) {
+        String source = name(flow.source());
+        return source
+                + flow.masqueradedAs()
+                        .map(FlowTable::name)
+                        .map(host -> host.equals(source) ? " (forwarded)" : " as " + host)
+                        .orElse("");
     }
 
     private static String name(FlowEnd end) {

@@ -75,7 +75,7 @@ public final class FlowReplay {
         if (!Observation.hasIngress(flow)) {
             return Optional.empty();
         }
-        FlowEnd client = flow.masqueradedAs().orElse(flow.source());
+        FlowEnd client = Observation.arrivingClient(flow, hosts);
         return denial(flow, flow.destination(), Direction.INGRESS, List.of(client));
     }
 

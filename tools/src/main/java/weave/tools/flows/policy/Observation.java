@@ -13,7 +13,7 @@ import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowQuery;
 import weave.tools.flows.model.FlowReport;
-import weave.tools.policy.PolicyControl;
+import weave.tools.policy.KnownHosts;
 
 /** Sorts the flows of a report into the traffic that policies must allow, and the rest. */
 public final class Observation {
@@ -84,10 +84,9 @@ public final class Observation {
 
     /** The query for single containers with their labels. */
     public static FlowQuery query(String scope, int sinceSeconds) {
-        // For policies, unlike for the daemon's filter, this namespace has every Compose project.
-        String namespace = scope.equals(PolicyControl.DEFAULT_NAMESPACE) ? "" : scope;
+
         return new FlowQuery(
-                "", "", namespace, 0, false, sinceSeconds, false, List.of(), true, true, "");
+                "", "", scope, 0, false, sinceSeconds, false, List.of(), true, true, "");
     }
 
     private boolean isInScope(FlowEnd end) {
@@ -103,8 +102,7 @@ public final class Observation {
         }
         if (flow.isOverflow()
                 || inventory.isUnidentified(flow.source())
-                || inventory.isUnidentified(flow.destination())
-                || flow.masqueradedAs().filter(inventory::isUnidentified).isPresent()) {
+                || inventory.isUnidentified(flow.destination())) {
             return Category.UNIDENTIFIED;
         }
         if (ports(flow).containsOthers()) {
@@ -142,6 +140,23 @@ public final class Observation {
                         && flow.masqueradedAs().isEmpty()
                         && flow.source().name().equals(flow.destination().host());
         return flow.destination().isContainer() && !isFromOwnHost;
+    }
+
+    /**
+     * The client as ingress policies see it. A masquerading host has no address in a report that
+     * lacks the server's side.
+     */
+    static FlowEnd arrivingClient(Flow flow, KnownHosts hosts) {
+        FlowEnd client = flow.masqueradedAs().orElse(flow.source());
+        if (client.isContainer() || !client.addresses().isEmpty()) {
+            return client;
+        }
+        return hosts.hosts().stream()
+                .filter(host ->
+                        host.name().equals(client.name()) && !host.bridgeAddresses().isEmpty())
+                .findFirst()
+                .map(host -> FlowEnd.of(client.kind(), host.name(), host.bridgeAddresses()))
+                .orElse(flow.source());
     }
 
     /** The destination or, for a service whose backend was not seen, each of its backends. */

@@ -55,7 +55,7 @@ public final class PolicySuggestion {
                         .collect(Collectors.toSet());
         inventory.replicas().forEach(this::addDraft);
         inventory.replicas().forEach(this::assignDrafts);
-        required.forEach(this::addRules);
+        required.forEach(flow -> addRules(flow, hosts));
         Set<RulePeer> dns = DnsServers.of(observation, hosts);
         for (PolicyDraft draft : drafts.values()) {
             dns.forEach(server -> draft.allow(Direction.EGRESS, server, DnsServers.PORTS));
@@ -147,17 +147,20 @@ public final class PolicySuggestion {
         }
     }
 
-    private void addRules(Flow flow) {
+    private void addRules(Flow flow, KnownHosts hosts) {
         if (flow.source().isContainer()) {
             observation
                     .targets(flow)
                     .forEach(target -> addRule(flow, flow.source(), Direction.EGRESS, target));
         }
         if (Observation.hasIngress(flow)) {
-            flow.masqueradedAs()
-                    .ifPresent(host -> addRule(flow, flow.destination(), Direction.INGRESS, host));
+            addRule(
+                    flow,
+                    flow.destination(),
+                    Direction.INGRESS,
+                    Observation.arrivingClient(flow, hosts));
             // On its server's host, a masqueraded container is evaluated as itself.
-            if (flow.masqueradedAs().isEmpty() || flow.source().isContainer()) {
+            if (flow.masqueradedAs().isPresent() && flow.source().isContainer()) {
                 addRule(flow, flow.destination(), Direction.INGRESS, flow.source());
             }
         }

@@ -83,6 +83,13 @@ class PolicySuggestionTest {
                 suggest("shop"));
     }
 
+    @Test
+    void shouldAllowTheBridgeAddressWhenOnlyTheClientReportedMasquerading() throws IOException {
+        FlowEnd host = FlowEnd.of(FlowEnd.Kind.HOST, "two", List.of());
+        mesh.masquerade(mesh.pod("shop/web", "app=web"), host, mesh.pod("shop/db", "app=db"), 80);
+        assertHas(suggest(""), "10.40.0.2/32", "- podSelector: {matchLabels: {app: web}}");
+    }
+
     private FlowEnd compose(String project, String service) {
         String prefix = "com.docker.compose.";
         return mesh.container(
