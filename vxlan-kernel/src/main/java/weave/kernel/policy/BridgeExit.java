@@ -103,6 +103,7 @@ final class BridgeExit {
         pipeline.jumpIfDifferent(Connection.PEER.at(R9), pipeline.destination(), changed);
         pipeline.jumpIfDifferent(
                 Connection.SERVER_PORT.at(R9), pipeline.destinationPort(), changed);
+        FlowCounter.jumpIfNewlyMasqueraded(pipeline, origin, changed);
         asm.jump(done).label(changed);
         FlowCounter.withdraw(pipeline, origin);
         PolicyCheck.evaluate(

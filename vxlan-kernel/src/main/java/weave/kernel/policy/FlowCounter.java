@@ -215,6 +215,20 @@ final class FlowCounter {
         }
     }
 
+    /**
+     * With br_netfilter a packet leaves the bridge device after DNAT, and only then a port after
+     * SNAT.
+     */
+    static void jumpIfNewlyMasqueraded(Pipeline pipeline, Location origin, Label target) {
+        if (pipeline.countsFlows) {
+            Label known = new Label("source is as recorded");
+            pipeline.jumpIfSet(Connection.FLOW_STATE.at(R9), Key.MASQUERADED, known);
+            pipeline.jumpIfDifferent(
+                    origin.get(ConnectionKey.OWN_ADDRESS), pipeline.source(), target);
+            pipeline.asm.label(known);
+        }
+    }
+
     /** Adds a withdrawn packet to the flow of its real destination. */
     static void recount(Pipeline pipeline, Location origin, boolean isAllowed) {
         if (!pipeline.countsFlows) {
@@ -223,8 +237,7 @@ final class FlowCounter {
         if (isAllowed) {
             Label masqueraded = new Label("source replaced");
             Label compared = new Label("source compared");
-            pipeline.jumpIfDifferent(
-                    origin.get(ConnectionKey.OWN_ADDRESS), pipeline.source(), masqueraded);
+            jumpIfNewlyMasqueraded(pipeline, origin, masqueraded);
             pipeline.asm.jump(compared).label(masqueraded);
             pipeline.setBits(Connection.FLOW_STATE.at(R9), Key.MASQUERADED);
             pipeline.asm.label(compared);
@@ -238,7 +251,9 @@ final class FlowCounter {
             }
             move(pipeline, flow, 1);
         }
-        clearState(pipeline, isAllowed ? MOVABLE : MOVABLE | WAITING);
+        if (!isAllowed) {
+            clearState(pipeline, MOVABLE | WAITING);
+        }
         pipeline.mergeStates();
     }
 
