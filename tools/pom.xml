@@ -217,6 +217,21 @@
                 <artifactId>exec-maven-plugin</artifactId>
                 <executions>
                     <execution>
+                        <!-- The service map's layout library, beside the page's own scripts. -->
+                        <id>dagre</id>
+                        <phase>generate-resources</phase>
+                        <goals>
+                            <goal>exec</goal>
+                        </goals>
+                        <configuration>
+                            <executable>${project.basedir}/src/main/build/fetch-dagre</executable>
+                            <arguments>
+                                <argument>${project.build.outputDirectory}/weave/tools/observe/page</argument>
+                                <argument>--offline=${settings.offline}</argument>
+                            </arguments>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <!-- Picocli is compiled for Java 5. -->
                         <id>picocli</id>
                         <phase>prepare-package</phase>

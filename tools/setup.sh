@@ -14,7 +14,7 @@ libsodium.so.                   libsodium23         tests
 libcrypto.so.3                  libssl3             tests
 shellcheck                      shellcheck          lint
 luacheck                        lua-check           lint
-npm                             npm                 lint
+npm                             npm                 build tests lint
 strip                           binutils            package
 flock                           util-linux          hosts
 ip                              iproute2            package hosts demo cluster

@@ -54,6 +54,7 @@ class PackageIT {
         machine.run("WEAVED_JAVA_OPTS=-XX:AOTMode=on weaved --version");
         machine.run("weave-bench seal-aegis --small --sizes 64");
         machine.run("grep -q libsodium /usr/share/doc/weaved/sbom.json");
+        machine.run("grep -q dagre /usr/share/doc/weaved/sbom.json");
         machine.run("ip netns add one; ip netns add two; weave attach one");
         String address = machine.run("weave attach two").strip();
         machine.run(PING + "-c 1 " + address);
