@@ -29,7 +29,7 @@ public final class PolicyRoutes {
                     request.expect();
                     return done(Response.text(Response.OK, page.get()));
                 });
-        routes.add("GET", "/policy/explain", request -> done(explain(request, state.get())));
+        addExplain(routes, state);
         routes.add(
                 "GET",
                 "/policy/log",
@@ -37,6 +37,11 @@ public final class PolicyRoutes {
                     request.expect();
                     return done(log.answer("begun", () -> ""));
                 });
+    }
+
+    /** Adds only {@code /policy/explain}, which the live page needs. */
+    static void addExplain(Routes routes, Supplier<PolicyState> state) {
+        routes.add("GET", "/policy/explain", request -> done(explain(request, state.get())));
     }
 
     private static CompletionStage<Response> done(Response response) {

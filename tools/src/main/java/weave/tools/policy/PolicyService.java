@@ -253,6 +253,11 @@ public final class PolicyService implements Service, WorkloadListener {
                 drops.stream());
     }
 
+    @Override
+    public void addPages(Routes routes) {
+        PolicyRoutes.addExplain(routes, control::state);
+    }
+
     private String dropped() {
         return drops.byPolicy().entrySet().stream()
                 .sorted((one, other) -> Long.compare(other.getValue(), one.getValue()))
