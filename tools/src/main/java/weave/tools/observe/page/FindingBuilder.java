@@ -25,6 +25,9 @@ final class FindingBuilder {
     /** The page rates the whole mesh, in which a lost host is a fault and not just a warning. */
     private static final String LOST_LEVEL = "fail";
 
+    private static final String OPEN_PORTS =
+            "allow TCP and UDP on the mesh ports between the hosts in both directions";
+
     private static final Set<String> OF_WHOLE_SERVICE =
             Set.of(Reasons.NOT_READY, Reasons.SERVICE_TROUBLE, Reasons.UPLINK_LOSS);
 
@@ -59,7 +62,10 @@ final class FindingBuilder {
                     }
                     add(
                             "connection/" + finding.connections().getFirst(),
-                            finding,
+                            other == null
+                                    ? finding
+                                    : ConnectionText.reword(
+                                            finding, other.displayName(), now.own()),
                             other == null ? List.of(self) : List.of(self, other.id()));
                 }
                 default -> {
@@ -160,8 +166,7 @@ final class FindingBuilder {
                                 reason,
                                 "hosts",
                                 history.names(ids) + " are not reachable",
-                                "do the hosts run, and is the network between them and these"
-                                        + " whole?"));
+                                "check that the hosts are running, and the network to them"));
     }
 
     /** Reports hosts that gossip reaches but frames do not. */
@@ -180,8 +185,8 @@ final class FindingBuilder {
                     Finding.fail(
                             "NoDataPath",
                             "frames",
-                            "find no way from here to " + history.names(cut),
-                            "weave trace says which connections it would take"),
+                            "have no path from this host to " + history.names(cut),
+                            "weave trace lists the missing connections"),
                     cut);
         }
     }
@@ -224,8 +229,8 @@ final class FindingBuilder {
             return Finding.warn(
                     "LinkMissing",
                     "connections",
-                    "between " + host + " and " + rest + " carry no frames, which take other ways",
-                    "let TCP and UDP of the mesh's ports through between the hosts, both ways");
+                    "between " + host + " and " + rest + " carry no frames",
+                    OPEN_PORTS);
         }
         int other = others.getFirst();
         boolean there = history.links().reported(group.host()).get(other);
@@ -234,19 +239,15 @@ final class FindingBuilder {
             return Finding.warn(
                     "LinkPending",
                     "connection",
-                    "between " + host + " and " + rest + " TCP passes, and no datagrams",
-                    "let UDP of the mesh's ports through between the hosts, both ways");
+                    "between " + host + " and " + rest + " is pending: TCP passes, UDP does not",
+                    "allow UDP on the mesh ports between the hosts in both directions");
         }
         return there == back
                 ? Finding.warn(
                         "LinkMissing",
                         "connection",
-                        "between "
-                                + host
-                                + " and "
-                                + rest
-                                + " there is none: frames take another way",
-                        "let TCP and UDP of the mesh's ports through between them, both ways")
+                        "between " + host + " and " + rest + " is missing",
+                        OPEN_PORTS)
                 : Finding.warn(
                         "LinkOneSided",
                         "connection",
@@ -256,7 +257,7 @@ final class FindingBuilder {
                                 + rest
                                 + ": only "
                                 + (there ? host : rest)
-                                + " tells of it",
-                        "it mends itself in a minute, or is it cut?");
+                                + " reports it",
+                        "if this lasts longer than a minute, check the network between them");
     }
 }

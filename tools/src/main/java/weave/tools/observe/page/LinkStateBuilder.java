@@ -116,7 +116,7 @@ final class LinkStateBuilder {
             summary.clear().add(id);
         }
         if (!link.why().isEmpty()) {
-            summary.why().put(Integer.toString(id), link.why());
+            summary.why().put(Integer.toString(id), ConnectionText.reason(link.why()));
         }
         if (link.roundTripMicros() != 0 || link.received() != 0 || link.sent() != 0) {
             summary.rates()

@@ -106,14 +106,14 @@ final class MeshHistory {
             events.add(
                     now,
                     EventLog.OK,
-                    "frames to " + names(List.of(id)) + " go by the kernel again",
+                    "traffic to " + names(List.of(id)) + " uses the fast datapath again",
                     List.of(id));
         } else if (!isFast && fast.remove(id)) {
             slowed.add(id);
             events.add(
                     now,
                     EventLog.WARN,
-                    "frames to " + names(List.of(id)) + " go by sleeve, not by the kernel any more",
+                    "traffic to " + names(List.of(id)) + " fell back to the sleeve datapath",
                     List.of(id));
         }
     }

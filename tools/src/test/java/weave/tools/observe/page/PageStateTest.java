@@ -83,14 +83,22 @@ class PageStateTest {
         Map<String, Object> now = tellSoon();
         assertTrue(json(now, "links/" + name(1)).startsWith("{\"sleeve\":[3],\"why\":{\"3\":\""));
         assertEquals(List.of(1, 3), finding(now, "connection/10.0.0.4:6783").hosts());
-        assertTrue(texts(now, "news/").toString().contains("frames to host3 go by sleeve"));
+        assertTrue(
+                texts(now, "news/")
+                        .toString()
+                        .contains("traffic to host3 fell back to the sleeve"));
+        String reason = "the fast datapath is suspended: its heartbeats do not arrive";
+        assertEquals(
+                List.of("to host3 (10.0.0.4:6783) uses the slower sleeve datapath; " + reason),
+                texts(now, "finding/"));
+        assertTrue(json(now, "links/" + name(1)).contains('"' + reason + '"'));
         long since = finding(now, "connection/10.0.0.4:6783").since();
         assertEquals(since, finding(tellLater(60), "connection/10.0.0.4:6783").since());
         mesh.overlays.clear();
         now = tellLater(1);
         assertEquals("{}", json(now, "links/" + name(1)));
         assertEquals(List.of(), texts(now, "finding/"));
-        assertTrue(texts(now, "news/").toString().contains("go by the kernel again"));
+        assertTrue(texts(now, "news/").toString().contains("uses the fast datapath again"));
     }
 
     private static PageJson.Finding finding(Map<String, Object> state, String key) {
@@ -187,19 +195,17 @@ class PageStateTest {
         Map<String, Object> now = tellSoon();
         assertEquals("{\"missing\":[3],\"partial\":true}", json(now, "links/" + name(2)));
         assertEquals(
-                List.of("between host2 and host3: only host3 tells of it"), texts(now, "finding/"));
+                List.of("between host2 and host3: only host3 reports it"), texts(now, "finding/"));
         assertTrue(texts(now, "news/").contains("host2 has no connection to host3"));
         mesh.cut(3, 2);
         now = tellSoon();
-        assertEquals(
-                List.of("between host2 and host3 there is none: frames take another way"),
-                texts(now, "finding/"));
+        assertEquals(List.of("between host2 and host3 is missing"), texts(now, "finding/"));
         mesh.mend();
         mesh.hold(4, 2);
         now = tellSoon();
         assertEquals("{\"pending\":[2],\"partial\":true}", json(now, "links/" + name(4)));
         assertEquals(
-                List.of("between host2 and host4 TCP passes, and no datagrams"),
+                List.of("between host2 and host4 is pending: TCP passes, UDP does not"),
                 texts(now, "finding/"));
         assertTrue(texts(now, "news/").contains("host2 has a connection to host3"));
     }
