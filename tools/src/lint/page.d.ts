@@ -13,7 +13,8 @@ type Model = import("../main/resources/weave/tools/observe/page/model.js").Model
 type Level = "ok" | "note" | "warn" | "fail" | "gone" | "none";
 
 /** The fields of the URL fragment. */
-type Place = Record<"host" | "view" | "list" | "search" | "from" | "to" | "colour", string>;
+type Place = Record<"host" | "view" | "list" | "search" | "from" | "to" | "colour", string> &
+    Record<"port" | "since" | "namespace" | "workload" | "expand" | "select", string>;
 
 interface Connection {
     state: "connecting" | "live" | "paused" | "lost";
@@ -57,6 +58,8 @@ interface Health {
     text: string;
     short: string;
     since?: number;
+    /** Whether frames from this host do not reach it. */
+    isUnreachable?: boolean;
 }
 
 /** Search results: the matching containers on each host. */
@@ -162,6 +165,10 @@ interface Line {
     path: string;
     name: string;
     isNear: boolean;
+    /** Per second, in both directions. */
+    bytes: number;
+    /** Where its rate is written, if there is room. */
+    label?: Point;
 }
 
 interface TileView {
@@ -195,12 +202,30 @@ interface NumberScale {
 
 type Scale = StateScale | NumberScale;
 
-// Trace
+// Path
 
-/** One end of a trace. */
-interface TraceEnd {
-    peer: string;
+interface PathEnd {
+    /** As the user typed it. */
+    text: string;
     host?: Host;
+    /** Null if the end is a host. */
     container?: Container | null;
-    question?: undefined;
+    problem?: string;
+}
+
+interface Reply {
+    ok: boolean;
+    status: number;
+    text: string;
+}
+
+type PolicyQuery = Record<"from" | "to" | "port", string>;
+
+interface Decision {
+    level: Level;
+    summary: string;
+    /** The output of "weave policy explain". */
+    text: string;
+    /** Where the connection is blocked. */
+    side?: "egress" | "ingress";
 }

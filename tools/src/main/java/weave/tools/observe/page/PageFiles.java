@@ -6,8 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -57,16 +59,26 @@ public final class PageFiles {
     static final String[] NAMES = {
         DOCUMENT,
         "base.css",
-        "page.css",
-        "views.css",
+        "graph.css",
+        "icon.svg",
         "map.css",
         "matrix.css",
+        "page.css",
+        "path.css",
+        "services.css",
         "table.css",
-        "ways.css",
-        "icon.svg",
+        "views.css",
         "address.js",
+        "decision.js",
+        "directory.js",
         "dom.js",
+        "filters.js",
         "findings.js",
+        "flows.js",
+        "graph-layout.js",
+        "graph-routes.js",
+        "graph-view.js",
+        "graph.js",
         "health.js",
         "host.js",
         "layout.js",
@@ -79,16 +91,23 @@ public final class PageFiles {
         "model.js",
         "names.js",
         "news.js",
+        "path.js",
+        "policy.js",
+        "poller.js",
         "relation.js",
         "scale.js",
         "search.js",
+        "selection.js",
+        "services.js",
         "store.js",
         "stream.js",
         "table.js",
         "top.js",
-        "way.js",
         "words.js"
     };
+
+    /** The layout library, which the build fetches. An offline build may lack it. */
+    static final String LIBRARY = "dagre.js";
 
     private PageFiles() {}
 
@@ -113,7 +132,11 @@ public final class PageFiles {
 
         private static Map<String, byte[]> read() {
             Map<String, byte[]> files = new LinkedHashMap<>();
-            for (String name : NAMES) {
+            List<String> names = new ArrayList<>(List.of(NAMES));
+            if (PageFiles.class.getResource(LIBRARY) != null) {
+                names.add(LIBRARY);
+            }
+            for (String name : names) {
                 try (InputStream file = PageFiles.class.getResourceAsStream(name)) {
                     files.put(name, file.readAllBytes());
                 } catch (IOException e) {

@@ -1,7 +1,21 @@
 // Keeps the selection in the URL fragment, so a link like #host=host3&view=map can be shared.
 
 /** @type {(keyof Place)[]} */
-const FIELDS = ["host", "view", "list", "search", "from", "to", "colour"];
+const FIELDS = [
+    "host",
+    "view",
+    "list",
+    "search",
+    "from",
+    "to",
+    "port",
+    "colour",
+    "since",
+    "namespace",
+    "workload",
+    "expand",
+    "select",
+];
 
 /** Parses the fragment; absent fields are empty strings. */
 export function read(hash = location.hash) {
@@ -20,6 +34,11 @@ function written(place) {
         }
     }
     return `#${given}`;
+}
+
+/** The target of a link that changes these fields. @param {Partial<Place>} part */
+export function href(part) {
+    return `#${new URLSearchParams(part)}`;
 }
 
 /** Navigates and adds a history entry for the back button. @param {Partial<Place>} part */

@@ -75,7 +75,7 @@ const SIGNS = {
     warn: "Warning",
     note: "Note",
     ok: "OK",
-    gone: "Gone",
+    gone: "Unreachable",
     none: "",
 };
 
@@ -93,6 +93,13 @@ export function sign(level, spoken = SIGNS[level]) {
 /** A link to a host; address.js handles the click. @param {Host} host */
 export function hostLink(host, text = host.short) {
     return el("a", { href: `#host=${encodeURIComponent(host.key)}`, title: host.label }, text);
+}
+
+/** Marks something that is on an unreachable host. @param {Model} model @param {Host} host */
+export function unreachableMark(model, host) {
+    return model.isUnreachable(host)
+        ? el("small", { class: "unreachable" }, sign("gone", ""), " unreachable")
+        : null;
 }
 
 /** The most hosts that get links; with more, the user searches by name. */
@@ -140,9 +147,13 @@ export function keep(parent, items, keyOf, make, change = () => {}) {
     const old = parent.kept ?? new Map();
     /** @type {Map<string, E>} */
     const now = new Map();
+    const keys = items.map(keyOf);
+    // Removing first leaves the others in place; an element that is moved loses the focus.
+    const wanted = new Set(keys);
+    old.forEach((element, key) => wanted.has(key) || element.remove());
     let next = parent.firstChild;
-    for (const item of items) {
-        const key = keyOf(item);
+    for (const [at, item] of items.entries()) {
+        const key = keys[at];
         let element = old.get(key);
         old.delete(key);
         if (!element) {
@@ -156,6 +167,16 @@ export function keep(parent, items, keyOf, make, change = () => {}) {
             parent.insertBefore(element, next);
         }
     }
-    old.forEach((element) => element.remove());
     parent.kept = now;
+}
+
+/** @param {Positioned} element @param {Box} box */
+export function move(element, { x, y, w, h }) {
+    const place = `${x} ${y} ${w} ${h}`;
+    if (element.place !== place) {
+        element.place = place;
+        element.style.transform = `translate(${x}px, ${y}px)`;
+        element.style.width = `${w}px`;
+        element.style.height = `${h}px`;
+    }
 }

@@ -139,9 +139,24 @@ const isFound = (mesh, state) => mesh.counts[state] > 0 && deviates(mesh, state)
 
 /** "30 hosts, 312 containers; all connected, encrypted". @param {Model} model */
 function summary(model) {
-    const hosts = model.hosts().filter((host) => !host.gone);
-    const many = model.containers().filter((one) => !one.isHost).length;
-    return `${count(hosts.length, "host")}, ${count(many, "container")}; ${connections(model)}`;
+    const lost = new Set(model.lostHosts());
+    const hosts = model.hosts().filter((host) => !host.gone || lost.has(host));
+    const containers = model.containers().filter((one) => !one.isHost);
+    /** @param {Host[]} places the host of each item @param {string} noun */
+    const tally = (places, noun) => {
+        const many = places.filter((host) => model.isUnreachable(host)).length;
+        return `${count(places.length, noun)}${many ? ` (${number(many)} unreachable)` : ""}`;
+    };
+    const left = model.hosts().length - hosts.length;
+    const parts = [
+        tally(hosts, "host"),
+        left ? `${number(left)} removed` : "",
+        tally(
+            containers.map((one) => one.host),
+            "container",
+        ),
+    ];
+    return `${parts.filter(Boolean).join(", ")}; ${connections(model)}`;
 }
 
 /** @param {Model} model */
@@ -166,7 +181,16 @@ function connections(model) {
         }
     }
     if (!parts.length) {
-        parts.push(model.hosts().length > 1 ? "all connected" : "no peers yet");
+        parts.push(wholeness(model));
     }
     return `${parts.join(", ")}, ${model.self().encryption ? "encrypted" : "not encrypted"}`;
+}
+
+/** Describes a mesh whose reachable hosts have no abnormal connection. @param {Model} model */
+function wholeness(model) {
+    const present = model.hosts().filter((host) => !host.gone).length;
+    if (model.losses().length) {
+        return present > 1 ? `${number(present)} hosts connected` : "no peer connected";
+    }
+    return present > 1 ? "all connected" : "no peers";
 }

@@ -43,11 +43,12 @@ export function healthOf(hosts, mesh, findings) {
 /** @param {Host} host @param {Sum} sum @param {boolean} isCutOff @return {Health} */
 function ofConnections(host, { own, connected, worst }, isCutOff) {
     if (host.gone) {
-        return { level: "gone", text: "not reachable", short: "gone", since: host.gone };
+        const text = "unreachable";
+        return { level: "gone", text, short: text, since: host.gone, isUnreachable: true };
     }
     if (isCutOff) {
         const text = connected ? "no path from this host" : "no connections";
-        return { level: "fail", text, short: "cut off" };
+        return { level: "fail", text, short: "cut off", isUnreachable: true };
     }
     if (!own || LINKS[worst].level === "note") {
         return { level: "ok", text: "", short: "" };

@@ -1,6 +1,6 @@
 // The selected host: its connections with their measurements, its containers and its addresses.
 
-import { el, hostLink, keep, set, sign, write } from "./dom.js";
+import { el, hostLink, keep, set, sign, unreachableMark, write } from "./dom.js";
 import { told } from "./health.js";
 import { relationsOf } from "./relation.js";
 import { Table } from "./table.js";
@@ -21,7 +21,7 @@ export class HostView {
         this.facts = el("dl");
         this.containers = el("ul", { class: "chips", "aria-label": "Containers" });
         this.vague = el("p", { class: "vague" });
-        this.way = el("a", { class: "action" }, "Trace from this host");
+        this.path = el("a", { class: "action" }, "Path from this host");
         this.table = connectionTable();
         this.element = el(
             "section",
@@ -38,7 +38,7 @@ export class HostView {
             this.containers,
             this.table.element,
             this.vague,
-            el("p", {}, this.way),
+            el("p", {}, this.path),
         );
     }
 
@@ -59,7 +59,7 @@ export class HostView {
                 this.containers,
                 this.table.element,
                 this.vague,
-                this.way,
+                this.path,
             ]) {
                 part.hidden = true;
             }
@@ -83,8 +83,8 @@ export class HostView {
             host.weaved && !host.gone && this.#model.told(host)?.partial && relations.length > 1;
         this.vague.hidden = !isVague;
         write(this.vague, `For measurements, open the page on ${host.short}.`);
-        this.way.hidden = false;
-        set(this.way, "href", `#view=way&from=${encodeURIComponent(host.key)}`);
+        this.path.hidden = false;
+        set(this.path, "href", `#view=path&from=${encodeURIComponent(host.key)}`);
     }
 
     /**
@@ -102,8 +102,10 @@ export class HostView {
 
     /** @param {Host} host */
     #calm(host) {
-        const { wanted, connected } =
-            this.#model.mesh().sums[this.#model.mesh().places.get(host.id)];
+        const { wanted, connected } = this.#model.connections(host);
+        if (!wanted) {
+            return "No peers.";
+        }
         return wanted === connected
             ? `Connected with ${wanted === 1 ? "the other host" : `all ${number(wanted)} others`}.`
             : `Connected with ${number(connected)} of ${number(wanted)} others.`;
@@ -117,7 +119,7 @@ export class HostView {
             ["Peer name", host.peer],
             [
                 "Seen",
-                host.since
+                host.since && !host.gone
                     ? `for ${lasting(now - host.since)}, since ${clock(host.since, now)}`
                     : "",
             ],
@@ -126,7 +128,7 @@ export class HostView {
                 host.addresses ? `${host.addresses} % of ${self.range ?? "the range"}` : "",
             ],
             ["Exposed on the host", own.flatMap((one) => one.addresses).join(", ")],
-            ["Runs", programOf(host, self, now)],
+            ["Software", programOf(host, self, now)],
             ["Bridge", host.isSelf ? (self.bridge ?? "") : ""],
         ]).filter(([, text]) => text);
         this.facts.hidden = false;
@@ -151,15 +153,16 @@ export class HostView {
             shown.push({ key: "more", text: "", label: `and ${count(rest, "other")}` });
         }
         this.containers.hidden = !all.length;
-        const make = () => el("li", {}, el("b"), " ", el("small"));
+        const make = () =>
+            el("li", {}, el("b"), " ", el("small"), unreachableMark(this.#model, host));
         keep(
             this.containers,
             shown,
-            (one) => one.key,
+            (one) => `${one.key} ${this.#model.isUnreachable(host)}`,
             make,
             (item, one) => {
-                write(/** @type {Node} */ (item.firstChild), one.label);
-                write(/** @type {Node} */ (item.lastChild), one.text);
+                write(item.children[0], one.label);
+                write(item.children[1], one.text);
             },
         );
     }
@@ -209,7 +212,7 @@ function connectionTable() {
             fill: ({ numbers }) => rate(numbers?.[2]),
         },
         {
-            title: "Lost",
+            title: "Loss",
             name: "number spare",
             by: at(3),
             fill: ({ numbers }) => loss(numbers?.[3] ?? -1),

@@ -148,3 +148,34 @@ export function line(plan, from, to, lane = 0) {
     const side = (tx <= lx ? low.x - gap / 2 : low.x + low.w + gap / 2) + shift;
     return `M${tx} ${top.y + top.h}V${leave}H${side}V${enter}H${lx}V${low.y}`;
 }
+
+/** The direction of each arrow key. @type {Record<string, [number, number] | undefined>} */
+export const STEPS = {
+    ArrowLeft: [-1, 0],
+    ArrowRight: [1, 0],
+    ArrowUp: [0, -1],
+    ArrowDown: [0, 1],
+};
+
+/**
+ * The index of the nearest box in a direction; -1 if there is none.
+ *
+ * @param {Point[]} boxes
+ * @param {number} at
+ * @param {[number, number]} step
+ */
+export function nearest(boxes, at, [dx, dy]) {
+    let best = -1;
+    let least = Infinity;
+    boxes.forEach((box, other) => {
+        const x = box.x - boxes[at].x;
+        const y = box.y - boxes[at].y;
+        const along = x * dx + y * dy;
+        const aside = Math.abs(x * dy) + Math.abs(y * dx);
+        const far = along + 3 * aside;
+        if (along > 1 && far < least) {
+            [best, least] = [other, far];
+        }
+    });
+    return best;
+}

@@ -1,7 +1,7 @@
 // The host table and the container table, shown one at a time, and the search that filters both.
 
 import { adjust, go, read } from "./address.js";
-import { el, hostLink, set, sign, write } from "./dom.js";
+import { el, hostLink, set, sign, unreachableMark, write } from "./dom.js";
 import { told } from "./health.js";
 import { findContainers, findHosts } from "./search.js";
 import { share, Table } from "./table.js";
@@ -88,10 +88,7 @@ export class List {
             this.#containers.show(containers, (container) => container.host === chosen);
         }
         this.nothing.hidden = Boolean(isHosts ? hosts.length : containers.length);
-        write(
-            this.nothing,
-            place.search ? `No match for “${place.search}”.` : "None yet.",
-        );
+        write(this.nothing, place.search ? `No match for “${place.search}”.` : "None yet.");
     }
 
     /** Returns to the host's row after its panel is closed. @param {Host | undefined} host */
@@ -132,7 +129,7 @@ function foundAt(hosts, containers) {
 /** @param {Model} model */
 function hostTable(model) {
     /** @param {Host} host */
-    const sumOf = (host) => model.mesh().sums[model.mesh().places.get(host.id)];
+    const sumOf = (host) => model.connections(host);
     /** @param {Host} host */
     const healthOf = (host) => model.health().get(host);
     /** @param {Host} host */
@@ -223,13 +220,19 @@ function containerTable(model) {
             title: "Host",
             name: "at",
             by: (one) => one.host.label.toLowerCase(),
-            fill: (one) => hostLink(one.host),
+            fill: (one) => [hostLink(one.host), unreachableMark(model, one.host)],
         },
     ];
     /** @param {Container} one */
     const signOf = (one) =>
-        [one.label, one.namespace, one.addresses, one.names, one.host.label, one.host.key].join(
-            "\n",
-        );
+        [
+            one.label,
+            one.namespace,
+            one.addresses,
+            one.names,
+            one.host.label,
+            one.host.key,
+            model.isUnreachable(one.host),
+        ].join("\n");
     return new Table("Containers", columns, { keyOf: (one) => one.key, signOf });
 }

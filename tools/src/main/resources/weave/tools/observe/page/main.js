@@ -9,16 +9,20 @@ import { Matrix } from "./matrix.js";
 import { Model } from "./model.js";
 import { AddressView } from "./names.js";
 import { EventLogView } from "./news.js";
+import { PathView } from "./path.js";
+import { Poller } from "./poller.js";
+import { ServiceMap } from "./services.js";
 import { Store } from "./store.js";
 import { Stream } from "./stream.js";
 import { SummaryView } from "./top.js";
-import { TraceView } from "./way.js";
 import { clock, lasting } from "./words.js";
 
 /** On wide screens the list is shown beside the views; page.css uses the same breakpoint. */
 const wide = matchMedia("(min-width: 1000px)");
 /** The interval at which displayed durations are refreshed, in ms. */
-const AGE = 10_000;
+const AGE = 2_000;
+/** Up to this many hosts, the host map and the path show the traffic of all connections. */
+const MEASURED = 60;
 
 /** @param {string} name */
 const part = (name) => /** @type {HTMLElement} */ (document.getElementById(name));
@@ -33,9 +37,10 @@ const beside = new EventLogView(model, "news-beside");
  * @type {Record<string, {element: HTMLElement, show(place: Place, found?: Found | null): void}>}
  */
 const views = {
+    services: new ServiceMap(model, render),
     map: new HostMap(model, render),
     matrix: new Matrix(model, render),
-    way: new TraceView(model),
+    path: new PathView(model, render),
     names: new AddressView(model),
     news: new EventLogView(model),
 };
@@ -57,7 +62,9 @@ function render() {
 
 function draw() {
     const place = read();
-    const view = Object.hasOwn(views, place.view) ? place.view : wide.matches ? "map" : "list";
+    const view = viewOf(place);
+    const hasSide = Boolean(place.host || place.search || place.list);
+    set(document.body, "data-full", view === "services" && !hasSide);
     set(document.body, "data-view", view);
     for (const link of part("views").children) {
         const { dataset } = /** @type {HTMLElement} */ (link);
@@ -81,7 +88,24 @@ function draw() {
     part("self").textContent = model.host(model.self().host)?.label ?? "";
     const chosen = model.host(place.host);
     tellSum();
-    stream.look(view === "matrix" && place.colour ? ["all"] : chosen ? [chosen.peer] : []);
+    const isAll =
+        view === "matrix"
+            ? place.colour
+            : ["map", "path"].includes(view) && model.hosts().length <= MEASURED;
+    stream.look(isAll ? ["all"] : chosen ? [chosen.peer] : []);
+}
+
+/** @param {Place} place */
+function viewOf(place) {
+    // Links that were shared earlier call the path view "way".
+    const name = place.view === "way" ? "path" : place.view;
+    if (Object.hasOwn(views, name)) {
+        return name;
+    }
+    if (!wide.matches) {
+        return "list";
+    }
+    return place.host || place.search || place.list ? "map" : "services";
 }
 
 /**
@@ -132,7 +156,7 @@ function tellSum() {
             ? "No contact with the daemon"
             : worst
               ? `${worst.subject}: ${worst.text}`
-              : "All is well";
+              : (top.text.textContent ?? "");
     if (text !== known) {
         known = text;
         say(text);
@@ -174,6 +198,7 @@ wide.addEventListener("change", render);
 setInterval(render, AGE);
 const stream = new Stream(take, (told) => {
     connection = told;
+    Poller.isPaused = told.state === "paused";
     render();
 });
 part("pause").addEventListener("click", () => stream.pause(connection.state !== "paused"));

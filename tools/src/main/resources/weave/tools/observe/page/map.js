@@ -1,15 +1,12 @@
-// The map: hosts as tiles, and the notable connections between them.
+// The host map: hosts as tiles, and the notable connections between them.
 
-import { el, keep, set, sign, svg, write } from "./dom.js";
+import { el, keep, move, set, sign, svg, write } from "./dom.js";
 import { told } from "./health.js";
-import { layout } from "./layout.js";
-import { legend, linesOf } from "./lines.js";
+import { layout, nearest, STEPS } from "./layout.js";
+import { drawLines, legend, linesOf } from "./lines.js";
 import { OK } from "./mesh.js";
 import { brief, relationsOf } from "./relation.js";
 import { count, lasting } from "./words.js";
-
-/** @type {Record<string, [number, number] | undefined>} */
-const STEPS = { ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1] };
 
 export class HostMap {
     #model;
@@ -28,7 +25,7 @@ export class HostMap {
         this.field = el("div", { class: "field" }, this.lines, this.heads, this.tiles);
         this.element = el(
             "section",
-            { class: "map", "aria-label": "Map" },
+            { class: "map", "aria-label": "Hosts" },
             this.aim,
             this.field,
             this.legend,
@@ -64,16 +61,7 @@ export class HostMap {
         this.#showTiles(hosts, plan, { chosen, relations, found });
         keep(this.heads, plan.heads, (head) => `${head.y} ${head.text}`, makeHead, move);
         const lines = linesOf(this.#model, plan, chosen);
-        keep(
-            this.lines,
-            lines,
-            (one) => one.key,
-            () => svg("path"),
-            (path, one) => {
-                set(path, "d", one.path);
-                set(path, "class", one.name);
-            },
-        );
+        drawLines(this.lines, lines);
         legend(this.legend, lines);
         const all = `${count(hosts.length, "host")}; arrows move, Enter selects`;
         set(this.tiles, "aria-label", all);
@@ -174,23 +162,6 @@ export class HostMap {
     }
 }
 
-/** @param {Box[]} boxes @param {number} at @param {[number, number]} step */
-function nearest(boxes, at, [dx, dy]) {
-    let best = -1;
-    let least = Infinity;
-    boxes.forEach((box, other) => {
-        const x = box.x - boxes[at].x;
-        const y = box.y - boxes[at].y;
-        const along = x * dx + y * dy;
-        const aside = Math.abs(x * dy) + Math.abs(y * dx);
-        const far = along + 3 * aside;
-        if (along > 1 && far < least) {
-            [best, least] = [other, far];
-        }
-    });
-    return best;
-}
-
 /** @param {TileView} view @param {boolean} isSearched */
 function classOf({ health, relation, found }, isSearched) {
     const isOdd = relation && relation.rank > OK;
@@ -235,7 +206,7 @@ function lowLine(model, { health, relation, containers, kind, found }) {
 
 /** @param {Model} model @param {Host} host */
 function describe(model, host) {
-    const sum = model.mesh().sums[model.mesh().places.get(host.id)];
+    const sum = model.connections(host);
     const health = model.health().get(host);
     const containers = count(model.at().get(host.peer)?.length ?? 0, "container");
     const state = told(health, model.now()) || "healthy";
@@ -245,14 +216,3 @@ function describe(model, host) {
 
 /** @param {Box} head */
 const makeHead = ({ text }) => el("span", { title: text }, text);
-
-/** @param {Positioned} element @param {Box} box */
-function move(element, { x, y, w, h }) {
-    const place = `${x} ${y} ${w} ${h}`;
-    if (element.place !== place) {
-        element.place = place;
-        element.style.transform = `translate(${x}px, ${y}px)`;
-        element.style.width = `${w}px`;
-        element.style.height = `${h}px`;
-    }
-}

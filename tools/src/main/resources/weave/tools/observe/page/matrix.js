@@ -5,7 +5,7 @@ import { el, hostLink, say, set, sign, write } from "./dom.js";
 import { deviates, deviations, GONE, LINKS, SELF, SLEEVE, why } from "./mesh.js";
 import { explain, SCALES, stepOf } from "./scale.js";
 import { Table } from "./table.js";
-import { count, loss, roundTrip } from "./words.js";
+import { count, loss, rate, roundTrip } from "./words.js";
 
 /** Sizes in CSS pixels. Names are drawn only if the rows are tall enough. */
 const CELL_MAX = 22;
@@ -212,6 +212,7 @@ export class Matrix {
             LINKS[state].word,
             reason,
             numbers && `round trip ${roundTrip(numbers[0])}, loss ${loss(numbers[3])}`,
+            numbers && `sent ${rate(numbers[2])}, received ${rate(numbers[1])}`,
         ];
         return state === SELF
             ? from.label
@@ -260,7 +261,7 @@ function pairTable(model) {
             name: "state",
             fill: ({ state }) => [sign(LINKS[state].level, ""), LINKS[state].word],
         },
-        { title: "Why", name: "why", fill: reason },
+        { title: "Reason", name: "why", fill: reason },
     ];
     /** @param {Deviation} pair */
     const keyOf = ({ a, b }) => `${host(a).peer} ${host(b).peer}`;

@@ -15,7 +15,7 @@ export const LINKS = [
     { name: "ok", word: "connected", level: "ok" },
     { name: "self", word: "itself", level: "none" },
     { name: "apart", word: "not connected, as configured", level: "none" },
-    { name: "gone", word: "host is gone", level: "none" },
+    { name: "gone", word: "host is unreachable", level: "none" },
     {
         name: "sleeve",
         word: "slower datapath (sleeve)",

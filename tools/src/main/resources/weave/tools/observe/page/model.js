@@ -3,7 +3,7 @@
 import { meshOf } from "./mesh.js";
 import { gathered } from "./findings.js";
 import { healthOf } from "./health.js";
-import { orderOf, withoutDomain } from "./words.js";
+import { inOrder, orderOf, withoutDomain } from "./words.js";
 
 export class Model {
     /** @param {import("./store.js").Store} store */
@@ -43,6 +43,15 @@ export class Model {
         this.news = store.derive(["host", "self", "news"], () =>
             concerned(store.all("news"), this.byId()).sort((one, other) => other.at - one.at),
         );
+        /** The findings about hosts that are lost, as opposed to those that have left for good. */
+        this.losses = store.derive(["host", "self", "finding"], () =>
+            concerned(store.all("finding"), this.byId()).filter(({ key }) =>
+                key.startsWith("lost/"),
+            ),
+        );
+        this.lostHosts = store.derive(["host", "self", "finding"], () =>
+            this.losses().flatMap((finding) => finding.hosts),
+        );
         this.now = () => store.now();
         let version = 0;
         /** Changes whenever anything about connections changes. */
@@ -51,6 +60,17 @@ export class Model {
         this.rates = (host) => store.all("rates").get(host.peer);
         /** @param {Host} host */
         this.told = (host) => store.all("links").get(host.peer);
+    }
+
+    /** @param {Host} host */
+    isUnreachable(host) {
+        return Boolean(this.health().get(host).isUnreachable);
+    }
+
+    /** How many connections a host has, and should have, lost hosts included. @param {Host} host */
+    connections(host) {
+        const { connected, wanted } = this.mesh().sums[this.mesh().places.get(host.id)];
+        return { connected, wanted: wanted + this.lostHosts().length };
     }
 
     /**
@@ -161,9 +181,6 @@ function containerOf(key, value, host) {
     const order = `${orderOf(label)} ${key}`;
     return { key, value, label, order, namespace, addresses, names, isHost, host };
 }
-
-/** @param {{order: string}} one @param {{order: string}} other */
-const inOrder = (one, other) => (one.order < other.order ? -1 : 1);
 
 /** @param {Container[]} containers */
 function byHost(containers) {

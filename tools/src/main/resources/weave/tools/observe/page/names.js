@@ -1,6 +1,6 @@
 // Each host's share of the allocation range, and the containers behind each DNS name.
 
-import { el, hostLink, svg, write } from "./dom.js";
+import { el, hostLink, svg, unreachableMark, write } from "./dom.js";
 import { share, Table } from "./table.js";
 
 export class AddressView {
@@ -11,8 +11,8 @@ export class AddressView {
         this.#model = model;
         this.range = el("p");
         this.domain = el("p");
-        this.shares = shareTable();
-        this.names = nameTable();
+        this.shares = shareTable(model);
+        this.names = nameTable(model);
         this.element = el(
             "section",
             { class: "names", "aria-label": "Addresses and names" },
@@ -65,7 +65,8 @@ function byName(containers) {
     return [...names].map(([name, all]) => ({ name: name.replace(/\.$/, ""), containers: all }));
 }
 
-function shareTable() {
+/** @param {Model} model */
+function shareTable(model) {
     /** @param {Host} host */
     const bar = ({ addresses }) =>
         svg(
@@ -84,7 +85,7 @@ function shareTable() {
         {
             title: "Host",
             name: "name",
-            fill: (host) => [hostLink(host), host.gone ? el("small", {}, "gone") : null],
+            fill: (host) => [hostLink(host), unreachableMark(model, host)],
         },
         {
             title: "Share",
@@ -92,25 +93,26 @@ function shareTable() {
             by: (host) => host.addresses ?? 0,
             fill: (host) => `${host.addresses} %`,
         },
-        { title: "Part", name: "wide", fill: bar },
+        { title: "Proportion", name: "wide", fill: bar },
     ];
     return new Table(
         "Shares of the address range",
         columns,
         {
             keyOf: (host) => host.peer,
-            signOf: (host) => [host.label, host.addresses, host.gone].join("\n"),
+            signOf: (host) => [host.label, host.addresses, model.isUnreachable(host)].join("\n"),
         },
         12,
     );
 }
 
-function nameTable() {
+/** @param {Model} model */
+function nameTable(model) {
     /** @type {Column<DnsName>[]} */
     const columns = [
         { title: "Name", name: "name", by: ({ name }) => name, fill: ({ name }) => name },
         {
-            title: "Answers",
+            title: "Addresses",
             name: "address",
             fill: ({ containers }) =>
                 containers
@@ -122,12 +124,19 @@ function nameTable() {
             name: "at",
             fill: ({ containers }) =>
                 [...new Set(containers.map((one) => one.host))].map((host) =>
-                    el("span", { class: "line" }, hostLink(host)),
+                    el("span", { class: "line" }, hostLink(host), unreachableMark(model, host)),
                 ),
         },
     ];
     /** @param {DnsName} name */
     const signOf = ({ containers }) =>
-        containers.map((one) => [one.addresses, one.host.label, one.host.key]).join("\n");
+        containers
+            .map((one) => [
+                one.addresses,
+                one.host.label,
+                one.host.key,
+                model.isUnreachable(one.host),
+            ])
+            .join("\n");
     return new Table("DNS names", columns, { keyOf: ({ name }) => name, signOf }, 50);
 }

@@ -13,8 +13,8 @@ export class EventLogView {
         this.items = el("ol", { class: "news" });
         this.element = el(
             "section",
-            { class: name, "aria-label": "Last hour" },
-            el("h2", {}, "Last hour"),
+            { class: name, "aria-label": "Events" },
+            el("h2", {}, "Events of the last hour"),
             this.nothing,
             this.items,
         );

@@ -53,6 +53,18 @@ function turned(numbers) {
     return numbers && [numbers[0], numbers[2], numbers[1], numbers[3]];
 }
 
+/**
+ * Bytes per second in both directions; 0 if neither host reports any.
+ *
+ * @param {Model} model
+ * @param {Host} one
+ * @param {Host} other
+ */
+export function trafficBetween(model, one, other) {
+    const numbers = model.rates(one)?.[other.id] ?? model.rates(other)?.[one.id];
+    return numbers ? numbers[1] + numbers[2] : 0;
+}
+
 /** @param {Relation} relation */
 function traffic({ numbers }) {
     return numbers ? numbers[1] + numbers[2] : -1;

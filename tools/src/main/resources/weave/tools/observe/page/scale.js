@@ -1,21 +1,27 @@
-// The colour scales of the matrix.
+// The colour scales of the matrix, and the line widths of the maps.
 
 import { el, keep } from "./dom.js";
 import { deviates, GONE, LINKS, OK } from "./mesh.js";
-import { loss, roundTrip } from "./words.js";
+import { loss, rate, roundTrip } from "./words.js";
 
 const STEPS = 4;
 
 /**
- * The state, or a measurement that is good up to `low` and bad from `high`.
+ * The state, or a measurement that has the first colour up to `low` and the last from `high`.
  *
  * @type {Record<string, Scale>}
  */
 export const SCALES = {
     "": { title: "State" },
+    traffic: { title: "Traffic sent", at: 2, low: 10_000, high: 100_000_000, text: rate },
     time: { title: "Round trip", at: 0, low: 500, high: 50_000, text: roundTrip },
     loss: { title: "Loss", at: 3, low: 0, high: 50, text: loss },
 };
+
+/** The width of a line in pixels: one more for each tenfold above 1 kB/s. @param {number} bytes */
+export function thickness(bytes) {
+    return 1.5 + Math.max(0, Math.min(5, Math.floor(Math.log10(bytes / 1000))));
+}
 
 /**
  * The colour step of a value, one of five; 0 is best.

@@ -14,6 +14,8 @@ export class Stream {
     #tell;
     /** @type {EventSource | null} */
     #source = null;
+    /** The connections that `#source` is about to replace. @type {EventSource[]} */
+    #replaced = [];
     #looked = "";
     #retry = RETRY_MIN;
     #timer = 0;
@@ -73,15 +75,18 @@ export class Stream {
     /** The old connection stays open until the new one delivers events. */
     #open() {
         const source = new EventSource(`/page/events${this.#looked ? `?${this.#looked}` : ""}`);
-        const old = this.#source;
+        if (this.#source) {
+            this.#replaced.push(this.#source);
+        }
         this.#source = source;
         source.addEventListener("state", (event) => {
-            old?.close();
+            if (source === this.#source) {
+                this.#closeReplaced();
+            }
             this.#hear("state", event);
         });
         source.addEventListener("change", (event) => this.#hear("change", event));
         source.addEventListener("error", () => {
-            old?.close();
             source.close();
             if (source === this.#source) {
                 this.#fail();
@@ -89,7 +94,12 @@ export class Stream {
         });
     }
 
+    #closeReplaced() {
+        this.#replaced.splice(0).forEach((source) => source.close());
+    }
+
     #close() {
+        this.#closeReplaced();
         this.#source?.close();
         this.#source = null;
     }

@@ -64,9 +64,7 @@ export class Table {
                 if (row.sign !== sign) {
                     row.sign = sign;
                     row.isChosen = undefined;
-                    row.replaceChildren(
-                        ...this.#columns.map((column, at) => cell(column, at, item)),
-                    );
+                    this.#columns.forEach((column, at) => put(row, at, cell(column, at, item)));
                 }
                 choose(row, isChosen(item));
             },
@@ -121,6 +119,22 @@ export class Table {
             .sort(([one], [other]) => (one < other ? -1 : one > other ? 1 : 0))
             .map(([, item]) => item);
         return isTurned ? sorted.reverse() : sorted;
+    }
+}
+
+/**
+ * Leaves an unchanged cell alone, so that a link in it keeps the focus.
+ *
+ * @param {Row} row
+ * @param {number} at
+ * @param {Element} fresh
+ */
+function put(row, at, fresh) {
+    const old = row.cells[at];
+    if (!old) {
+        row.append(fresh);
+    } else if (!old.isEqualNode(fresh)) {
+        old.replaceWith(fresh);
     }
 }
 

@@ -10,6 +10,9 @@ export function orderOf(name) {
     return name.toLowerCase().replace(/\d+/g, (digits) => digits.padStart(12, "0"));
 }
 
+/** Compares by sort key. @param {{order: string}} one @param {{order: string}} other */
+export const inOrder = (one, other) => (one.order < other.order ? -1 : 1);
+
 /** @param {number} value */
 export function number(value) {
     return value < 1000 ? String(value) : numbers.format(value);
@@ -79,7 +82,17 @@ export function withoutEnd(name, domain) {
 
 /** Formats bytes per second. @param {number | undefined} bytes */
 export function rate(bytes) {
-    return bytes ? `${scaled(bytes, ["B", "kB", "MB", "GB"])}/s` : "–";
+    if (!bytes) {
+        return "–";
+    }
+    return bytes < 1 ? "<1 B/s" : `${scaled(bytes, ["B", "kB", "MB", "GB"])}/s`;
+}
+
+/** Formats events per second: "3/s", "12/min", "4/h". @param {number} perSecond */
+export function frequency(perSecond) {
+    const [factor, unit] =
+        perSecond >= 1 ? [1, "s"] : perSecond >= 1 / 60 ? [60, "min"] : [3600, "h"];
+    return `${number(Math.round(perSecond * factor))}/${unit}`;
 }
 
 /** @param {number} micros */

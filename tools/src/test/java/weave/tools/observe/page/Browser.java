@@ -14,6 +14,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -167,6 +168,30 @@ final class Browser implements AutoCloseable {
     String text(String selector) {
         return String.valueOf(
                 run("return document.querySelector(arguments[0])?.innerText ?? ''", selector));
+    }
+
+    long count(String selector) {
+        return (Long) run("return document.querySelectorAll(arguments[0]).length", selector);
+    }
+
+    /** Follows a link as soon as it is shown. Unlike a click, this cannot miss one that moves. */
+    void activate(String selector) {
+        String script =
+                """
+                const link = document.querySelector(arguments[0]);
+                const isShown = link?.checkVisibility();
+                if (isShown) link.click();
+                return isShown;
+                """;
+        Await.until(
+                () -> selector + " in: " + text("body"),
+                SOON,
+                () -> Boolean.TRUE.equals(run(script, selector)));
+    }
+
+    void screenshot(Path file) throws IOException {
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
     }
 
     void click(String selector) {

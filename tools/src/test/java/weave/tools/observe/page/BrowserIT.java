@@ -23,7 +23,7 @@ import weave.tools.support.http.Response;
 @Privileged
 class BrowserIT {
     private static final List<String> VIEWS =
-            List.of("list", "map", "matrix", "way", "names", "news");
+            List.of("list", "services", "map", "matrix", "path", "names", "news");
 
     private static Browser browser;
 
@@ -56,14 +56,14 @@ class BrowserIT {
 
     @Test
     void shouldSayWhatIsWrongAsSoonAsItIs() {
-        open("", "All is well");
+        open("#view=map", "All is well");
         RecordedStates later = new RecordedStates(1, 30, 10).lost(7);
         server.replace(later);
         browser.await("the fault", "document.querySelector('h1').innerText.match('fault')");
         browser.awaitText(".findings", "node-07.example.com is not reachable");
         browser.awaitText(".findings", "weave rmpeer");
         browser.awaitText(".findings", "12 min");
-        browser.awaitText(".map .gone", "gone, 12 min");
+        browser.awaitText(".map .gone", "unreachable, 12 min");
         assertTrue(browser.text("#said").isEmpty() || browser.text("#said").contains("node-07"));
 
         server.change(RecordedStates.change(Map.of(), List.of("finding/lost/7")));
@@ -73,7 +73,7 @@ class BrowserIT {
     @Test
     void shouldShowAHealthyMeshWhenOnlyASecuritySettingIsOpen() {
         server.show(new RecordedStates(1, 30, 10).withoutPassword());
-        open("", "The mesh is healthy; 1 security warning");
+        open("#view=map", "The mesh is healthy; 1 security warning");
         browser.awaitText(".findings .advisory", "no password is set [NoPassword]");
         String marked = "return document.querySelectorAll('#list .warn, .map .warn').length";
         assertEquals(0L, browser.run(marked));
@@ -86,7 +86,7 @@ class BrowserIT {
 
     @Test
     void shouldFindThingsByWhateverTheyAreCalled() {
-        open("", "All is well");
+        open("#view=map", "All is well");
         for (String search :
                 List.of("queue-3-1", "10.32.3.1", "queue.weave node-03", RecordedStates.peer(3))) {
             browser.type("#search", search);
@@ -104,7 +104,7 @@ class BrowserIT {
     @Test
     void shouldPutTroubleFirstWhenAsked() {
         server.show(new RecordedStates(1, 30, 10).broken());
-        open("", "1 fault and 2 warnings");
+        open("#view=map", "1 fault and 2 warnings");
         browser.awaitText("#list tbody tr", "node-01");
         browser.click("#list th button");
         browser.awaitText("#list tbody tr", "node-07");
@@ -116,10 +116,10 @@ class BrowserIT {
 
     @Test
     void shouldHaveWhatIsLookedAtInTheAddress() {
-        open("", "All is well");
+        open("#view=map", "All is well");
         browser.click("#list tbody tr:nth-child(3) a");
         browser.awaitText("#host h2", "node-03.example.com");
-        String looked = "events [" + RecordedStates.peer(3) + "]";
+        String looked = "events [all]";
         Await.until("numbers wanted", Browser.SOON, () -> server.asked().contains(looked));
         server.change(
                 RecordedStates.change(
@@ -142,13 +142,13 @@ class BrowserIT {
 
     @Test
     void shouldObeyTheKeyboard() {
-        open("", "All is well");
+        open("#view=map", "All is well");
         assertEquals(
                 1L,
                 browser.run("return document.querySelectorAll('.tile[tabindex=\"0\"]').length"));
         browser.run("document.querySelector('#past').focus()");
         browser.press(Keys.ENTER);
-        assertEquals("Map", browser.run("return document.activeElement.innerText"));
+        assertEquals("Hosts", browser.run("return document.activeElement.innerText"));
         browser.run("document.querySelector('.tile[tabindex=\"0\"]').focus()");
         browser.press(Keys.ARROW_RIGHT, Keys.ARROW_DOWN);
         browser.awaitText(".aim", "node-06.example.com: healthy, connected with 29 of 29");
@@ -174,7 +174,8 @@ class BrowserIT {
                                 + reason
                                 + "\n"));
         open("#view=way&from=10.32.1.1&to=queue-2-2", "All is well");
-        browser.awaitText(".reason", reason);
+        browser.awaitText(".reason", "The hosts are connected directly.");
+        browser.awaitText(".path", "Allowed by network policy.");
         assertEquals(
                 "db-1-1 10.32.1.1|node-01|fastdp encrypted mtu 1376|node-02|queue-2-2 10.32.2.2",
                 browser.text(".steps")
@@ -194,12 +195,64 @@ class BrowserIT {
         server.answerTrace(Response.refusal(Response.NOT_FOUND, "nobody knows 10.99.0.1"));
         open("#view=way&from=10.99.0.1&to=node-02.example.com", "All is well");
         browser.awaitText(".answer", "nobody knows 10.99.0.1");
+        browser.open("about:blank");
         assertTrue(browser.complaints().toString().contains("404"));
     }
 
     @Test
+    void shouldMarkThePathWhenPolicyBlocksIt() {
+        server.answerTrace(Response.text(Response.OK, "both are here\n"));
+        String path = "#view=path&from=10.32.1.1&to=10.32.1.2";
+        server.answerPolicy("a -> b: passes: TCP/80\n");
+        open(path, "All is well");
+        browser.awaitText(".path", "Network policy allows only TCP/80.");
+
+        server.answerPolicy("a -> b: nothing passes\n  may leave:  nothing\n");
+        browser.awaitText(".steps li:nth-child(2)", "Blocked by egress policy");
+
+        server.answerPolicy("a -> b, UDP/53: does not pass\n  leaves:  yes, by c\n");
+        browser.go(path + "&port=udp/53");
+        browser.awaitText(".steps li:nth-child(3)", "Blocked by ingress policy");
+        assertTrue(server.asked().contains("explain [10.32.1.1] [10.32.1.2] [udp/53]"));
+    }
+
+    @Test
+    void shouldCountAndMarkAHostAndItsContainersWhenItIsLost() {
+        server.show(new RecordedStates(1, 3, 2).lost(3));
+        open("#view=names&list=containers", "One fault");
+        browser.awaitText(
+                ".verdict",
+                "3 hosts (1 unreachable), 6 containers (2 unreachable); 2 hosts connected");
+        assertEquals(2, browser.count("#list .unreachable"));
+        assertEquals(2, browser.count(".names .at .unreachable"));
+
+        browser.go("#host=host3&view=path&from=10.32.1.1&to=10.32.3.1");
+        browser.awaitText(".chips", "unreachable");
+        browser.awaitText(".answer", "No path: host3 is unreachable.");
+        browser.go("#host=host1");
+        browser.awaitText("#host", "Connected with 1 of 2 others.");
+
+        server.replace(new RecordedStates(1, 2, 0).lost(2));
+        browser.awaitText(".verdict", "no peer connected");
+    }
+
+    @Test
+    void shouldDistinguishALinkWhenItIsBusy() {
+        server.show(new RecordedStates(1, 3, 2).busy(2, 3));
+        open("#view=map", "All is well");
+        browser.await("the rate", "document.querySelector('.field').textContent.match('90 MB/s')");
+        assertEquals(1, browser.count(".field .busy"));
+
+        server.show(new RecordedStates(1, 30, 2).busy(2, 3));
+        open("#view=map", "All is well");
+        browser.await("a line", "document.querySelectorAll('.field .busy').length === 1");
+        browser.go("#view=matrix&colour=traffic");
+        browser.awaitText(".matrix .legend", "MB/s");
+    }
+
+    @Test
     void shouldSayThatTheDaemonIsSilentUntilItIsBack() throws IOException {
-        open("", "All is well");
+        open("#view=map", "All is well");
         server.end();
         browser.awaitText("#lost", "No contact with the daemon since ");
         browser.awaitText("#lost", "The data shown is from that time.");
@@ -223,7 +276,7 @@ class BrowserIT {
 
     @Test
     void shouldListenOnlyWhileSomebodyLooks() {
-        open("", "All is well");
+        open("#view=map", "All is well");
         browser.whileHidden(
                 () -> Await.until("nobody listens", Browser.SOON, () -> !server.isRead()));
         Await.until("somebody listens", Browser.SOON, () -> server.isRead());
@@ -237,7 +290,7 @@ class BrowserIT {
 
     @Test
     void shouldLoadItselfAgainOnceWhenTheDaemonIsNewer() {
-        open("", "All is well");
+        open("#view=map", "All is well");
         browser.run("window.isOld = true");
         server.showOfBuild(thirty, "newer");
         browser.await("a new page", "!window.isOld && document.querySelector('h1').innerText");
@@ -251,7 +304,7 @@ class BrowserIT {
     @Test
     void shouldTakeNoNameForCode() {
         server.show(new RecordedStates(1, 30, 10).hostile());
-        open("", "One warning");
+        open("#view=map", "One warning");
         for (String view : VIEWS) {
             browser.go("#list=containers&host=" + RecordedStates.peer(3) + "&view=" + view);
             browser.awaitText("#top", RecordedStates.SCRIPT);
@@ -263,7 +316,7 @@ class BrowserIT {
     @Test
     void shouldBeEasyToUseForEverybody() throws IOException {
         server.show(new RecordedStates(1, 12, 3).broken().withoutPassword().measured(2));
-        open("", "fault");
+        open("#view=map", "fault");
         for (String view : VIEWS) {
             browser.size(view.equals("list") ? 360 : 1280, 900);
             String host = view.equals("map") ? "&host=node-02.example.com" : "";

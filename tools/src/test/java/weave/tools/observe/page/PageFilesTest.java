@@ -65,6 +65,13 @@ class PageFilesTest {
     }
 
     @Test
+    void shouldIncludeTheLicenceWhenServingTheLayoutLibrary() throws Exception {
+        String library = get("page/" + PageFiles.LIBRARY).body();
+        assertTrue(library.startsWith("// @dagrejs/dagre "));
+        assertTrue(library.contains("Permission is hereby granted"));
+    }
+
+    @Test
     void shouldForbidWhatTheDocumentDoesNotBring() throws Exception {
         for (String path : List.of("", "page/main.js", "page/page.css")) {
             HttpResponse<String> answer = get(path);

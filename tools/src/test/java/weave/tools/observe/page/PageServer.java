@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import weave.tools.support.http.EventStream;
 import weave.tools.support.http.HttpAddress;
@@ -29,6 +30,8 @@ final class PageServer implements AutoCloseable {
     private volatile Supplier<String> state;
     private volatile String refusal = "";
     private volatile Response trace = Response.refusal(Response.NOT_FOUND, "no such place");
+    private volatile String explanation = "a -> b: passes: every port and protocol\n";
+    private volatile Function<Request, Response> flows = new RecordedFlows()::respond;
 
     PageServer(RecordedStates recorded) throws IOException {
         show(recorded);
@@ -69,6 +72,14 @@ final class PageServer implements AutoCloseable {
         trace = answer;
     }
 
+    void answerPolicy(String text) {
+        explanation = text;
+    }
+
+    void answerFlows(Function<Request, Response> responder) {
+        flows = responder;
+    }
+
     /** Paths and queries of the questions that were not for files. */
     Queue<String> asked() {
         return asked;
@@ -88,7 +99,9 @@ final class PageServer implements AutoCloseable {
         Routes routes =
                 new Routes()
                         .add("GET", "/page/events", this::events)
-                        .add("GET", "/page/trace", this::trace);
+                        .add("GET", "/page/trace", this::trace)
+                        .add("GET", "/policy/explain", this::explain)
+                        .add("GET", "/flows", this::flows);
         PageFiles.addTo(routes);
         server = HttpServer.listen(loop, HttpAddress.parse("127.0.0.1:" + port), routes);
     }
@@ -109,6 +122,18 @@ final class PageServer implements AutoCloseable {
     private CompletionStage<Response> trace(Request request) {
         asked.add("trace " + request.all("from") + " " + request.all("to"));
         return done(trace);
+    }
+
+    private CompletionStage<Response> explain(Request request) {
+        asked.add(
+                "explain %s %s %s"
+                        .formatted(request.all("from"), request.all("to"), request.all("port")));
+        return done(Response.text(Response.OK, explanation));
+    }
+
+    private CompletionStage<Response> flows(Request request) {
+        asked.add("flows " + request.all("since") + " " + request.all("inventory"));
+        return done(flows.apply(request));
     }
 
     private static CompletionStage<Response> done(Response response) {

@@ -30,7 +30,7 @@ class PageSpeedIT {
             // Another page of the same kind: what is counted is counted by the same process then.
             browser.open(server.address() + "page/icon.svg");
             double before = browser.workMillis();
-            browser.load(server.address());
+            browser.load(server.address() + "#view=map");
             browser.await("all hosts", "document.querySelectorAll('.tile').length === 300");
             double first = browser.workMillis() - before;
             double seen = ((Number) browser.run(SEEN)).doubleValue();

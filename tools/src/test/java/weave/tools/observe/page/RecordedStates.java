@@ -158,6 +158,12 @@ final class RecordedStates {
         return this;
     }
 
+    /** 90 MB/s between two hosts. */
+    RecordedStates busy(int host, int other) {
+        state.put("rates/" + peer(host), Map.of(other, List.of(300, 0, 90_000_000, 0)));
+        return this;
+    }
+
     Map<String, List<Integer>> rates(int host) {
         Map<String, List<Integer>> rates = new LinkedHashMap<>();
         for (int other : others(host)) {
