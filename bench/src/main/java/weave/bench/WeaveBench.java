@@ -46,6 +46,7 @@ import weave.linux.bpf.VerifierException;
             ChartCommand.class,
             FailoverCommand.class,
             UpgradeCommand.class,
+            FlowsCommand.class,
             MacsCommand.class,
             XdpCommand.class,
             DnsCommand.class,

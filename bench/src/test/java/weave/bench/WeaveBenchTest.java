@@ -118,6 +118,7 @@ class WeaveBenchTest {
                 "failover --weaved /nowhere/weaved",
                 "failover --weaved /bin/true --rounds 0",
                 "upgrade --weaved /bin/true --rounds 0",
+                "flows --weaved /bin/true --rounds 1001",
                 "macs --addresses 0",
                 "macs --addresses 65537",
                 "macs --rounds 0",

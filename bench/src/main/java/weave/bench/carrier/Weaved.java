@@ -138,6 +138,11 @@ public final class Weaved implements Carrier {
         daemons.put(side, next);
     }
 
+    /** The process id of one host's daemon. */
+    public long pid(Side side) {
+        return daemons.get(side).pid();
+    }
+
     private Process start(Lab lab, Side side) {
         daemons.put(side, lab.host(side).startWithOwnRun(lab.file(side, LOG), command(lab, side)));
         return daemons.get(side);

@@ -58,7 +58,12 @@ public final class WeavedStatus {
 
     /** Returns a daemon's report; a missing node while the daemon does not respond. */
     public static JsonNode report(Namespace host) {
-        String response = get(host, "/report");
+        return json(host, "/report");
+    }
+
+    /** The JSON at a path; a missing node if there is none. */
+    public static JsonNode json(Namespace host, String path) {
+        String response = get(host, path);
         try {
             return JSON.readTree(response.substring(Math.max(0, response.indexOf('{'))));
         } catch (JsonProcessingException _) {

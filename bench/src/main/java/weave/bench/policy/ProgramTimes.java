@@ -19,12 +19,10 @@ import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import weave.bench.compare.Figure;
-import weave.bench.compare.Spread;
 import weave.bench.lab.BenchException;
 import weave.bench.lab.Namespace;
 import weave.bench.policy.ManyPolicies.Allowed;
 import weave.bench.policy.TcpFrames.Endpoint;
-import weave.bench.traffic.Metric;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.PolicyCompiler;
 import weave.core.policy.PolicyTables;
@@ -32,13 +30,14 @@ import weave.core.policy.Protocol;
 import weave.core.policy.Workload;
 import weave.kernel.policy.Frontend;
 import weave.kernel.policy.PolicyEnforcer;
+import weave.kernel.policy.PolicyEnforcer.Stage;
 import weave.kernel.policy.Sources;
 import weave.linux.bpf.SkBuff;
 
 /**
  * Measures the time per packet of the endpoint programs, with BPF_PROG_TEST_RUN. Every stage is on:
- * source verification, connection tracking, 5,000 services, and policies of which the last for a
- * subnet allows the packets.
+ * source verification, connection tracking, 5,000 services, flows, and policies of which the last
+ * for a subnet allows the packets.
  */
 public final class ProgramTimes implements AutoCloseable {
     /** Test runs use this interface, so it acts as the container's port. */
@@ -64,7 +63,7 @@ public final class ProgramTimes implements AutoCloseable {
     private static final int CONTAINER = address(ManyPolicies.selected().getFirst());
 
     private final Arena arena = Arena.ofShared();
-    private final PolicyEnforcer enforcer = PolicyEnforcer.open("weave");
+    private final PolicyEnforcer enforcer;
     private final MemorySegment context = arena.allocate(SkBuff.LAYOUT);
     private final MemorySegment contextAfter = arena.allocate(CONTEXT_LENGTH_MAX, Long.BYTES);
     private final MemorySegment packet = arena.allocate(TcpFrames.LENGTH, Long.BYTES);
@@ -80,7 +79,8 @@ public final class ProgramTimes implements AutoCloseable {
     private record Connection(
             boolean isOutbound, Endpoint container, Endpoint destination, Endpoint remote) {}
 
-    private ProgramTimes(ManyPolicies policies, int runs) {
+    private ProgramTimes(ManyPolicies policies, int runs, Stage... stages) {
+        enforcer = PolicyEnforcer.open("weave", Set.of(stages));
         Allowed allowed =
                 policies.all().stream()
                         .filter(policy -> policy.kind() == ManyPolicies.Kind.SUBNET)
@@ -104,7 +104,7 @@ public final class ProgramTimes implements AutoCloseable {
             ManyPolicies policies, String carrier, int rounds, int runs) {
         try (Namespace own = Namespace.create("programs")) {
             return own.call(() -> {
-                try (ProgramTimes times = new ProgramTimes(policies, runs)) {
+                try (ProgramTimes times = new ProgramTimes(policies, runs, Stage.values())) {
                     times.configure(policies);
                     for (int round = 0; round < rounds; round++) {
                         times.measureDirection(/* isOutbound= */ true);
@@ -114,6 +114,43 @@ public final class ProgramTimes implements AutoCloseable {
                 }
             });
         }
+    }
+
+    /** Measures what counting flows adds to a packet of a known connection, in alternating runs. */
+    public static List<Figure> measureCounting(String carrier, int rounds, int runs) {
+        ManyPolicies policies = new ManyPolicies(1);
+        try (Namespace own = Namespace.create("programs")) {
+            return own.call(() -> {
+                try (ProgramTimes with = new ProgramTimes(policies, runs, Stage.values());
+                        ProgramTimes without = new ProgramTimes(policies, runs, Stage.POLICY)) {
+                    with.configure(policies);
+                    without.configure(policies);
+                    for (int round = 0; round < rounds; round++) {
+                        with.compareWith(without, /* isOutbound= */ true);
+                        with.compareWith(without, /* isOutbound= */ false);
+                    }
+                    return with.figures(carrier);
+                }
+            });
+        }
+    }
+
+    private void compareWith(ProgramTimes reference, boolean isOutbound) {
+        String suffix = isOutbound ? "-out" : "-in";
+        int base = reference.timeKnown(isOutbound);
+        keep("uncounted" + suffix, base);
+        keep("counting" + suffix, timeKnown(isOutbound) - base);
+        long counted =
+                enforcer.drainFlows().samples().stream()
+                        .mapToLong(sample -> sample.totals().packets())
+                        .sum();
+        if (counted < repeatedRuns) {
+            throw new BenchException("flows: the BPF programs did not count every packet");
+        }
+    }
+
+    private int timeKnown(boolean isOutbound) {
+        return run(establish(direct(isOutbound)), isOutbound, ACK, repeatedRuns);
     }
 
     private void configure(ManyPolicies policies) {
@@ -237,10 +274,8 @@ public final class ProgramTimes implements AutoCloseable {
 
     private List<Figure> figures(String carrier) {
         List<Figure> figures = new ArrayList<>();
-        nanosByMetric.forEach((metric, values) -> {
-            Spread spread = Spread.of(values.stream().mapToDouble(Double::doubleValue).toArray());
-            figures.add(new Figure(carrier, metric, "ns", Metric.LOWER, spread, values));
-        });
+        nanosByMetric.forEach(
+                (metric, values) -> figures.add(Figure.cost(carrier, metric, "ns", values)));
         return figures;
     }
 

@@ -7,12 +7,10 @@ import weave.bench.carrier.Ends;
 import weave.bench.carrier.Weaved;
 import weave.bench.carrier.WeavedStatus;
 import weave.bench.compare.Figure;
-import weave.bench.compare.Spread;
 import weave.bench.lab.Lab;
 import weave.bench.lab.Patience;
 import weave.bench.lab.Side;
 import weave.bench.traffic.EchoStream;
-import weave.bench.traffic.Metric;
 
 /**
  * Replaces the daemons of two hosts in turn while one UDP echo per millisecond passes between their
@@ -98,18 +96,13 @@ public final class Upgrade {
             }
         }
         return List.of(
-                figure(carrier, "upgrade-gap", "ms", gaps),
-                figure(carrier, "upgrade-baseline", "ms", baselines),
-                figure(carrier, "upgrade-lost", "echoes", losses));
+                Figure.cost(carrier.name(), "upgrade-gap", "ms", gaps),
+                Figure.cost(carrier.name(), "upgrade-baseline", "ms", baselines),
+                Figure.cost(carrier.name(), "upgrade-lost", "echoes", losses));
     }
 
     private static void awaitResponses(EchoStream stream) {
         long wanted = stream.sent() + RESPONSES;
         Patience.until(Patience.SOON, () -> "no responses", () -> stream.answered() >= wanted);
-    }
-
-    private static Figure figure(Weaved carrier, String metric, String unit, List<Double> values) {
-        double[] all = values.stream().mapToDouble(Double::doubleValue).toArray();
-        return new Figure(carrier.name(), metric, unit, Metric.LOWER, Spread.of(all), values);
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.bench.compare.Figure;
@@ -11,6 +12,15 @@ import weave.testkit.Privileged;
 
 @Privileged
 class ProgramTimesTest {
+    @Test
+    void shouldTimeBothDirectionsWhenComparingWithAndWithoutFlows() {
+        assertEquals(
+                List.of("uncounted-out", "counting-out", "uncounted-in", "counting-in"),
+                ProgramTimes.measureCounting("flows", 3, 1000).stream()
+                        .map(Figure::metric)
+                        .toList());
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 1000})
     void shouldTimeKnownNewAndTranslatedConnectionsWhenEveryStageIsOn(int policies) {
