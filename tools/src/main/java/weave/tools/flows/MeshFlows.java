@@ -2,6 +2,8 @@ package weave.tools.flows;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -34,6 +36,7 @@ final class MeshFlows {
     /** The hosts share this many flows in each direction, which bounds the memory of a merge. */
     private static final int MESH_FLOWS_MAX = 60_000;
 
+    private static final long LATE_START_MILLIS = 300_000;
     private static final int QUERIES_MAX = 4;
     private static final int TARGET_LENGTH_MAX = 8000;
 
@@ -109,17 +112,20 @@ final class MeshFlows {
     }
 
     private byte[] collect(FlowQuery query, List<MeshQuery.Reply> replies, long askedAt) {
-        List<HostFlows> hosts = new ArrayList<>();
+        List<Map.Entry<String, HostFlows>> hosts = new ArrayList<>();
         List<Gap> gaps = new ArrayList<>();
         try {
-            hosts.add(local(query, FlowHistory.FLOWS_MAX));
+            hosts.add(Map.entry(nickname, local(query, FlowHistory.FLOWS_MAX)));
         } catch (RefusalException | LinuxException failure) {
             gaps.add(new Gap(nickname, failure.getMessage()));
         }
         for (MeshQuery.Reply reply : replies) {
             try {
                 if (reply.body().isPresent()) {
-                    hosts.add(HostFlows.decode(reply.body().get(), askedAt));
+                    hosts.add(
+                            Map.entry(
+                                    reply.nickname(),
+                                    HostFlows.decode(reply.body().get(), askedAt)));
                 } else {
                     gaps.add(new Gap(reply.nickname(), reply.failure()));
                 }
@@ -127,8 +133,24 @@ final class MeshFlows {
                 gaps.add(new Gap(reply.nickname(), "its response is malformed or too large"));
             }
         }
+        gaps.addAll(lateStarts(hosts));
         gaps.sort(Comparator.comparing(Gap::host));
-        return FlowJson.write(report(query, hosts, gaps));
+        return FlowJson.write(
+                report(query, hosts.stream().map(Map.Entry::getValue).toList(), gaps));
+    }
+
+    /** The hosts, by nickname, that cover much less of the period than another. */
+    static List<Gap> lateStarts(List<Map.Entry<String, HostFlows>> hosts) {
+        long from = hosts.stream().mapToLong(host -> host.getValue().from()).min().orElse(0);
+        return hosts.stream()
+                .filter(host -> host.getValue().from() - from > LATE_START_MILLIS)
+                .map(host ->
+                        new Gap(
+                                host.getKey(),
+                                "recording began at "
+                                        + Instant.ofEpochMilli(host.getValue().from())
+                                                .truncatedTo(ChronoUnit.MINUTES)))
+                .toList();
     }
 
     private FlowReport report(FlowQuery query, List<HostFlows> hosts, List<Gap> gaps) {
