@@ -10,7 +10,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import weave.core.policy.AddressPrefix;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.flows.model.FlowEnd.Kind;
 import weave.tools.workload.Workload;
 
 /**
@@ -150,7 +149,7 @@ final class EndTracker {
                                         Optional.empty(),
                                         () ->
                                                 FlowEnd.of(
-                                                        Kind.CONTAINER,
+                                                        FlowEnd.Kind.CONTAINER,
                                                         host + ":port-" + ifindex,
                                                         List.of())));
         holder.lastUsed = now;
@@ -176,7 +175,7 @@ final class EndTracker {
     }
 
     boolean isOwnHost(EndRef ref) {
-        return ref.end().kind() == Kind.HOST && ref.end().name().equals(host);
+        return ref.end().kind() == FlowEnd.Kind.HOST && ref.end().name().equals(host);
     }
 
     /** An end whose description never changes. */
@@ -192,7 +191,7 @@ final class EndTracker {
     }
 
     private static FlowEnd host(String name, AddressPrefix address) {
-        return FlowEnd.of(Kind.HOST, name, List.of(address.toString()));
+        return FlowEnd.of(FlowEnd.Kind.HOST, name, List.of(address.toString()));
     }
 
     /** Forgets the ends that no recorded flow has. */

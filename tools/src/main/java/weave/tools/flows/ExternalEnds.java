@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.flows.model.FlowEnd.Kind;
 
 /** Describes addresses that belong to no workload or host. */
 final class ExternalEnds {
@@ -32,7 +31,7 @@ final class ExternalEnds {
     static FlowEnd of(AddressPrefix address) {
         String text = address.toString();
         return new FlowEnd(
-                Kind.EXTERNAL,
+                FlowEnd.Kind.EXTERNAL,
                 "",
                 scope(address),
                 "",

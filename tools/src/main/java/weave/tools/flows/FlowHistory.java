@@ -21,7 +21,7 @@ import weave.kernel.policy.FlowSample;
 import weave.tools.flows.CountSeries.Point;
 import weave.tools.flows.model.Flow.Verdict;
 import weave.tools.flows.model.FlowCounts;
-import weave.tools.flows.model.FlowEnd.Kind;
+import weave.tools.flows.model.FlowEnd;
 
 /**
  * One host's flows of the last hour. Beyond a limit, the flows of the clients that have most are
@@ -191,7 +191,7 @@ final class FlowHistory {
      * addresses.
      */
     private static Object client(FlowKey key) {
-        return key.source().end().kind() == Kind.EXTERNAL ? key.anyPeer() : key.source();
+        return key.source().end().kind() == FlowEnd.Kind.EXTERNAL ? key.anyPeer() : key.source();
     }
 
     private void limit(

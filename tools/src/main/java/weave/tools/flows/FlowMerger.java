@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.flows.model.FlowEnd.Kind;
 
 /**
  * Merges the hosts' flows so that each connection counts once. Both ends of a connection count it.
@@ -28,12 +27,14 @@ final class FlowMerger {
     private final boolean trustsClients;
 
     /** What identifies an end on all hosts, which may differ in its other fields. */
-    private record Identity(Kind kind, String name, String host) {
+    private record Identity(FlowEnd.Kind kind, String name, String host) {
         static final Identity OVERFLOW = of(FlowEnd.OVERFLOW);
 
         static Identity of(FlowEnd end) {
             return new Identity(
-                    end.kind(), end.displayName(), end.kind() == Kind.CONTAINER ? end.host() : "");
+                    end.kind(),
+                    end.displayName(),
+                    end.kind() == FlowEnd.Kind.CONTAINER ? end.host() : "");
         }
     }
 

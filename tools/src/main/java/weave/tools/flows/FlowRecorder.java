@@ -19,7 +19,6 @@ import weave.kernel.policy.FlowSample;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.flows.model.FlowEnd.Kind;
 import weave.tools.flows.model.FlowQuery;
 import weave.tools.policy.PolicyState;
 import weave.tools.workload.Workload;
@@ -65,7 +64,7 @@ final class FlowRecorder {
 
     FlowRecorder(String nickname, Sources sources, BiConsumer<FlowKey, FlowCounts> listener) {
         this.sources = sources;
-        this.host = FlowEnd.of(Kind.HOST, nickname, List.of());
+        this.host = FlowEnd.of(FlowEnd.Kind.HOST, nickname, List.of());
         this.ends = new EndTracker(sources.directory(), nickname);
         this.resolver = new SampleResolver(ends, sources.directory());
         this.history = new FlowHistory(listener);

@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.flows.model.FlowEnd.Kind;
 import weave.tools.flows.model.FlowQuery;
 import weave.tools.policy.PolicyControl;
 
@@ -114,7 +113,7 @@ final class FlowSelection {
         String namespace = query.namespace();
         return namespace.isEmpty()
                 || end.group().equals(namespace)
-                || end.kind() == Kind.CONTAINER
+                || end.kind() == FlowEnd.Kind.CONTAINER
                         && namespace.equals(PolicyControl.DEFAULT_NAMESPACE);
     }
 

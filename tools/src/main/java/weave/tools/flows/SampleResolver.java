@@ -11,7 +11,6 @@ import weave.kernel.policy.FlowSample.Client;
 import weave.kernel.policy.FlowSample.Target;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.flows.model.FlowEnd.Kind;
 
 /** Turns the ports and addresses of the kernel's samples into workloads, hosts and services. */
 record SampleResolver(EndTracker ends, EndDirectory directory) {
@@ -67,7 +66,7 @@ record SampleResolver(EndTracker ends, EndDirectory directory) {
         if (service.isPresent()
                 && !isTranslated
                 && !peer.end().isContainer()
-                && peer.end().kind() != Kind.HOST) {
+                && peer.end().kind() != FlowEnd.Kind.HOST) {
             return toFrontend(sample, target, own, service.get());
         }
         String name =
@@ -106,7 +105,7 @@ record SampleResolver(EndTracker ends, EndDirectory directory) {
                 backends.stream().map(one -> one.address().toString()).distinct().sorted().toList();
         FlowEnd end =
                 new FlowEnd(
-                        Kind.SERVICE,
+                        FlowEnd.Kind.SERVICE,
                         service.name().substring(0, Math.max(slash, 0)),
                         name,
                         "",

@@ -11,7 +11,6 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.Protocol;
 import weave.core.policy.Service;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.flows.model.FlowEnd.Kind;
 import weave.tools.workload.Workload;
 
 /** Which workload an address's traffic belongs to. */
@@ -24,7 +23,7 @@ class EndTrackerTest {
     private static final class Names implements EndDirectory {
         @Override
         public FlowEnd describe(Workload workload) {
-            return FlowEnd.of(Kind.CONTAINER, workload.name(), List.of());
+            return FlowEnd.of(FlowEnd.Kind.CONTAINER, workload.name(), List.of());
         }
 
         @Override

@@ -15,7 +15,6 @@ import weave.core.policy.AddressPrefix;
 import weave.kernel.policy.FlowSample.Totals;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.flows.model.FlowEnd.Kind;
 
 /** Retention, limits and failed handshakes. */
 class FlowHistoryTest {
@@ -27,7 +26,7 @@ class FlowHistoryTest {
     private final FlowKey usual = inbound(server, container("client"), 80);
 
     private static EndRef container(String name) {
-        return new EndRef(FlowEnd.of(Kind.CONTAINER, name, List.of()));
+        return new EndRef(FlowEnd.of(FlowEnd.Kind.CONTAINER, name, List.of()));
     }
 
     private static FlowKey inbound(EndRef own, EndRef peer, int port) {

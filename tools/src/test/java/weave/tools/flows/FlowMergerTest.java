@@ -22,7 +22,6 @@ import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.Flow.Verdict;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.flows.model.FlowEnd.Kind;
 import weave.tools.flows.model.FlowQuery;
 import weave.tools.flows.model.FlowReport;
 import weave.tools.support.http.RefusalException;
@@ -35,14 +34,14 @@ class FlowMergerTest {
     private static final FlowEnd WEB = pod("web", 1);
     private static final FlowEnd WEB_2 = pod("web", 2);
     private static final FlowEnd DB = pod("db", 3);
-    private static final FlowEnd NODE = FlowEnd.of(Kind.HOST, "node", List.of("10.32.0.9"));
+    private static final FlowEnd NODE = FlowEnd.of(FlowEnd.Kind.HOST, "node", List.of("10.32.0.9"));
 
     private final List<Flow> outbound = new ArrayList<>();
     private final List<Flow> inbound = new ArrayList<>();
 
     private static FlowEnd pod(String owner, int number) {
         return new FlowEnd(
-                Kind.POD,
+                FlowEnd.Kind.POD,
                 "shop",
                 owner,
                 "Deployment",

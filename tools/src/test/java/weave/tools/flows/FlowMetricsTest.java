@@ -7,7 +7,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.flows.model.FlowEnd.Kind;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricsRoutes;
@@ -18,7 +17,7 @@ class FlowMetricsTest {
     void shouldSumFurtherWorkloadsWhenTheLabelSetsAreUsedUp() {
         FlowMetrics metrics = new FlowMetrics();
         for (int i = 0; i < FlowMetrics.LABEL_SETS_MAX + 7; i++) {
-            FlowEnd end = FlowEnd.of(Kind.CONTAINER, "job" + i, List.of());
+            FlowEnd end = FlowEnd.of(FlowEnd.Kind.CONTAINER, "job" + i, List.of());
             metrics.add(
                     end,
                     end,

@@ -11,8 +11,8 @@ import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R8;
 
 import java.util.List;
+import weave.kernel.policy.FlowLayouts.CountKey;
 import weave.kernel.policy.FlowLayouts.Counts;
-import weave.kernel.policy.FlowLayouts.Key;
 import weave.kernel.policy.FlowLayouts.Quota;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
@@ -95,11 +95,11 @@ final class FlowAllocator {
     private void applyPeerQuota() {
         Label within = new Label("within the peer's quota");
         hashPort();
-        pipeline.hashAddress(key.get(Key.PEER));
+        pipeline.hashAddress(key.get(CountKey.PEER));
         findHashedQuota(0);
         asm.mov(R7, R0);
         pipeline.jumpIf(Quota.USED.at(R7), LESS, PER_PEER, within);
-        widen(Key.MANY_PORTS);
+        widen(CountKey.MANY_PORTS);
         asm.label(within);
     }
 
@@ -115,15 +115,15 @@ final class FlowAllocator {
         findTableQuota();
         pipeline.jumpIf(Quota.USED.at(R0), LESS, ENTRIES / 2, within);
         asm.label(beyond);
-        pipeline.clear(key.get(Key.PEER));
-        widen(Key.MANY_PORTS | Key.MANY_PEERS);
+        pipeline.clear(key.get(CountKey.PEER));
+        widen(CountKey.MANY_PORTS | CountKey.MANY_PEERS);
         asm.label(within);
     }
 
     private void widen(int flags) {
-        List.of(Key.FRONTEND, Key.PORTS, Key.PROTOCOL)
+        List.of(CountKey.FRONTEND, CountKey.PORTS, CountKey.PROTOCOL)
                 .forEach(field -> pipeline.clear(key.get(field)));
-        pipeline.setBits(key.get(Key.FLAGS), flags);
+        pipeline.setBits(key.get(CountKey.FLAGS), flags);
         jumpIfPresent();
     }
 
@@ -139,9 +139,9 @@ final class FlowAllocator {
 
     /** R2 is then a hash of the container's port and the direction. */
     private void hashPort() {
-        asm.load(R2, key.get(Key.IFINDEX))
+        asm.load(R2, key.get(CountKey.IFINDEX))
                 .shiftLeft(R2, 2)
-                .load(R1, key.get(Key.OPENER))
+                .load(R1, key.get(CountKey.OPENER))
                 .add32(R2, R1)
                 .mul32(R2, ProgramWriter.GOLDEN_RATIO);
     }

@@ -9,9 +9,9 @@ import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R9;
 
+import weave.kernel.policy.FlowLayouts.CountKey;
 import weave.kernel.policy.FlowLayouts.Counts;
 import weave.kernel.policy.FlowLayouts.Denial;
-import weave.kernel.policy.FlowLayouts.Key;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
@@ -23,7 +23,7 @@ import weave.linux.bpf.StackAllocator;
  */
 final class FlowCounter {
     /**
-     * In {@link Connection#FLOW_STATE}, beside {@link Key#MASQUERADED}: the server has not
+     * In {@link Connection#FLOW_STATE}, beside {@link CountKey#MASQUERADED}: the server has not
      * responded.
      */
     private static final int WAITING = 0x10;
@@ -87,7 +87,7 @@ final class FlowCounter {
             pipeline.asm.label(accepted);
             countResponse(pipeline, flow);
             pipeline.asm.jump(flow.done).label(fresh).store(state, WAITING | MOVABLE);
-            pipeline.copy(Connection.FLOW_INTERVAL.at(R9), flow.key.get(Key.INTERVAL));
+            pipeline.copy(Connection.FLOW_INTERVAL.at(R9), flow.key.get(CountKey.INTERVAL));
             countConnection(pipeline, flow, 1);
         }
     }
@@ -112,7 +112,8 @@ final class FlowCounter {
         Label late = new Label("opened in an earlier interval");
         clearState(pipeline, WAITING | MOVABLE);
         jumpUnlessHandshake(pipeline, flow.done);
-        pipeline.jumpIfDifferent(Connection.FLOW_INTERVAL.at(R9), flow.key.get(Key.INTERVAL), late);
+        pipeline.jumpIfDifferent(
+                Connection.FLOW_INTERVAL.at(R9), flow.key.get(CountKey.INTERVAL), late);
         flow.add(Counts.UNANSWERED, -1);
         pipeline.asm.jump(flow.done).label(late);
         flow.add(Counts.LATE_ANSWERS, 1);
@@ -154,7 +155,7 @@ final class FlowCounter {
     }
 
     private static void countDeniedPacket(Pipeline pipeline, FlowEntry flow) {
-        pipeline.setBits(flow.key.get(Key.FLAGS), Key.DENIED);
+        pipeline.setBits(flow.key.get(CountKey.FLAGS), CountKey.DENIED);
         flow.find();
         flow.addPacket(1);
     }
@@ -222,7 +223,7 @@ final class FlowCounter {
     static void jumpIfNewlyMasqueraded(Pipeline pipeline, Location origin, Label target) {
         if (pipeline.countsFlows) {
             Label known = new Label("source is as recorded");
-            pipeline.jumpIfSet(Connection.FLOW_STATE.at(R9), Key.MASQUERADED, known);
+            pipeline.jumpIfSet(Connection.FLOW_STATE.at(R9), CountKey.MASQUERADED, known);
             pipeline.jumpIfDifferent(
                     origin.get(ConnectionKey.OWN_ADDRESS), pipeline.source(), target);
             pipeline.asm.label(known);
@@ -239,15 +240,15 @@ final class FlowCounter {
             Label compared = new Label("source compared");
             jumpIfNewlyMasqueraded(pipeline, origin, masqueraded);
             pipeline.asm.jump(compared).label(masqueraded);
-            pipeline.setBits(Connection.FLOW_STATE.at(R9), Key.MASQUERADED);
+            pipeline.setBits(Connection.FLOW_STATE.at(R9), CountKey.MASQUERADED);
             pipeline.asm.label(compared);
         }
         try (FlowEntry flow = new FlowEntry(pipeline, origin)) {
             if (!isAllowed) {
-                pipeline.copy(flow.key.get(Key.PEER), pipeline.destination());
-                pipeline.copy(flow.key.get(Key.SERVER_PORT), pipeline.destinationPort());
-                pipeline.clearIfEcho(flow.key.get(Key.PORTS));
-                pipeline.setBits(flow.key.get(Key.FLAGS), Key.DENIED);
+                pipeline.copy(flow.key.get(CountKey.PEER), pipeline.destination());
+                pipeline.copy(flow.key.get(CountKey.SERVER_PORT), pipeline.destinationPort());
+                pipeline.clearIfEcho(flow.key.get(CountKey.PORTS));
+                pipeline.setBits(flow.key.get(CountKey.FLAGS), CountKey.DENIED);
             }
             move(pipeline, flow, 1);
         }
@@ -261,7 +262,7 @@ final class FlowCounter {
     private static void move(Pipeline pipeline, FlowEntry flow, int sign) {
         Label later = new Label("not the first packet");
         pipeline.jumpIfClear(Connection.FLOW_STATE.at(R9), MOVABLE, later);
-        pipeline.copy(flow.key.get(Key.INTERVAL), Connection.FLOW_INTERVAL.at(R9));
+        pipeline.copy(flow.key.get(CountKey.INTERVAL), Connection.FLOW_INTERVAL.at(R9));
         pipeline.asm.label(later);
         flow.find();
         flow.addPacket(sign);

@@ -11,8 +11,8 @@ import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 
+import weave.kernel.policy.FlowLayouts.CountKey;
 import weave.kernel.policy.FlowLayouts.Counts;
-import weave.kernel.policy.FlowLayouts.Key;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Field;
 import weave.linux.bpf.Label;
@@ -46,20 +46,20 @@ final class FlowEntry implements AutoCloseable {
         this.pipeline = pipeline;
         this.asm = pipeline.asm;
         this.scope = pipeline.stack.scope();
-        this.key = pipeline.stack.allocate(Key.LAYOUT);
-        pipeline.copy(key.get(Key.PEER), Connection.PEER.at(R9));
-        pipeline.copy(key.get(Key.IFINDEX), connection.get(ConnectionKey.IFINDEX));
-        pipeline.copy(key.get(Key.SERVER_PORT), Connection.SERVER_PORT.at(R9));
-        pipeline.copy(key.get(Key.PROTOCOL), pipeline.protocol());
-        pipeline.copy(key.get(Key.OPENER), Connection.OPENER.at(R9));
+        this.key = pipeline.stack.allocate(CountKey.LAYOUT);
+        pipeline.copy(key.get(CountKey.PEER), Connection.PEER.at(R9));
+        pipeline.copy(key.get(CountKey.IFINDEX), connection.get(ConnectionKey.IFINDEX));
+        pipeline.copy(key.get(CountKey.SERVER_PORT), Connection.SERVER_PORT.at(R9));
+        pipeline.copy(key.get(CountKey.PROTOCOL), pipeline.protocol());
+        pipeline.copy(key.get(CountKey.OPENER), Connection.OPENER.at(R9));
         asm.load(R1, Connection.FLOW_STATE.at(R9))
-                .and(R1, Key.MASQUERADED)
-                .store(key.get(Key.FLAGS), R1);
+                .and(R1, CountKey.MASQUERADED)
+                .store(key.get(CountKey.FLAGS), R1);
         FlowTable.loadInterval(pipeline);
-        asm.store(key.get(Key.INTERVAL), R1);
+        asm.store(key.get(CountKey.INTERVAL), R1);
         guessServer(connection);
         setFrontend(connection);
-        pipeline.clearIfEcho(key.get(Key.PORTS));
+        pipeline.clearIfEcho(key.get(CountKey.PORTS));
     }
 
     /**
@@ -70,13 +70,16 @@ final class FlowEntry implements AutoCloseable {
         Label clientFound = new Label("client port found");
         pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.BEGUN, kept);
         pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.TCP, kept);
-        pipeline.jumpIfClear(key.get(Key.SERVER_PORT), EPHEMERAL, kept);
+        pipeline.jumpIfClear(key.get(CountKey.SERVER_PORT), EPHEMERAL, kept);
         asm.load(R2, connection.get(ConnectionKey.OWN_PORT)).mov(R3, Connection.OPENED_BY_OTHER);
-        pipeline.jumpIf(key.get(Key.OPENER), EQUAL, Connection.OPENED_BY_CONTAINER, clientFound);
+        pipeline.jumpIf(
+                key.get(CountKey.OPENER), EQUAL, Connection.OPENED_BY_CONTAINER, clientFound);
         asm.load(R2, connection.get(ConnectionKey.OTHER_PORT))
                 .mov(R3, Connection.OPENED_BY_CONTAINER);
         asm.label(clientFound).jumpIf(R2, ANY_BIT_OF, EPHEMERAL, kept);
-        asm.store(key.get(Key.SERVER_PORT), R2).store(key.get(Key.OPENER), R3).label(kept);
+        asm.store(key.get(CountKey.SERVER_PORT), R2)
+                .store(key.get(CountKey.OPENER), R3)
+                .label(kept);
     }
 
     private void setFrontend(Location connection) {
@@ -84,16 +87,17 @@ final class FlowEntry implements AutoCloseable {
         Label translated = new Label("frontend is in the translation");
         Label set = new Label("frontend set");
         Location back = Connection.TRANSLATION.at(R9);
-        pipeline.jumpIf(key.get(Key.OPENER), NOT_EQUAL, Connection.OPENED_BY_CONTAINER, server);
+        pipeline.jumpIf(
+                key.get(CountKey.OPENER), NOT_EQUAL, Connection.OPENED_BY_CONTAINER, server);
         pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.TRANSLATED, translated);
-        pipeline.copy(key.get(Key.FRONTEND), connection.get(ConnectionKey.OTHER_ADDRESS));
-        pipeline.copy(key.get(Key.FRONTEND_PORT), connection.get(ConnectionKey.OTHER_PORT));
+        pipeline.copy(key.get(CountKey.FRONTEND), connection.get(ConnectionKey.OTHER_ADDRESS));
+        pipeline.copy(key.get(CountKey.FRONTEND_PORT), connection.get(ConnectionKey.OTHER_PORT));
         asm.jump(set).label(translated);
-        pipeline.copy(key.get(Key.FRONTEND), back.get(Translation.OTHER_ADDRESS));
-        pipeline.copy(key.get(Key.FRONTEND_PORT), back.get(Translation.OTHER_PORT));
+        pipeline.copy(key.get(CountKey.FRONTEND), back.get(Translation.OTHER_ADDRESS));
+        pipeline.copy(key.get(CountKey.FRONTEND_PORT), back.get(Translation.OTHER_PORT));
         asm.jump(set).label(server);
-        pipeline.clear(key.get(Key.FRONTEND));
-        pipeline.clear(key.get(Key.FRONTEND_PORT));
+        pipeline.clear(key.get(CountKey.FRONTEND));
+        pipeline.clear(key.get(CountKey.FRONTEND_PORT));
         asm.label(set);
     }
 

@@ -10,7 +10,7 @@ final class FlowLayouts {
     /**
      * A flow at one container's port. It has no client port, so short connections share an entry.
      */
-    static final class Key {
+    static final class CountKey {
         static final Struct LAYOUT = new Struct();
 
         /** As {@link Connection#PEER}. */
@@ -45,7 +45,7 @@ final class FlowLayouts {
         /** The entry sums all further peers. */
         static final int MANY_PEERS = 8;
 
-        private Key() {}
+        private CountKey() {}
     }
 
     /** Signed, because a packet that netfilter translates is moved to another flow. */

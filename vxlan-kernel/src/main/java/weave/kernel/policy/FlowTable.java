@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import weave.kernel.policy.FlowLayouts.CountKey;
 import weave.kernel.policy.FlowLayouts.Counts;
-import weave.kernel.policy.FlowLayouts.Key;
 import weave.kernel.policy.FlowLayouts.Quota;
 import weave.kernel.policy.FlowSample.Client;
 import weave.kernel.policy.FlowSample.Target;
@@ -85,7 +85,7 @@ final class FlowTable {
         MapEntries.forEach(
                 counts,
                 (key, value) -> {
-                    if ((byte) Key.INTERVAL.get(key) != interval) {
+                    if ((byte) CountKey.INTERVAL.get(key) != interval) {
                         samples.add(sample(key, value));
                         taken.add(
                                 MemorySegment.ofArray(new byte[counts.keyLength()]).copyFrom(key));
@@ -103,29 +103,29 @@ final class FlowTable {
     }
 
     private static FlowSample sample(MemorySegment key, MemorySegment value) {
-        long flags = Key.FLAGS.get(key);
-        boolean isDenied = (flags & Key.DENIED) != 0;
+        long flags = CountKey.FLAGS.get(key);
+        boolean isDenied = (flags & CountKey.DENIED) != 0;
         Client client =
-                switch ((int) Key.OPENER.get(key)) {
+                switch ((int) CountKey.OPENER.get(key)) {
                     case Connection.OPENED_BY_CONTAINER -> Client.CONTAINER;
                     case Connection.OPENED_BY_HOST -> Client.HOST;
                     default -> Client.PEER;
                 };
         Target target =
                 new Target(
-                        (int) Key.PROTOCOL.get(key),
-                        Addresses.getPort(Key.SERVER_PORT, key),
-                        Addresses.getAddress(Key.FRONTEND, key),
-                        Addresses.getPort(Key.FRONTEND_PORT, key));
+                        (int) CountKey.PROTOCOL.get(key),
+                        Addresses.getPort(CountKey.SERVER_PORT, key),
+                        Addresses.getAddress(CountKey.FRONTEND, key),
+                        Addresses.getPort(CountKey.FRONTEND_PORT, key));
         return new FlowSample(
-                (int) Key.IFINDEX.get(key),
+                (int) CountKey.IFINDEX.get(key),
                 client,
-                (flags & Key.MANY_PEERS) == 0
-                        ? Optional.of(Addresses.getAddress(Key.PEER, key))
+                (flags & CountKey.MANY_PEERS) == 0
+                        ? Optional.of(Addresses.getAddress(CountKey.PEER, key))
                         : Optional.empty(),
-                (flags & Key.MANY_PORTS) == 0 ? Optional.of(target) : Optional.empty(),
+                (flags & CountKey.MANY_PORTS) == 0 ? Optional.of(target) : Optional.empty(),
                 isDenied,
-                (flags & Key.MASQUERADED) != 0,
+                (flags & CountKey.MASQUERADED) != 0,
                 totals(value, isDenied));
     }
 
