@@ -50,7 +50,7 @@ enum Table {
 
     FLOW_COUNTS(
             BPF_MAP_TYPE_HASH,
-            FlowLayouts.Key.LAYOUT,
+            FlowLayouts.CountKey.LAYOUT,
             FlowLayouts.Counts.LAYOUT,
             FlowAllocator.ENTRIES),
     FLOW_CLOCK(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
