@@ -119,6 +119,7 @@ interface GraphContext {
     /** Changes when the user asks for another graph. */
     scope: string;
     selection: string;
+    zoom: string;
     workloads: Map<string, Workload>;
     isUnreachable: (end: End) => boolean;
     seconds: number;

@@ -14,7 +14,7 @@ type Level = "ok" | "note" | "warn" | "fail" | "gone" | "none";
 
 /** The fields of the URL fragment. */
 type Place = Record<"host" | "view" | "list" | "search" | "from" | "to" | "colour", string> &
-    Record<"port" | "since" | "namespace" | "workload" | "expand" | "select", string>;
+    Record<"port" | "since" | "namespace" | "workload" | "expand" | "select" | "zoom", string>;
 
 interface Connection {
     state: "connecting" | "live" | "paused" | "lost";

@@ -15,6 +15,7 @@ const FIELDS = [
     "workload",
     "expand",
     "select",
+    "zoom",
 ];
 
 /** Parses the fragment; absent fields are empty strings. */

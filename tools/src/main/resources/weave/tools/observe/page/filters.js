@@ -1,4 +1,4 @@
-// The controls of the service map: namespace, workload and period.
+// The controls of the service map: namespace, workload, period and zoom.
 
 import { go } from "./address.js";
 import { el, keep } from "./dom.js";
@@ -12,6 +12,12 @@ const PERIODS = new Map([
     ["3600", "Last hour"],
 ]);
 
+const ZOOMS = new Map([
+    ["", "Automatic"],
+    ["fit", "Fit width"],
+    ["full", "100 %"],
+]);
+
 /** The selected period in seconds. @param {Place} place */
 export const periodOf = ({ since }) => (PERIODS.has(since) ? since : "300");
 
@@ -20,12 +26,14 @@ export class Filters {
         this.namespace = menu("namespace", { workload: "", select: "" });
         this.workload = menu("workload", { select: "" });
         this.since = menu("since", {});
+        this.zoom = menu("zoom", {});
         this.element = el(
             "div",
             { class: "filters" },
             el("label", {}, "Namespace or project ", this.namespace),
             el("label", {}, "Workload ", this.workload),
             el("label", {}, "Period ", this.since),
+            el("label", {}, "Zoom ", this.zoom),
         );
     }
 
@@ -42,6 +50,7 @@ export class Filters {
         fill(this.namespace, groups, place.namespace);
         fill(this.workload, names, place.workload);
         fill(this.since, PERIODS, periodOf(place));
+        fill(this.zoom, ZOOMS, place.zoom);
     }
 }
 

@@ -102,13 +102,13 @@ export function selectionOf({ source, destination, verdict, portLabel }) {
  */
 export function selected(flows, selection) {
     const [from, to, verdict, port] = selection.split(" ");
-    return flows.filter(({ source, destination, ...flow }) =>
+    return flows.filter((flow) =>
         to
-            ? isWithin(source, from) &&
-              isWithin(destination, to) &&
+            ? isWithin(flow.source, from) &&
+              isWithin(flow.destination, to) &&
               flow.verdict === verdict &&
               (!port || flow.portLabel === unescaped(port))
-            : !from || isWithin(source, from) || isWithin(destination, from),
+            : !from || isWithin(flow.source, from) || isWithin(flow.destination, from),
     );
 }
 

@@ -1,9 +1,9 @@
-// Positions the service map with dagre. Sizes are in pixels, and depend on no measurement.
+// Positions the service map with dagre. Sizes are in pixels, and do not depend on traffic.
 
 import { routesOf } from "./graph-routes.js";
 
-const NODE = { width: 144, height: 46 };
-const LABEL = { width: 104, height: 34 };
+const NODE = { widthMin: 112, widthMax: 230, height: 46, padding: 30, character: 8.6 };
+const LABEL = { width: 90, deniedWidth: 104, height: 34 };
 const GAP = 24;
 /** Up to this scale the map runs from left to right; a wider one may run downwards. */
 export const SCALE_MIN = 0.8;
@@ -75,11 +75,11 @@ function partsOf({ nodes, edges }, isFramed) {
  */
 function arrange(dagre, { nodes, edges }, isFramed, rankdir) {
     const layout = new dagre.Graph({ compound: true, multigraph: true });
-    layout.setGraph({ rankdir, nodesep: 20, edgesep: 14, ranksep: 56 });
+    layout.setGraph({ rankdir, nodesep: 14, edgesep: 14, ranksep: 56 });
     /** @type {Map<string, {key: string, text: string}>} */
     const frames = new Map();
     for (const node of nodes) {
-        layout.setNode(node.key, { ...NODE });
+        layout.setNode(node.key, { width: widthOf(node), height: NODE.height });
         let child = node.key;
         for (const frame of framesOf(node, isFramed)) {
             const id = `frame ${frame.key}`;
@@ -89,11 +89,19 @@ function arrange(dagre, { nodes, edges }, isFramed, rankdir) {
             child = id;
         }
     }
-    for (const { from, to, key } of edges) {
-        layout.setEdge(from.key, to.key, { ...LABEL, labelpos: "c" }, key);
+    for (const { from, to, key, isDenied } of edges) {
+        const width = isDenied ? LABEL.deniedWidth : LABEL.width;
+        layout.setEdge(from.key, to.key, { width, height: LABEL.height, labelpos: "c" }, key);
     }
     dagre.layout(layout, { useDynamic: false });
     return { ...layout.graph(), layout, nodes, edges, frames };
+}
+
+/** @param {MapNode} node */
+function widthOf({ level, end, name }) {
+    const { length } = level === "workload" ? end.workload : name;
+    const wanted = Math.round(NODE.padding + length * NODE.character);
+    return Math.max(NODE.widthMin, Math.min(NODE.widthMax, wanted));
 }
 
 /** @param {GraphPlan} plan @param {ReturnType<typeof arrange>} part @param {Point} corner */

@@ -4,7 +4,7 @@
 /** The straight end of a path, which holds the arrowhead. */
 const TIP = 9;
 /** Half the width of the loop from a node to itself. */
-const LOOP = 18;
+const LOOP = 10;
 
 /**
  * @param {DagreGraph} layout
@@ -35,6 +35,8 @@ export function routesOf(layout, edges, corner) {
         };
     });
     const shapes = routes.flatMap(({ from, to, label }) => [label, from, to]);
+    // The widest shape of each rank comes last, and sets its width.
+    shapes.sort((one, other) => one.width - other.width);
     const widths = new Map(shapes.map(({ x, width }) => [Math.round(x), width]));
     return routes.map((route) => [
         route.key,
@@ -45,8 +47,10 @@ export function routesOf(layout, edges, corner) {
 /** @param {Route} route @param {Map<number, number>} widths of the ranks @param {Printer} print */
 function curve({ from, to, points }, widths, print) {
     const sense = Math.sign(to.x - from.x);
-    let at = { x: from.x + (sense * from.width) / 2, y: anchor(from, points[0]) };
-    let path = `M${print(at.x, at.y)}`;
+    /** @param {number} x */
+    const half = (x) => (sense * (widths.get(Math.round(x)) ?? 0)) / 2;
+    let at = { x: from.x + half(from.x), y: anchor(from, points[0]) };
+    let path = `M${print(from.x + (sense * from.width) / 2, at.y)}L${print(at.x, at.y)}`;
     /** @param {number} start @param {number} end @param {number} y */
     const run = (start, end, y) => {
         const middle = (at.x + start) / 2;
@@ -54,13 +58,12 @@ function curve({ from, to, points }, widths, print) {
         at = { x: end, y };
     };
     for (const { x, y } of points) {
-        const half = (sense * (widths.get(Math.round(x)) ?? 0)) / 2;
-        if (half) {
-            run(x - half, x + half, y);
+        if (half(x)) {
+            run(x - half(x), x + half(x), y);
         }
     }
     const side = to.x - (sense * to.width) / 2;
-    run(side - sense * (TIP + 2), side - sense * TIP, anchor(to, at));
+    run(to.x - half(to.x) - sense * (TIP + 2), side - sense * TIP, anchor(to, at));
     return path;
 }
 

@@ -6,11 +6,12 @@ import { HOSTS, isContainer, rateOf } from "./flows.js";
 import { planOf, SCALE_MIN } from "./graph-layout.js";
 import { nearest, STEPS } from "./layout.js";
 import { thickness } from "./scale.js";
-import { count } from "./words.js";
+import { count, frequency } from "./words.js";
 
 export class GraphView {
     #dagre;
     #scope = "";
+    #selection = "";
     /** @type {GraphPlan | undefined} */
     #plan;
 
@@ -26,11 +27,21 @@ export class GraphView {
         this.sheet = el("div", { class: "sheet" }, this.frames, this.lines, this.items);
         this.element = el("div", { class: "graph" }, this.sheet);
         this.items.addEventListener("keydown", (event) => this.#walk(event));
+        this.element.addEventListener("mousemove", ({ buttons, movementX, movementY, target }) => {
+            if (buttons === 1 && target !== this.element) {
+                this.element.scrollBy(-movementX, 0);
+                scrollBy(0, -movementY);
+            }
+        });
     }
 
     /** @param {Graph} graph @param {GraphContext} context */
     show(graph, context) {
         const items = [...graph.nodes, ...graph.edges];
+        const hasNavigated =
+            this.#scope !== "" &&
+            (context.scope !== this.#scope || context.selection !== this.#selection);
+        this.#selection = context.selection;
         const plan = this.#planned(graph, context);
         const keys = new Set(graph.nodes.flatMap(({ end }) => [end.groupKey, end.workloadKey]));
         keep(
@@ -41,7 +52,10 @@ export class GraphView {
             move,
         );
         this.#showLines(graph.edges, plan, context);
-        const stop = items.find((item) => item.key === context.selection) ?? items[0];
+        const stop =
+            items.find(({ key }) => key === context.selection) ??
+            graph.nodes.find(({ end }) => end.workloadKey === context.selection) ??
+            items[0];
         keep(
             this.items,
             items,
@@ -54,6 +68,25 @@ export class GraphView {
                 set(link, "aria-current", item.key === context.selection ? "true" : null);
             },
         );
+        if (hasNavigated) {
+            this.#reveal(Boolean(context.selection));
+        }
+    }
+
+    /**
+     * Scrolls to the selection, and takes the focus if the link that had it is gone.
+     *
+     * @param {boolean} hasSelection
+     */
+    #reveal(hasSelection) {
+        const link = /** @type {HTMLElement | null} */ (this.items.querySelector("[tabindex='0']"));
+        const isFocusLost = document.activeElement === document.body;
+        if (isFocusLost) {
+            link?.focus({ preventScroll: true });
+        }
+        if (isFocusLost || hasSelection) {
+            link?.scrollIntoView({ block: "nearest", inline: "nearest" });
+        }
     }
 
     /**
@@ -62,7 +95,7 @@ export class GraphView {
      * @param {Graph} graph
      * @param {GraphContext} context
      */
-    #planned(graph, { scope, width }) {
+    #planned(graph, { scope, width, zoom }) {
         const boxes = this.#plan?.boxes;
         const isPlaced = [...graph.nodes, ...graph.edges].every(({ key }) => boxes?.has(key));
         if (!this.#plan || !isPlaced || scope !== this.#scope) {
@@ -72,7 +105,8 @@ export class GraphView {
         const { style } = this.sheet;
         style.width = `${this.#plan.width}px`;
         style.height = `${this.#plan.height}px`;
-        style.zoom = String(Math.max(SCALE_MIN, Math.min(1, width / this.#plan.width)));
+        const least = zoom === "fit" ? 0 : zoom === "full" ? 1 : SCALE_MIN;
+        style.zoom = String(Math.max(least, Math.min(1, width / this.#plan.width)));
         return this.#plan;
     }
 
@@ -127,7 +161,7 @@ function fillNode(link, node, { workloads, isUnreachable }) {
         node.level === "container" ? [node.end] : members.flatMap((one) => one.containers);
     const lost = containers.filter(isUnreachable).length;
     const text = lost
-        ? `${lost < containers.length ? `${lost} of ${containers.length} ` : ""}unreachable`
+        ? `${lost < containers.length ? `${lost} ` : ""}unreachable`
         : subtitle(node, members.length, containers.length);
     link.classList.toggle("unreachable", lost > 0);
     write(/** @type {Node} */ (link.lastChild), text);
@@ -145,7 +179,7 @@ function subtitle({ level, end }, workloads, containers) {
     if (level === "container") {
         return end.host ? `on ${end.host}` : end.kind;
     }
-    return containers ? count(containers, end.kind) : "not running";
+    return containers ? count(containers, end.kind) : `no ${end.kind}s`;
 }
 
 /** @param {MapEdge} edge */
@@ -163,8 +197,9 @@ function makeLabel({ key, from, to, isDenied }) {
 function fillLabel(link, edge, { seconds }) {
     const { from, to, ports, isDenied, connections, failed } = edge;
     const isFailing = !isDenied && 2 * failed > connections;
-    const state = isDenied ? "denied " : isFailing ? "failing " : "";
-    const text = `${state}${rateOf(edge, seconds)}`;
+    const text = isFailing
+        ? `failed ${frequency(failed / seconds)}`
+        : `${isDenied ? "denied " : ""}${rateOf(edge, seconds)}`;
     const more = ports.length > 1 ? ` +${ports.length - 1}` : "";
     const description = `${from.name} to ${to.name}: ${ports.join(", ")}, ${text}`;
     write(/** @type {Node} */ (link.firstChild), `${ports[0]}${more}`);

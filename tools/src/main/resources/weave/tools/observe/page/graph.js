@@ -9,6 +9,8 @@ const LIMITS = { nodes: 30, edges: 45 };
 const EXPANDED_LIMITS = { nodes: 50, edges: 90 };
 /** The size of an excerpt from a graph that exceeds the limits. */
 const EXCERPT_LIMITS = { nodes: 24, edges: 30 };
+/** The denied edges of one source that take precedence, so that a scan cannot fill the excerpt. */
+const DENIED_PER_SOURCE = 4;
 
 /**
  * All workloads that run or have flows, by key and in name order.
@@ -175,13 +177,20 @@ function fits(edges, limits) {
  */
 function excerpt(edges, limits, drawn) {
     /** @param {MapEdge} edge */
-    const rank = (edge) => (edge.isDenied ? 2 : 0) + (drawn.has(edge.key) ? 1 : 0);
+    const rank = (edge) => Number(drawn.has(edge.key));
     const ranked = edges.toSorted(
         (one, other) => rank(other) - rank(one) || other.bytes - one.bytes,
     );
+    const denied = Map.groupBy(
+        ranked.filter((edge) => edge.isDenied),
+        (edge) => edge.from,
+    );
+    const first = [...denied.values()]
+        .flatMap((alike) => alike.slice(0, DENIED_PER_SOURCE))
+        .sort((one, other) => rank(other) - rank(one));
     const chosen = [];
     const nodes = new Set();
-    for (const edge of ranked) {
+    for (const edge of new Set([...first, ...ranked])) {
         const added = new Set([edge.from, edge.to].filter((node) => !nodes.has(node)));
         if (chosen.length < limits.edges && nodes.size + added.size <= limits.nodes) {
             chosen.push(edge);

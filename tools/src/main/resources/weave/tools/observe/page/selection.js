@@ -8,7 +8,7 @@ import { totalOf } from "./graph.js";
 import { explainFlow } from "./policy.js";
 import { Poller } from "./poller.js";
 import { Table } from "./table.js";
-import { count, inOrder, number } from "./words.js";
+import { count, inOrder, number, orderOf } from "./words.js";
 
 /** The daemon's limit on expanded workloads. */
 export const EXPANDED_MAX = 16;
@@ -127,7 +127,12 @@ function rowsOf(flows, seconds) {
     const keyOf = (flow) =>
         [!flow.isDenied, selectionOf(flow), flow.service, flow.deniedAt, flow.policies].join(" ");
     return [...Map.groupBy(flows, keyOf)]
-        .map(([order, alike]) => ({ ...alike[0], ...totalOf(alike), order, seconds }))
+        .map(([key, alike]) => ({
+            ...alike[0],
+            ...totalOf(alike),
+            order: `${orderOf(key)} ${key}`,
+            seconds,
+        }))
         .sort(inOrder);
 }
 

@@ -1,6 +1,6 @@
 // The service map: which workload calls which, on what port, and what policy denies.
 
-import { go } from "./address.js";
+import { go, href } from "./address.js";
 import { Directory } from "./directory.js";
 import { el, keep, sign, write } from "./dom.js";
 import { Filters, periodOf } from "./filters.js";
@@ -15,6 +15,9 @@ const INTERVAL = 2_000;
 /** The list of all containers is large and changes slowly. */
 const INVENTORY_INTERVAL = 20_000;
 const BORDERS = 4;
+/** With more nodes, a denied edge may be out of sight; some are then listed above the map. */
+const NODES_IN_SIGHT = 12;
+const DENIALS_LISTED = 6;
 
 export class ServiceMap {
     #model;
@@ -39,6 +42,7 @@ export class ServiceMap {
         this.#reports = new Poller(INTERVAL, render);
         this.filters = new Filters();
         this.summary = el("p", { class: "summary" });
+        this.denials = el("div", { class: "denials" });
         this.notes = el("ul", { class: "notes" });
         this.empty = el("p", { class: "empty" }, "Loading flows …");
         this.selection = new SelectionView(render);
@@ -49,6 +53,7 @@ export class ServiceMap {
             { class: "services", "aria-label": "Service map" },
             el("header", {}, this.filters.element, this.summary),
             this.notes,
+            this.denials,
             this.empty,
             this.selection.element,
             this.directory.element,
@@ -102,7 +107,7 @@ export class ServiceMap {
         if (isDue || [...this.#active].every((key) => known.has(key))) {
             return report;
         }
-        // A workload that is newer than the inventory would be shown as not running.
+        // A workload that is newer than the inventory would be shown without containers.
         this.#inventoryDue = 0;
         return this.#load(query);
     }
@@ -115,7 +120,12 @@ export class ServiceMap {
             write(this.empty, `Flows are unavailable: ${result}`);
             return;
         }
-        const notes = shortcomings(report);
+        // The daemon queries only the hosts that are still in the mesh.
+        const lost = this.#model
+            .lostHosts()
+            .filter(({ name }) => !report.gaps.some((gap) => gap.host === name))
+            .map(({ label }) => ({ host: label, reason: "unreachable" }));
+        const notes = shortcomings({ ...report, gaps: [...report.gaps, ...lost] });
         if (report !== result) {
             notes.unshift(`Not updated since ${clock(report.to, this.#model.now())}: ${result}`);
         }
@@ -141,10 +151,6 @@ export class ServiceMap {
             drawn: this.#drawn.scope === context.scope ? this.#drawn.edges : new Set(),
         });
         this.#drawn = { scope: context.scope, edges: new Set(graph.edges.map(({ key }) => key)) };
-        if (this.#graph) {
-            this.#graph.element.hidden = !flows.length;
-            this.#graph.show(graph, context);
-        }
         this.empty.hidden = flows.length > 0;
         write(this.empty, report.hosts ? "No traffic in this period." : "Flows are unavailable.");
         write(this.summary, flows.length ? summaryOf(graph, report) : "");
@@ -156,6 +162,28 @@ export class ServiceMap {
         this.filters.show(place, workloads);
         this.selection.show(flows, context, expandedOf(place));
         this.directory.show(report.hosts ? others : [], context);
+        this.#showGraph(graph, context);
+    }
+
+    /** @param {Graph} graph @param {GraphContext} context */
+    #showGraph(graph, context) {
+        const listed = graph.nodes.length > NODES_IN_SIGHT ? DENIALS_LISTED : 0;
+        keep(
+            this.denials,
+            graph.edges.filter((edge) => edge.isDenied).slice(0, listed),
+            ({ key }) => key,
+            ({ key, from, to }) =>
+                el(
+                    "a",
+                    { href: href({ select: key }) },
+                    sign("fail", "Denied"),
+                    ` ${from.name} → ${to.name}`,
+                ),
+        );
+        if (this.#graph) {
+            this.#graph.element.hidden = !graph.nodes.length;
+            this.#graph.show(graph, context);
+        }
     }
 
     /**
@@ -175,8 +203,10 @@ export class ServiceMap {
         return {
             scope: [place.namespace, place.workload, place.expand, place.since].join("\n"),
             selection: place.select,
+            zoom: place.zoom,
             workloads: workloadsOf(flows, this.#inventory),
-            isUnreachable: (end) => lost.has(end.host),
+            isUnreachable: (end) =>
+                lost.has(end.host) || Boolean(this.#model.byPeer().get(end.host)?.gone),
             seconds,
             width,
         };

@@ -43,7 +43,10 @@ export class SummaryView {
         write(this.text, text);
         write(this.rest, more);
         const all = this.#model.findings();
-        const shown = this.#isOpen || all.length <= SHOWN + 1 ? all : all.slice(0, SHOWN);
+        // Default settings have several advisories, which would push the views off the screen.
+        const wanted = Math.min(SHOWN, all.filter((one) => !one.advisory).length + 1);
+        const first = all.length <= wanted + 1 ? all : all.slice(0, wanted);
+        const shown = this.#isOpen ? all : first;
         keep(
             this.findings,
             shown,
@@ -52,11 +55,11 @@ export class SummaryView {
             (item, one) => fill(item, one, now),
         );
         this.findings.hidden = !all.length;
-        this.more.hidden = all.length <= SHOWN + 1;
-        set(this.more, "aria-expanded", this.#isOpen);
+        this.more.hidden = first === all;
+        set(this.more, "aria-expanded", String(this.#isOpen));
         write(
             this.more,
-            this.#isOpen ? "Show fewer" : `Show ${count(all.length - SHOWN, "more finding")}`,
+            this.#isOpen ? "Show fewer" : `Show ${count(all.length - wanted, "more finding")}`,
         );
     }
 }

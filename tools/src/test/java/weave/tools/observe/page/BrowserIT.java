@@ -119,8 +119,6 @@ class BrowserIT {
         open("#view=map", "All is well");
         browser.click("#list tbody tr:nth-child(3) a");
         browser.awaitText("#host h2", "node-03.example.com");
-        String looked = "events [all]";
-        Await.until("numbers wanted", Browser.SOON, () -> server.asked().contains(looked));
         server.change(
                 RecordedStates.change(
                         Map.of(
@@ -131,6 +129,8 @@ class BrowserIT {
         browser.click("[data-view=matrix]");
         browser.await("the matrix", "document.querySelector('canvas').width > 400");
 
+        String looked = "events [" + RecordedStates.peer(3) + "]";
+        Await.until("numbers wanted", Browser.SOON, () -> server.asked().contains(looked));
         String address = browser.address();
         assertTrue(address.endsWith("#host=node-03.example.com&view=matrix"), address);
         browser.back();
@@ -329,7 +329,14 @@ class BrowserIT {
     }
 
     private void open(String place, String headline) {
-        browser.open(server.address() + place);
+        browser.open("about:blank");
+        server.asked().clear();
+        browser.load(server.address() + place);
         browser.awaitText("h1", headline);
+        if (place.equals("#view=map")) {
+            // The host map reopens the stream, and the new state would undo a test's change.
+            Await.until(
+                    "measurements", Browser.SOON, () -> server.asked().contains("events [all]"));
+        }
     }
 }

@@ -125,6 +125,30 @@ class PageScriptsIT {
         assertEquals(List.of(), run(crossed));
     }
 
+    @Test
+    void shouldSendNoRequestWhenPausedHiddenOrStillWaiting() {
+        String script =
+                """
+                const {Poller} = await import("/page/poller.js");
+                let loads = 0;
+                let render;
+                const rendered = () => new Promise((resolve) => render = resolve);
+                const poller = new Poller(0, () => render());
+                const poll = () => (poller.poll("key", async () => ++loads), loads);
+                const counts = [poll(), poll()];
+                await rendered();
+                await rendered();
+                Poller.isPaused = true;
+                counts.push(poll());
+                Poller.isPaused = false;
+                Object.defineProperty(document, "hidden", {value: true, configurable: true});
+                counts.push(poll());
+                delete document.hidden;
+                return [...counts, poll()];
+                """;
+        assertEquals(List.of(1L, 1L, 1L, 1L, 2L), run(script));
+    }
+
     private static Object run(String script) {
         return browser.runAsync(script);
     }

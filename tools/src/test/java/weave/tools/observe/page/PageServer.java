@@ -112,10 +112,16 @@ final class PageServer implements AutoCloseable {
     }
 
     private CompletionStage<Response> events(Request request) {
-        asked.add("events " + request.all("look"));
+        // Recorded only once the client is subscribed, so that it misses no later change.
+        Supplier<String> first =
+                () -> {
+                    String sent = state.get();
+                    asked.add("events " + request.all("look"));
+                    return sent;
+                };
         return done(
                 refusal.isEmpty()
-                        ? events.answer("state", state)
+                        ? events.answer("state", first)
                         : Response.refusal(Response.SERVICE_UNAVAILABLE, refusal));
     }
 

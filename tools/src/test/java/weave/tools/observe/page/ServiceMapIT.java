@@ -55,7 +55,7 @@ class ServiceMapIT {
     @BeforeAll
     static void start(@TempDir Path folder) {
         browser = new Browser(folder);
-        browser.size(1280, 900);
+        browser.size(1280, 960);
     }
 
     @AfterAll
@@ -110,7 +110,7 @@ class ServiceMapIT {
     @Test
     void shouldExpandAWorkloadWhenOnlyTheKeyboardIsUsed() {
         open(RecordedFlows.threeTiers(1_000));
-        browser.run("document.querySelector('[name=since]').focus()");
+        browser.run("document.querySelector('[name=zoom]').focus()");
         browser.press(Keys.TAB, Keys.ARROW_LEFT, Keys.ARROW_LEFT, Keys.ENTER);
         browser.awaitText(".selection h2", "shop/web");
         browser.press(Keys.TAB, Keys.ENTER);
@@ -184,7 +184,8 @@ class ServiceMapIT {
         browser.awaitText(".selection h2", hostile);
         browser.activate(".expand");
         browser.awaitText(".graph", name + "-2\nunreachable");
-        browser.awaitText(".graph", "web\n1 of 2 unreachable");
+        browser.awaitText(".graph", "web\n1 unreachable");
+        browser.awaitText(".notes", "Flows are missing from host3: unreachable");
         assertEquals(0, browser.count("img"));
         assertReadable("names");
     }
@@ -194,8 +195,10 @@ class ServiceMapIT {
     void shouldStayReadableWhenThereAreTwoHundredWorkloads(boolean isOneNamespace)
             throws IOException {
         String name = isOneNamespace ? "one-namespace" : "many-namespaces";
+        server.show(new RecordedStates(1, 30, 100));
         open(RecordedFlows.large(isOneNamespace, 1));
         assertEquals(2, browser.count(".edge.denied"));
+        assertEquals(2, browser.count(".denials a"));
         assertEquals(200, browser.count(".directory a, .node[data-level=workload]"));
         assertReadable(name);
 
@@ -214,6 +217,18 @@ class ServiceMapIT {
         browser.activate(".expand");
         browser.awaitText(".graph", "billing-store-15");
         assertReadable(name + "-expanded");
+    }
+
+    @Test
+    void shouldStillDrawOtherTrafficWhenOneWorkloadScansAll() {
+        RecordedFlows flows = RecordedFlows.threeTiers(1_000).workload("shop", "scanner", 1);
+        for (int at = 0; at < 60; at++) {
+            flows.workload("shop", "target" + at, 1).deny("shop/scanner", "shop/target" + at, 22);
+        }
+        open(flows);
+        Set<String> edges = ServiceMapProbe.edges(browser);
+        assertTrue(edges.contains("shop/api -> shop/db TCP 5432"), edges::toString);
+        assertTrue(edges.contains("shop/web -> shop/db TCP 5432 denied"), edges::toString);
     }
 
     private void open(RecordedFlows flows) {
