@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import weave.testkit.Await;
+import weave.testkit.NetworkNamespace;
 
 /** A Kubernetes namespace of one test class, with its pods and services. */
 final class Workspace implements AutoCloseable {
@@ -27,6 +28,10 @@ final class Workspace implements AutoCloseable {
 
     String kubectl(String arguments) {
         return cluster.kubectl("-n " + name + " " + arguments);
+    }
+
+    NetworkNamespace.Result tryKubectl(String arguments) {
+        return cluster.tryKubectl("-n " + name + " " + arguments);
     }
 
     void apply(String manifest) {
