@@ -42,8 +42,11 @@ final class FlowHistory {
     private static final long TRIM_INTERVAL_MILLIS = 60_000;
     private static final Comparator<Row> NEWEST_FIRST =
             Comparator.<Row>comparingLong(row -> row.lastSeen).reversed();
+
+    /** An unanswered datagram is no failure, so a UDP scan is recognised by its few packets. */
     private static final Comparator<Row> MOST_USEFUL_FIRST =
             Comparator.<Row, Boolean>comparing(row -> row.successes <= 0)
+                    .thenComparingLong(row -> -row.packets)
                     .thenComparing(NEWEST_FIRST);
 
     private final Map<FlowKey, Row> rows = new HashMap<>();
@@ -69,6 +72,7 @@ final class FlowHistory {
         private long firstSeen;
         private long lastSeen;
         private long successes;
+        private long packets;
 
         /**
          * The handshakes in {@link FlowHistory#unanswered}, and how many of them have a response by
@@ -126,6 +130,7 @@ final class FlowHistory {
                         - totals.unanswered()
                         + totals.lateAnswers();
         row.successes += accepted;
+        row.packets += totals.packets();
         count(
                 row,
                 new FlowCounts(

@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.policy.AddressPrefix;
 import weave.kernel.policy.FlowSample.Totals;
 import weave.tools.flows.model.FlowCounts;
@@ -82,8 +84,9 @@ class FlowHistoryTest {
         assertEquals(1, after(0).failed());
     }
 
-    @Test
-    void shouldKeepOtherFlowsAndAllCountsWhenAClientScansEveryContainer() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldKeepOtherFlowsAndAllCountsWhenAClientScansEveryContainer(boolean isRefused) {
         EndRef scanner = container("scanner");
         FlowKey open = inbound(server, scanner, 443);
         record(1, ACCEPTED, Stream.of(usual, open));
@@ -91,7 +94,7 @@ class FlowHistoryTest {
             EndRef victim = i == 0 ? server : container("victim" + i);
             record(
                     2 + i,
-                    REFUSED,
+                    isRefused ? REFUSED : new Totals(1, 0, 0, 0, 1, 50),
                     IntStream.range(1000, 1200).mapToObj(port -> inbound(victim, scanner, port)));
         }
         assertTrue(keys().containsAll(Set.of(usual, open)));
