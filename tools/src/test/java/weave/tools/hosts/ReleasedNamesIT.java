@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfMapDescription;
 import weave.linux.bpf.BpfProgram;
+import weave.testkit.Await;
 import weave.testkit.Privileged;
 import weave.tools.released.DeclaredRoutes;
 import weave.tools.released.ReleasedNames;
@@ -114,6 +115,11 @@ class ReleasedNamesIT {
     void shouldKeepCounterNamesWhenCodeChanges() throws IOException {
         Set<String> names = new TreeSet<>();
         for (Host host : List.of(kernel, xdp)) {
+            // A report omits the traffic counters until they have been read once.
+            Await.until(
+                    "the traffic counters",
+                    Host.SOON,
+                    () -> host.get("/report").contains("\"Traffic\""));
             ENUM_LABEL
                     .matcher(host.get("/metrics"))
                     .results()
