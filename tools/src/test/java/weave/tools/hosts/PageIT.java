@@ -118,6 +118,8 @@ class PageIT {
     }
 
     private void shouldTellOfAHostThatIsGone(PageReader page) {
+        String container = key(three, lab.attached(three).namespace().name());
+        page.await("its container", Host.SOON, now -> now.containsKey(container));
         three.kill();
         Await.until(
                 "one has lost three",
@@ -128,6 +130,7 @@ class PageIT {
                         "a host less",
                         Host.SOON,
                         now -> now.get("host/" + three.peerName()).path("gone").asLong() > 0);
+        assertTrue(state.containsKey(container), "the containers of a lost host stay listed");
         int gone = id(state, three);
         JsonNode finding = state.get("finding/lost/" + gone);
         assertEquals("fail", finding.path("level").asText());

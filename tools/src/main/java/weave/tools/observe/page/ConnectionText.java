@@ -17,7 +17,10 @@ final class ConnectionText {
 
     private ConnectionText() {}
 
-    /** Why a connection does not use the best datapath, from the text that any host reports. */
+    /**
+     * Why a connection does not use the best datapath, from the text that any host reports. {@code
+     * mesh.js} recognises a fallback by its first words.
+     */
     static String reason(String status) {
         String better = CHOSEN_OVERLAY.matcher(status).replaceFirst("");
         return TIMEOUT.matcher(better)

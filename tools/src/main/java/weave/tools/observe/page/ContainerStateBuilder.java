@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.gossip.dns.NameEntry;
 import weave.gossip.dns.Nameserver;
@@ -35,18 +36,19 @@ final class ContainerStateBuilder {
     }
 
     /**
-     * @param snapshot must include the inventory
+     * @param lost the last known workloads of lost hosts
      */
-    static void addTo(Map<String, Object> state, DaemonSnapshot snapshot) {
+    static void addTo(Map<String, Object> state, DaemonSnapshot snapshot, List<Workload> lost) {
         ContainerStateBuilder builder = new ContainerStateBuilder(state);
         PeerName self = snapshot.own().name();
-        DaemonSnapshot.Inventory inventory = snapshot.inventory().orElseThrow();
+        DaemonSnapshot.Inventory inventory = snapshot.inventory();
         inventory.names().forEach(builder::index);
         if (!inventory.exposed().isEmpty()) {
             builder.put(new Owner(self, AddressPool.EXPOSE), texts(inventory.exposed()));
         }
         PodLocator pods = new PodLocator(snapshot.addresses());
-        for (Workload workload : inventory.workloads().get()) {
+        for (Workload workload :
+                Stream.concat(inventory.workloads().get().stream(), lost.stream()).toList()) {
             if (!workload.addresses().isEmpty()) {
                 pods.hostOf(workload).ifPresent(host -> builder.put(host, workload, self));
             }
@@ -71,7 +73,7 @@ final class ContainerStateBuilder {
     /** The released key of a remote pod is its {@code namespace/name}. */
     private void put(PeerName host, Workload workload, PeerName self) {
         boolean isRemotePod = workload.isPod() && !host.equals(self);
-        state.put(
+        state.putIfAbsent(
                 key(host, isRemotePod ? workload.displayName() : workload.id()),
                 new PageJson.Container(
                         workload.isPod() ? workload.name() : workload.displayName(),

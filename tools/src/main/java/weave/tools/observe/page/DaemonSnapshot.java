@@ -24,7 +24,7 @@ import weave.tools.workload.Workload;
  * @param links link reports: this host's, and those of other hosts while a client is connected
  * @param findings the daemon's findings
  * @param addresses the division of the allocation range; empty if IPAM is off
- * @param inventory empty if only the mesh state was requested
+ * @param inventory without addresses and names while no client is connected
  */
 public record DaemonSnapshot(
         long atMillis,
@@ -34,7 +34,7 @@ public record DaemonSnapshot(
         Map<PeerName, LinkExchange.Heard> links,
         List<FindingReport> findings,
         Optional<IpamStatus> addresses,
-        Optional<Inventory> inventory) {
+        Inventory inventory) {
     public DaemonSnapshot {
         hosts = List.copyOf(hosts);
         links = Map.copyOf(links);

@@ -59,7 +59,7 @@ public final class LivePage implements AutoCloseable {
          * Takes a snapshot of the daemon's state.
          *
          * @param selected present while a client is connected: the peer names whose link
-         *     measurements are wanted, or {@link #ALL}. The snapshot then includes the inventory
+         *     measurements are wanted, or {@link #ALL}. The snapshot then includes the DNS names
          */
         CompletionStage<DaemonSnapshot> snapshot(Optional<Set<String>> selected);
     }

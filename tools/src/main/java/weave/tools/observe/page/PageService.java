@@ -107,7 +107,7 @@ public final class PageService implements Service {
                                         .orElse(Map.of()),
                                 sources.findings().get(),
                                 sources.addresses().map(Supplier::get),
-                                selected.isPresent() ? Optional.of(inventory()) : Optional.empty()),
+                                inventory(selected.isPresent())),
                 loop);
     }
 
@@ -120,7 +120,11 @@ public final class PageService implements Service {
                 .toList();
     }
 
-    private DaemonSnapshot.Inventory inventory() {
+    private DaemonSnapshot.Inventory inventory(boolean hasClient) {
+        if (!hasClient) {
+            return new DaemonSnapshot.Inventory(
+                    sources.registry().snapshot()::all, List.of(), List.of());
+        }
         return new DaemonSnapshot.Inventory(
                 sources.registry().snapshot()::all,
                 sources.exposed().get().stream().map(Exposed::cidr).toList(),

@@ -15,6 +15,7 @@ final class PageState {
     private final MeshHistory history = new MeshHistory();
     private final LinkStateBuilder links = new LinkStateBuilder(history);
     private final FindingBuilder findings = new FindingBuilder(history);
+    private final LostWorkloads lost = new LostWorkloads();
 
     PageState(DaemonInfo info) {
         this.info = info;
@@ -23,6 +24,7 @@ final class PageState {
     /** Updates the history from a snapshot without building the state. */
     void observe(DaemonSnapshot snapshot) {
         history.update(snapshot);
+        lost.update(snapshot, history.hosts());
         findings.update(snapshot);
     }
 
@@ -30,10 +32,11 @@ final class PageState {
      * Builds the complete state. Hosts precede the values that refer to them; the order is
      * otherwise unspecified.
      *
-     * @param snapshot must include the inventory
+     * @param snapshot must include the DNS names
      */
     Map<String, Object> build(DaemonSnapshot snapshot) {
         history.update(snapshot);
+        lost.update(snapshot, history.hosts());
         Map<String, Object> state = new LinkedHashMap<>();
         state.put("self", self(snapshot));
         Map<PeerName, Double> shares = snapshot.addresses().map(PageState::shares).orElse(Map.of());
@@ -41,7 +44,7 @@ final class PageState {
             state.put("host/" + host.name(), host(host, shares.getOrDefault(host.name(), 0.0)));
         }
         links.addTo(state, snapshot);
-        ContainerStateBuilder.addTo(state, snapshot);
+        ContainerStateBuilder.addTo(state, snapshot, lost.all());
         findings.update(snapshot).forEach((key, finding) -> state.put("finding/" + key, finding));
         history.events().addTo(state);
         return state;

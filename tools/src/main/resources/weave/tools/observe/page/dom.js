@@ -98,7 +98,7 @@ export function hostLink(host, text = host.short) {
 /** Marks something that is on an unreachable host. @param {Model} model @param {Host} host */
 export function unreachableMark(model, host) {
     return model.isUnreachable(host)
-        ? el("small", { class: "unreachable" }, sign("gone", ""), " unreachable")
+        ? el("small", { class: "unreachable" }, sign("gone", ""), " host unreachable")
         : null;
 }
 

@@ -127,7 +127,7 @@ export function legend(list, lines) {
         names.get(name),
         word,
     ]);
-    if (!names.has("ok")) {
+    if (!names.has("ok") && !lines.some(({ label }) => label)) {
         entries.unshift(["", "no line: normal connection"]);
     }
     if (lines.some(({ bytes }) => bytes >= BUSY)) {

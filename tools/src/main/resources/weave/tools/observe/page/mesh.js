@@ -57,7 +57,7 @@ export function meshOf(hosts, told) {
             known += !(isVague[a] && isVague[b]) && state !== GONE && state !== APART ? 1 : 0;
         }
     }
-    mesh.usual = usual(mesh.counts, known);
+    mesh.usual = usual(mesh, known);
     blame(mesh);
     mesh.islands = mesh.counts[MISSING] + mesh.counts[PENDING] ? islands(mesh) : [];
     return mesh;
@@ -184,12 +184,17 @@ function settle(cells, at, hosts, limited) {
 
 /**
  * The prevailing state counts as intended, for example sleeve if most known connections use it.
+ * A fallback from a fast datapath that should work is never intended.
  *
- * @param {Uint32Array} counts
+ * @param {Mesh} mesh
  * @param {number} known
  */
-function usual(counts, known) {
-    return [SLEEVE, CLEAR].find((state) => 2 * counts[state] > known) ?? OK;
+function usual({ counts, told }, known) {
+    const reasons = [...told.values()].flatMap(({ why }) => Object.values(why ?? {}));
+    const isFallback = reasons.some((reason) => reason?.startsWith("the fast datapath is "));
+    return (
+        (isFallback ? [CLEAR] : [SLEEVE, CLEAR]).find((state) => 2 * counts[state] > known) ?? OK
+    );
 }
 
 /**

@@ -98,7 +98,13 @@ export class ServiceMap {
             return report;
         }
         if (isDue) {
-            this.#inventory = report.inventory;
+            // The daemon's inventory drops the containers of a lost host.
+            const lost = new Set(this.#model.lostHosts().map((host) => host.name));
+            report.inventory.forEach((end) => lost.delete(end.host));
+            this.#inventory = [
+                ...report.inventory,
+                ...this.#inventory.filter((end) => lost.has(end.host)),
+            ];
             this.#inventoryDue = performance.now() + INVENTORY_INTERVAL;
         }
         const known = new Set([...this.#active, ...this.#inventory.map((end) => end.workloadKey)]);
@@ -193,24 +199,28 @@ export class ServiceMap {
      * @return {GraphContext}
      */
     #contextOf({ flows, seconds }, place, width) {
-        // A replaced host leaves a lost namesake behind.
-        const lost = new Set();
-        Map.groupBy(this.#model.hosts(), (host) => host.name).forEach((namesakes, name) => {
-            if (namesakes.every((host) => this.#model.isUnreachable(host))) {
-                lost.add(name);
-            }
-        });
         return {
             scope: [place.namespace, place.workload, place.expand, place.since].join("\n"),
             selection: place.select,
             zoom: place.zoom,
             workloads: workloadsOf(flows, this.#inventory),
-            isUnreachable: (end) =>
-                lost.has(end.host) || Boolean(this.#model.byPeer().get(end.host)?.gone),
+            isUnreachable: unreachableTest(this.#model),
             seconds,
             width,
         };
     }
+}
+
+/** @param {Model} model @return {(end: End) => boolean} */
+function unreachableTest(model) {
+    // A replaced host leaves a lost namesake behind.
+    const lost = new Set();
+    Map.groupBy(model.hosts(), (host) => host.name).forEach((namesakes, name) => {
+        if (namesakes.every((host) => model.isUnreachable(host))) {
+            lost.add(name);
+        }
+    });
+    return (end) => lost.has(end.host) || Boolean(model.byPeer().get(end.host)?.gone);
 }
 
 /** @param {Place} place */

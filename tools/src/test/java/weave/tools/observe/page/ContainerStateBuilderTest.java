@@ -20,7 +20,7 @@ class ContainerStateBuilderTest {
 
     private Map<String, Object> tell() {
         Map<String, Object> state = new TreeMap<>();
-        ContainerStateBuilder.addTo(state, mesh.known());
+        ContainerStateBuilder.addTo(state, mesh.known(), List.of());
         return state;
     }
 

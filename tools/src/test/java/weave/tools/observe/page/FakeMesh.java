@@ -84,6 +84,7 @@ final class FakeMesh {
 
     void lose(Integer... hosts) {
         there.removeAll(Arrays.asList(hosts));
+        workloads.removeIf(one -> !one.host().map(this::isThere).orElse(true));
         absent.lost(
                 Arrays.stream(hosts)
                         .map(host ->
@@ -143,6 +144,7 @@ final class FakeMesh {
         Map<PeerName, LinkExchange.Heard> links = new HashMap<>(heard);
         List<Link> ownLinks = looks.look(own.connections(), false, now * 1_000_000);
         links.put(name(1), new LinkExchange.Heard(true, ownLinks, 0));
+        List<Workload> running = List.copyOf(workloads);
         return new DaemonSnapshot(
                 now,
                 true,
@@ -151,7 +153,7 @@ final class FakeMesh {
                 links,
                 FindingList.of(true, services, own, absent.list(), Set.of(), FakeMesh::peerAt),
                 Optional.of(addresses()),
-                Optional.of(new DaemonSnapshot.Inventory(() -> workloads, exposed, names)));
+                new DaemonSnapshot.Inventory(() -> running, exposed, names));
     }
 
     /** Only those who have something new to say raise their versions. */

@@ -69,6 +69,13 @@ class PageScriptsIT {
     }
 
     @Test
+    void shouldMarkSleeveWhenEveryConnectionHasFallenBack() {
+        String why = ConnectionText.reason("sleeve is established; fastdp is not established yet");
+        String links = "{p1: {sleeve: [2], why: {2: '" + why + "'}}}";
+        assertEquals(List.of("1:1", "2:1"), run(MESH + "return blamed(mesh(2, " + links + "))"));
+    }
+
+    @Test
     void shouldSeePartsThatDoNotReachEachOther() {
         String halves = "{p1: {only: [2]}, p2: {only: [1]}, p3: {only: [4]}, p4: {only: [3]}}";
         assertEquals(

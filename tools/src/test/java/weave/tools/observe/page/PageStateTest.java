@@ -146,6 +146,19 @@ class PageStateTest {
     }
 
     @Test
+    void shouldKeepItsContainersWhenAHostIsLostUntilItIsRemoved() {
+        String key = "container/" + name(3) + "/c1";
+        mesh.addWorkload(3, "c1", "", "db", "10.32.0.1");
+        state.observe(mesh.known());
+        mesh.later(SETTLED).lose(3);
+        state.observe(mesh.known());
+        assertTrue(tellLater(60).containsKey(key));
+
+        mesh.inherit(3);
+        assertFalse(tellLater(1).containsKey(key));
+    }
+
+    @Test
     void shouldShowEachFindingWhenAServiceHasSeveral() {
         for (String address : List.of("10.32.0.1", "10.32.0.2")) {
             mesh.services.add(
