@@ -42,8 +42,12 @@ final class ExternalEnds {
                 List.of());
     }
 
+    static boolean isMulticast(AddressPrefix address) {
+        return MULTICAST.stream().anyMatch(range -> range.contains(address));
+    }
+
     private static String scope(AddressPrefix address) {
-        if (MULTICAST.stream().anyMatch(range -> range.contains(address))) {
+        if (isMulticast(address)) {
             return "multicast";
         }
         return PRIVATE.stream().anyMatch(range -> range.contains(address)) ? "private" : "public";

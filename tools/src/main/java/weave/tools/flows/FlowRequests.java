@@ -1,6 +1,8 @@
 package weave.tools.flows;
 
 import java.util.List;
+import java.util.regex.Pattern;
+import weave.core.policy.AddressPrefix;
 import weave.tools.flows.model.FlowQuery;
 import weave.tools.support.http.RefusalException;
 import weave.tools.support.http.Request;
@@ -11,6 +13,8 @@ final class FlowRequests {
     private static final int PORT_MAX = 65_535;
     private static final int EXPANDED_MAX = 16;
     private static final int TEXT_LENGTH_MAX = 512;
+
+    private static final Pattern LIKE_IPV4 = Pattern.compile("[0-9]+(\\.[0-9]+){3}(/.*)?");
 
     private FlowRequests() {}
 
@@ -46,8 +50,8 @@ final class FlowRequests {
                 expanded.size() <= EXPANDED_MAX,
                 "expand: want at most " + EXPANDED_MAX + " workloads");
         return new FlowQuery(
-                text(request, "from"),
-                text(request, "to"),
+                end(request, "from"),
+                end(request, "to"),
                 text(request, "namespace"),
                 number(request, "port", PORT_MAX, 0),
                 request.flag("denied"),
@@ -57,6 +61,14 @@ final class FlowRequests {
                 request.flag("details"),
                 request.flag("inventory"),
                 text(request, "follower"));
+    }
+
+    private static String end(Request request, String name) {
+        String text = text(request, name);
+        require(
+                !LIKE_IPV4.matcher(text).matches() || AddressPrefix.parse(text).isPresent(),
+                name + ": \"" + text + "\" is not a valid address or CIDR");
+        return text;
     }
 
     private static int number(Request request, String name, int max, int absent) {

@@ -40,7 +40,9 @@ final class FlowSelection {
         }
         return end ->
                 List.of(end.name(), end.displayName(), end.workload(), end.workloadName())
-                        .contains(text);
+                                .contains(text)
+                        || end.kind() == FlowEnd.Kind.CONTAINER
+                                && text.equals(PolicyControl.DEFAULT_NAMESPACE + "/" + end.name());
     }
 
     /**

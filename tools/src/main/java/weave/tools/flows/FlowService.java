@@ -109,8 +109,8 @@ public final class FlowService implements Service, WorkloadListener {
 
     @Override
     public void begin() {
+        registry.addListener(this);
         if (settings.isOn()) {
-            registry.addListener(this);
             var _ =
                     thread.scheduleWithFixedDelay(
                             this::record, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
@@ -119,17 +119,18 @@ public final class FlowService implements Service, WorkloadListener {
 
     @Override
     public void localChanged(Optional<Workload> before, Optional<Workload> after) {
-        after.or(() -> before).ifPresent(recorder::remember);
+        after.or(() -> before).filter(_ -> settings.isOn()).ifPresent(recorder::remember);
         recordSoon();
     }
 
     @Override
     public void remoteChanged() {
+        queries.observePeers();
         recordSoon();
     }
 
     private void recordSoon() {
-        if (isScheduled.compareAndSet(false, true)) {
+        if (settings.isOn() && isScheduled.compareAndSet(false, true)) {
             var _ =
                     thread.schedule(
                             () -> {

@@ -14,9 +14,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import weave.gossip.mesh.ControlLoop;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.query.MeshQuery;
+import weave.gossip.topology.Peer;
 import weave.linux.LinuxException;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
@@ -36,7 +38,7 @@ final class MeshFlows {
     /** The hosts share this many flows in each direction, which bounds the memory of a merge. */
     private static final int MESH_FLOWS_MAX = 60_000;
 
-    private static final long LATE_START_MILLIS = 300_000;
+    private static final long LATE_START_MILLIS = 30_000;
     private static final int QUERIES_MAX = 4;
     private static final int TARGET_LENGTH_MAX = 8000;
 
@@ -48,6 +50,7 @@ final class MeshFlows {
     private final MeshQuery peers;
     private final Semaphore queries = new Semaphore(QUERIES_MAX);
     private final Executor worker;
+    private final AbsentHosts absent = new AbsentHosts();
 
     /**
      * @param mesh has not started yet
@@ -90,6 +93,16 @@ final class MeshFlows {
         return new FlowSelection(query).apply(recorder.read(query), limit);
     }
 
+    /** Notes which hosts are in the mesh. Call on the control loop. */
+    void observePeers() {
+        absent.update(
+                mesh.peers().all().stream()
+                        .map(Peer::nickName)
+                        .filter(name -> !name.isEmpty())
+                        .collect(Collectors.toSet()),
+                Instant.now());
+    }
+
     /** Call on the control loop. */
     CompletionStage<Response> serve(Request request) {
         FlowQuery query = FlowRequests.parseStrictly(request);
@@ -102,18 +115,21 @@ final class MeshFlows {
             throw new RefusalException(
                     Response.SERVICE_UNAVAILABLE, "too many flow queries: try again later");
         }
+        observePeers();
+        List<Gap> missing = absent.gaps();
         long askedAt = System.currentTimeMillis();
         int limit = Math.ceilDiv(MESH_FLOWS_MAX, mesh.peers().all().size());
         return peers.askOthers(
                         (query.target() + "&limit=" + limit).getBytes(StandardCharsets.UTF_8))
-                .thenApplyAsync(replies -> collect(query, replies, askedAt), worker)
+                .thenApplyAsync(replies -> collect(query, replies, missing, askedAt), worker)
                 .thenApply(json -> new Response(Response.OK, "application/json", json))
                 .whenComplete((_, _) -> queries.release());
     }
 
-    private byte[] collect(FlowQuery query, List<MeshQuery.Reply> replies, long askedAt) {
+    private byte[] collect(
+            FlowQuery query, List<MeshQuery.Reply> replies, List<Gap> missing, long askedAt) {
         List<Map.Entry<String, HostFlows>> hosts = new ArrayList<>();
-        List<Gap> gaps = new ArrayList<>();
+        List<Gap> gaps = new ArrayList<>(missing);
         try {
             hosts.add(Map.entry(nickname, local(query, FlowHistory.FLOWS_MAX)));
         } catch (RefusalException | LinuxException failure) {
@@ -149,7 +165,7 @@ final class MeshFlows {
                                 host.getKey(),
                                 "recording began at "
                                         + Instant.ofEpochMilli(host.getValue().from())
-                                                .truncatedTo(ChronoUnit.MINUTES)))
+                                                .truncatedTo(ChronoUnit.SECONDS)))
                 .toList();
     }
 

@@ -20,6 +20,9 @@ record SampleResolver(EndTracker ends, EndDirectory directory) {
     /** Empty if the sample describes no flow of its own. */
     Optional<FlowKey> resolve(FlowSample sample) {
         EndRef own = ends.atPort(sample.ifindex());
+        if (sample.target().filter(target -> isFlooded(sample, target, own.end())).isPresent()) {
+            return Optional.empty();
+        }
         EndRef peer =
                 sample.peer()
                         .map(sample.client() == Client.HOST ? ends::ownHost : ends::atAddress)
@@ -52,6 +55,27 @@ record SampleResolver(EndTracker ends, EndDirectory directory) {
                         "",
                         protocol(target),
                         target.port()));
+    }
+
+    /**
+     * The bridge floods frames for an unknown MAC to every container, and all but one ignore them.
+     */
+    private static boolean isFlooded(FlowSample sample, Target target, FlowEnd own) {
+        if (sample.hasSent()) {
+            return false;
+        }
+        if (sample.client() == Client.CONTAINER) {
+            // A TCP client would have acknowledged its own server's packets.
+            FlowSample.Totals totals = sample.totals();
+            return protocol(target).equals(Protocol.TCP.name())
+                    && totals.connections() == 0
+                    && totals.lateAnswers() == 0;
+        }
+        return !own.addresses().isEmpty()
+                && !ExternalEnds.isMulticast(target.frontend())
+                && own.addresses().stream()
+                        .map(AddressPrefix::parse)
+                        .noneMatch(Optional.of(target.frontend())::equals);
     }
 
     private Optional<FlowKey> outbound(FlowSample sample, Target target, EndRef own, EndRef peer) {

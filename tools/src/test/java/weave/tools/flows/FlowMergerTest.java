@@ -181,7 +181,16 @@ class FlowMergerTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"port=0", "since=3601", "by=host", "from=a&from=b", "denied=yes", "form=a"})
+            strings = {
+                "port=0",
+                "since=3601",
+                "by=host",
+                "from=a&from=b",
+                "denied=yes",
+                "form=a",
+                "from=10.32.1.999",
+                "to=10.32.1.0/33"
+            })
     void shouldRefuseAQueryWhenAParameterIsInvalid(String parameters) {
         assertThrows(RefusalException.class, () -> merge(parameters));
     }

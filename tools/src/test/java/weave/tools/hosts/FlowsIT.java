@@ -169,9 +169,33 @@ class FlowsIT {
 
         Container near = lab.attached(one);
         one.kill();
+        Await.until(
+                "the dead host is named",
+                Host.SOON,
+                () -> report(two, "").gaps().contains(new Gap("one", "not connected")));
         connect(client, near.ip(), near, 9);
         one.start();
-        assertFlows(one, "to=" + name(near), line(client, near, "9/0"));
+        assertFlows(one, "to=default/" + name(near), line(client, near, "9/0"));
+    }
+
+    @Test
+    void shouldIgnoreBystandersWhenTheBridgeFloodsAConnection() throws Exception {
+        Host host = lab.host("one").start("--no-bypass");
+        client = lab.attached(host);
+        server = lab.attached(host);
+        Container bystander = lab.attached(host);
+        host.namespace().ip("link set weave type bridge ageing_time 0");
+        client.awaitReaches(server, Host.SOON);
+        client.awaitReaches(bystander, Host.SOON);
+        connect(client, server.ip(), server, 50);
+
+        String received =
+                bystander
+                        .namespace()
+                        .run("cat", "/sys/class/net/ethwe/statistics/rx_packets")
+                        .orFail();
+        assertTrue(Long.parseLong(received.strip()) > 100, received);
+        assertFlows(host, "", line(client, server, "50/0"));
     }
 
     @Test

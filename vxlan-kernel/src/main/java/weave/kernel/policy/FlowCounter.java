@@ -7,6 +7,7 @@ import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
+import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R9;
 
 import weave.kernel.policy.FlowLayouts.CountKey;
@@ -265,6 +266,7 @@ final class FlowCounter {
         pipeline.copy(flow.key.get(CountKey.INTERVAL), Connection.FLOW_INTERVAL.at(R9));
         pipeline.asm.label(later);
         flow.find();
+        pipeline.asm.store(Counts.HAS_SENT.at(R7), 1);
         flow.addPacket(sign);
         pipeline.jumpIfClear(Connection.FLOW_STATE.at(R9), MOVABLE, flow.done);
         countConnection(pipeline, flow, sign);

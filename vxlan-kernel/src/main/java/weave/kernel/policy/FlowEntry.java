@@ -96,7 +96,7 @@ final class FlowEntry implements AutoCloseable {
         pipeline.copy(key.get(CountKey.FRONTEND), back.get(Translation.OTHER_ADDRESS));
         pipeline.copy(key.get(CountKey.FRONTEND_PORT), back.get(Translation.OTHER_PORT));
         asm.jump(set).label(server);
-        pipeline.clear(key.get(CountKey.FRONTEND));
+        pipeline.copy(key.get(CountKey.FRONTEND), connection.get(ConnectionKey.OWN_ADDRESS));
         pipeline.clear(key.get(CountKey.FRONTEND_PORT));
         asm.label(set);
     }
@@ -104,6 +104,9 @@ final class FlowEntry implements AutoCloseable {
     /** Looks up the key, once it is final. Changes R7 and R8. */
     void find() {
         FlowAllocator.find(pipeline, key, done);
+        if (pipeline.isOutbound) {
+            asm.store(Counts.HAS_SENT.at(R7), 1);
+        }
     }
 
     void add(Field counter, int amount) {

@@ -16,7 +16,7 @@ final class FlowLayouts {
         /** As {@link Connection#PEER}. */
         static final Field PEER = LAYOUT.bytes(Addresses.LENGTH);
 
-        /** What the container addressed, before any translation; 0 if it is the server. */
+        /** What the client addressed, as the container sees it. */
         static final Field FRONTEND = LAYOUT.bytes(Addresses.LENGTH);
 
         static final Field IFINDEX = LAYOUT.u32();
@@ -57,6 +57,9 @@ final class FlowLayouts {
         static final Field REFUSED = LAYOUT.u64();
         static final Field UNANSWERED = LAYOUT.u64();
         static final Field LATE_ANSWERS = LAYOUT.u64();
+
+        /** 1 once the container has sent a packet. */
+        static final Field HAS_SENT = LAYOUT.u64();
 
         private Counts() {}
     }

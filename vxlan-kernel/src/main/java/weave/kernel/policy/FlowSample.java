@@ -10,6 +10,7 @@ import weave.core.policy.AddressPrefix;
  * @param peer the other end, after translation on this host; empty for the sum of too many peers
  * @param target empty for the sum of too many ports
  * @param isMasqueraded whether netfilter has replaced the container's source address
+ * @param hasSent whether the container has sent any of the packets
  */
 public record FlowSample(
         int ifindex,
@@ -18,6 +19,7 @@ public record FlowSample(
         Optional<Target> target,
         boolean isDenied,
         boolean isMasqueraded,
+        boolean hasSent,
         Totals totals) {
     /** The end that opens the connections. */
     public enum Client {
@@ -33,7 +35,7 @@ public record FlowSample(
      *
      * @param protocol its number in an IP header
      * @param port the server's; 0 if the protocol has none
-     * @param frontend the address that the container used, if it is the client
+     * @param frontend the server's address as the container sees it
      */
     public record Target(int protocol, int port, AddressPrefix frontend, int frontendPort) {}
 

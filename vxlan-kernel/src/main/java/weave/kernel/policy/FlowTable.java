@@ -126,6 +126,7 @@ final class FlowTable {
                 (flags & CountKey.MANY_PORTS) == 0 ? Optional.of(target) : Optional.empty(),
                 isDenied,
                 (flags & CountKey.MASQUERADED) != 0,
+                Counts.HAS_SENT.get(value) != 0,
                 totals(value, isDenied));
     }
 

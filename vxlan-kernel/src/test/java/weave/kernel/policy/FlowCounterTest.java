@@ -87,6 +87,7 @@ class FlowCounterTest {
                         Optional.of(new Target(TCP, 80, OTHER, 80)),
                         false,
                         false,
+                        true,
                         new Totals(300, 0, 0, 0, 1200, 1200 * LENGTH)),
                 only());
         assertEquals(List.of(), drain());

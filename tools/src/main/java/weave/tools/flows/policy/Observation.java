@@ -51,9 +51,9 @@ public final class Observation {
         }
     }
 
-    private record Pair(FlowEnd source, FlowEnd destination) {
+    private record Pair(FlowEnd source, FlowEnd destination, String protocol) {
         Pair(Flow flow) {
-            this(flow.source(), flow.destination());
+            this(flow.source(), flow.destination(), flow.protocol());
         }
     }
 

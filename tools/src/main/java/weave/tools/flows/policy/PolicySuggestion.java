@@ -85,7 +85,7 @@ public final class PolicySuggestion {
                 drafts.computeIfAbsent(
                         selectors.get(id), selector -> new PolicyDraft(id, selector));
         if (!active.contains(id)) {
-            draft.note(id + " was idle: add rules for any traffic that it needs.");
+            draft.note(id + " had no successful traffic: add any rules that it needs.");
         }
         if (!isRunning) {
             draft.note(id + " is not running now.");

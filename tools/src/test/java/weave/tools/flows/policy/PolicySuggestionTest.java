@@ -105,7 +105,7 @@ class PolicySuggestionTest {
         FlowEnd db = compose("shop", "db");
         mesh.call(compose("shop", "web"), db, 5432);
         FlowEnd stranger = compose("blog", "web");
-        assertHas(suggest("default"), "observed-blog-web", "blog/web was idle");
+        assertHas(suggest("default"), "observed-blog-web", "blog/web had no successful traffic");
         String yaml = suggest("shop");
         assertHas(yaml, "observed-shop-db", "namespace: default", "10.40.0.1/32", "10.40.0.2/32");
         assertLacks(yaml, "blog", "number", "hash", "names:");
@@ -180,12 +180,19 @@ class PolicySuggestionTest {
             mesh.call(db, web, "UDP", port, new FlowCounts(1, 0, 1, 50));
         }
         mesh.deny(web, db, 1100);
+        mesh.call(web, db, "UDP", 7000, new FlowCounts(1, 0, 2, 100));
         mesh.call(web, db, 0);
         mesh.call(web, FlowEnd.OVERFLOW, "", Flow.MANY_PORTS, SUCCESS);
         mesh.call(web, db, 5432);
         mesh.call(web, db, "TCP", 6379, new FlowCounts(0, 0, 2, 200));
         String yaml = suggest("");
-        assertHas(yaml, "port: 5432", "port: 6379", "shop/db: TCP/1005", "shop/db: ICMP");
+        assertHas(
+                yaml,
+                "port: 5432",
+                "port: 7000",
+                "port: 6379",
+                "shop/db: TCP/1005",
+                "shop/db: ICMP");
         assertLacks(yaml, "port: 1", "port: 0", "port: -");
     }
 
