@@ -18,6 +18,8 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.linux.bpf.Bpf;
@@ -164,11 +166,12 @@ class PolicyFailureIT {
         assertEquals(new Flood.Heard(0, 0), Flood.heard(victim.namespace()));
     }
 
-    /** As on a node that weave-npc has protected until now. */
-    @Soak
-    @Test
-    void shouldBlockPortsWithoutProgramsWhenTheClustersPoliciesStayUnknown() throws Exception {
-        host.start();
+    /** As on a node that weave-npc has protected until now, or whose programs only count flows. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--flows=false", "--flows=true"})
+    void shouldBlockPortsWithoutPolicyWhenTheClustersPoliciesStayUnknown(String before)
+            throws Exception {
+        host.start(before);
         Container stranger = lab.attached(host);
         Container victim = lab.attached(host);
         stranger.awaitReaches(victim, Host.SOON);
@@ -230,6 +233,13 @@ class PolicyFailureIT {
         host.namespace()
                 .call(() -> {
                     int bridge = bridgeIndex();
+                    // Replacing the previous run's program would need no free slot.
+                    Tcx.find("weave_policy_h", bridge, false)
+                            .ifPresent(previous -> {
+                                try (previous) {
+                                    Tcx.detach(previous, bridge, false);
+                                }
+                            });
                     while (true) {
                         try (BpfProgram filler =
                                 BpfProgram.load(

@@ -9,7 +9,8 @@ public final class PortGuards {
     private PortGuards() {}
 
     /**
-     * The ports of a bridge that lead to another namespace and lack a policy program.
+     * The ports of a bridge that lead to another namespace and enforce no policy. Programs that
+     * only count flows or track connections block nothing.
      *
      * @throws weave.linux.LinuxException if the kernel refuses
      */
@@ -20,8 +21,8 @@ public final class PortGuards {
             return links.all().stream()
                     .filter(link -> link.masterIndex() == index && link.peerNamespaceId() >= 0)
                     .filter(port ->
-                            !programs.has(port, PortPrograms.FROM_CONTAINER)
-                                    || !programs.has(port, PortPrograms.TO_CONTAINER))
+                            !programs.enforcesPolicy(port, PortPrograms.FROM_CONTAINER)
+                                    || !programs.enforcesPolicy(port, PortPrograms.TO_CONTAINER))
                     .toList();
         }
     }

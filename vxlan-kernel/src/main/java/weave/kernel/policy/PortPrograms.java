@@ -6,6 +6,7 @@ import weave.kernel.link.Link;
 import weave.kernel.tc.Hook;
 import weave.kernel.tc.TrafficControl;
 import weave.linux.bpf.Bpf;
+import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.Tcx;
 
@@ -81,6 +82,23 @@ public final class PortPrograms implements AutoCloseable {
             }
         }
         return had;
+    }
+
+    /** Whether a program of that name is attached to a link, and has the policy stage. */
+    boolean enforcesPolicy(Link link, String name) {
+        Optional<BpfProgram> program = find(link, name);
+        if (program.isEmpty()) {
+            return false;
+        }
+        try (BpfProgram found = program.get()) {
+            return found.description().mapIds().stream().anyMatch(PortPrograms::holdsSubjects);
+        }
+    }
+
+    private static boolean holdsSubjects(int mapId) {
+        try (BpfMap map = BpfMap.ofId(mapId)) {
+            return map.description().name().equals(Table.SUBJECTS.mapName());
+        }
     }
 
     /** Whether a program of that name is attached to a link. */

@@ -72,7 +72,7 @@ enum Table {
         this.entries = entries;
     }
 
-    private String mapName() {
+    String mapName() {
         return "wp_" + name().toLowerCase(Locale.ROOT);
     }
 
