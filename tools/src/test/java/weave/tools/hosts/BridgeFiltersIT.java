@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import weave.linux.bpf.Tcx;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
 
@@ -53,10 +52,10 @@ class BridgeFiltersIT extends FilteredHosts {
     /** Whether frames from the host's container are taken before the bridge has them. */
     private boolean hasProgram(Host host) {
         String port = port(host);
-        return !host.namespace()
+        return host.namespace()
                         .run("tc", "filter", "show", "dev", port, "ingress")
                         .stdout()
-                        .isEmpty()
+                        .contains("pref 6784")
                 || hasProgramAtTcx(host, port);
     }
 
@@ -71,8 +70,7 @@ class BridgeFiltersIT extends FilteredHosts {
         String file = "/sys/class/net/" + port + "/ifindex";
         String index = host.namespace().run("cat", file).orFail().strip();
         try {
-            return host.namespace()
-                    .call(() -> !Tcx.programs(Integer.parseInt(index), true).isEmpty());
+            return host.namespace().call(() -> BypassPrograms.at(Integer.parseInt(index)) > 0);
         } catch (Exception e) {
             throw new AssertionError(e);
         }

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import weave.linux.bpf.Tcx;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
@@ -257,8 +256,7 @@ class SleeveBypassIT {
     private int programsAtPort() {
         String index = sleeve.namespace().ip("-o link show " + PORT).split(":")[0];
         try {
-            return sleeve.namespace()
-                    .call(() -> Tcx.programs(Integer.parseInt(index), true).size());
+            return sleeve.namespace().call(() -> BypassPrograms.at(Integer.parseInt(index)));
         } catch (Exception e) {
             throw new AssertionError(e);
         }

@@ -124,6 +124,7 @@ class SubcommandsIT {
         arguments.put("attach", "10.32.99.1/12 " + box.name());
         arguments.put("expose", "10.32.99.2/12");
         arguments.put("ps", "");
+        arguments.put("flows", "");
         arguments.put("hide", "10.32.99.2/12");
         arguments.put("detach", box.name());
         arguments.put("setup-cni", "--bin-dir=" + one.folder() + " --conf-dir=" + one.folder());
