@@ -3,7 +3,9 @@ package weave.gossip.ipam;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * An address and how many of its bits the whole network shares, such as {@code 10.32.0.1/12}. If no
@@ -14,6 +16,8 @@ import java.util.Optional;
  * @param prefixLength 0 to 32, or to 128
  */
 public record Cidr(InetAddress address, int prefixLength) {
+    private static final Pattern ZERO_GROUPS = Pattern.compile("(^|:)(0(:|$)){2,}");
+
     public Cidr {
         if (prefixLength < 0 || prefixLength > bits(address)) {
             throw new IllegalArgumentException(
@@ -172,11 +176,18 @@ public record Cidr(InetAddress address, int prefixLength) {
         return text(address);
     }
 
-    /** An address; of IPv6 in the short form. */
+    /** An address; of IPv6 in the short form of RFC 5952. */
     public static String text(InetAddress address) {
-        return address instanceof Inet4Address
-                ? address.getHostAddress()
-                : address.getHostAddress().replaceFirst("(^|:)(0(:|$)){2,}", "::");
+        String full = address.getHostAddress();
+        if (address instanceof Inet4Address) {
+            return full;
+        }
+        return ZERO_GROUPS
+                .matcher(full)
+                .results()
+                .max(Comparator.comparingInt(run -> run.group().replace(":", "").length()))
+                .map(run -> full.substring(0, run.start()) + "::" + full.substring(run.end()))
+                .orElse(full);
     }
 
     @Override
@@ -184,7 +195,7 @@ public record Cidr(InetAddress address, int prefixLength) {
         return addressText() + "/" + prefixLength;
     }
 
-    private static InetAddress address(byte[] bytes) {
+    static InetAddress address(byte[] bytes) {
         try {
             return InetAddress.getByAddress(bytes);
         } catch (UnknownHostException e) {

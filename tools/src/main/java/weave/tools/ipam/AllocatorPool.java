@@ -23,6 +23,7 @@ import weave.gossip.mesh.ControlLoop;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.AttachException;
 import weave.tools.workload.AttachException.Kind;
+import weave.tools.workload.Ipv6Settings;
 
 /**
  * The mesh's addresses as the host's work has them: asked on the control loop, waited for aside.
@@ -37,6 +38,7 @@ final class AllocatorPool implements AddressPool {
     private final Allocator allocator;
     private final Supplier<Optional<String>> hold;
     private final UnaryOperator<String> names;
+    private final Ipv6Settings ipv6;
     private final Duration patience;
 
     /**
@@ -47,8 +49,9 @@ final class AllocatorPool implements AddressPool {
             ControlLoop loop,
             Allocator allocator,
             Supplier<Optional<String>> hold,
-            UnaryOperator<String> names) {
-        this(loop, allocator, hold, names, FOR_EVER);
+            UnaryOperator<String> names,
+            Ipv6Settings ipv6) {
+        this(loop, allocator, hold, names, ipv6, FOR_EVER);
     }
 
     private AllocatorPool(
@@ -56,11 +59,13 @@ final class AllocatorPool implements AddressPool {
             Allocator allocator,
             Supplier<Optional<String>> hold,
             UnaryOperator<String> names,
+            Ipv6Settings ipv6,
             Duration patience) {
         this.loop = loop;
         this.allocator = allocator;
         this.hold = hold;
         this.names = names;
+        this.ipv6 = ipv6;
         this.patience = patience;
     }
 
@@ -157,6 +162,11 @@ final class AllocatorPool implements AddressPool {
     }
 
     @Override
+    public Ipv6Settings ipv6() {
+        return ipv6;
+    }
+
+    @Override
     public Optional<Cidr> formerRange() {
         while (ask(allocator::isChecking)) {
             try {
@@ -171,7 +181,7 @@ final class AllocatorPool implements AddressPool {
 
     @Override
     public AddressPool within(Duration atMost) {
-        return new AllocatorPool(loop, allocator, hold, names, atMost);
+        return new AllocatorPool(loop, allocator, hold, names, ipv6, atMost);
     }
 
     private String waitingFor(String ident) {

@@ -6,17 +6,22 @@ import picocli.CommandLine.Option;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamConfig;
 import weave.gossip.ipam.IpamInit;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
+import weave.tools.workload.Ipv6Settings;
 
 /** The flags about addresses, as they were given; {@code null} if not. */
 public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
     private static final String RANGE = "--ipalloc-range";
     private static final String SUBNET = "--ipalloc-default-subnet";
     private static final String INIT = "--ipalloc-init";
+    private static final String IPV6_PREFIX = "--ipv6-prefix";
+    private static final String IPV6_ONLY = "--ipv6-only";
+    private static final String IPV6_MASQUERADE = "--ipv6-masquerade";
     private static final int PEERS_MAX = 4096;
 
     @Option(
@@ -42,6 +47,30 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
                     "How IPAM first divides the range among peers: consensus[=<count>],"
                             + " seed=<name>,... or observer. [consensus]")
     String init;
+
+    @Option(
+            names = IPV6_PREFIX,
+            paramLabel = "<cidr>",
+            description =
+                    "IPv6 prefix (CIDR) in which each allocated address gets an IPv6"
+                            + " counterpart; must be the same on every host. [none]")
+    String ipv6Prefix;
+
+    @Option(
+            names = IPV6_ONLY,
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description = "Give containers only their IPv6 address; requires --ipv6-prefix.")
+    boolean ipv6Only;
+
+    @Option(
+            names = IPV6_MASQUERADE,
+            paramLabel = "auto|true|false",
+            description =
+                    "Masquerade (NAT66) IPv6 traffic through an exposed host; auto does so for a"
+                            + " unique local prefix. [auto]")
+    String ipv6Masquerade;
 
     @Option(
             names = "--no-masq-local",
@@ -72,10 +101,16 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
     /** Empty if no addresses are handed out. */
     @Override
     public Optional<IpamSettings> settings(NodeConfig node, Environment environment) {
+        if (ipv6Only && Arguments.isEmpty(ipv6Prefix)) {
+            throw new UsageException(IPV6_ONLY + ": requires " + IPV6_PREFIX);
+        }
         boolean isOff = range != null && range.isBlank();
         if (isOff) {
             if (!Arguments.isEmpty(defaultSubnet)) {
                 throw new UsageException(SUBNET + ": requires " + RANGE);
+            }
+            if (!Arguments.isEmpty(ipv6Prefix)) {
+                throw new UsageException(IPV6_PREFIX + ": requires " + RANGE);
             }
             return Optional.empty();
         }
@@ -84,7 +119,36 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
         if (!whole.range().overlaps(subnet.range())) {
             throw Arguments.wrong(SUBNET, subnet.toString(), "a subnet inside " + whole);
         }
-        return Optional.of(new IpamSettings(whole, range != null, subnet, init(), noMasqLocal));
+        Ipv6Settings ipv6 = new Ipv6Settings(prefix(whole), ipv6Only, masquerade());
+        return Optional.of(
+                new IpamSettings(whole, range != null, subnet, init(), noMasqLocal, ipv6));
+    }
+
+    private Optional<Cidr> prefix(Cidr whole) {
+        if (Arguments.isEmpty(ipv6Prefix)) {
+            return Optional.empty();
+        }
+        Cidr prefix;
+        try {
+            prefix = Cidr.parse(ipv6Prefix);
+        } catch (IllegalArgumentException _) {
+            throw Arguments.wrong(IPV6_PREFIX, ipv6Prefix, "a network like fd12:3456:789a::/64");
+        }
+        Optional<String> wanted = Ipv6Mapping.objection(prefix, whole);
+        if (wanted.isPresent()) {
+            throw Arguments.wrong(IPV6_PREFIX, ipv6Prefix, wanted.get());
+        }
+        return Optional.of(prefix);
+    }
+
+    private Optional<Boolean> masquerade() {
+        return switch (Arguments.word(ipv6Masquerade, "auto")) {
+            case "auto" -> Optional.empty();
+            case "true" -> Optional.of(true);
+            case "false" -> Optional.of(false);
+            default ->
+                    throw Arguments.wrong(IPV6_MASQUERADE, ipv6Masquerade, "auto, true or false");
+        };
     }
 
     private static Cidr network(String flag, String given) {

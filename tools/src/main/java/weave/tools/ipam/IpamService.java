@@ -34,6 +34,7 @@ import weave.tools.support.metrics.MetricGroup;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.BridgeInventory;
 import weave.tools.workload.Identity;
+import weave.tools.workload.Ipv6Settings;
 import weave.tools.workload.Liveness;
 
 /** The addresses of a node. */
@@ -48,6 +49,7 @@ public final class IpamService implements Service {
     private final UnaryOperator<String> names;
     private final boolean isKubernetesNode;
     private final BooleanSupplier haveSourcesAnswered;
+    private final Ipv6Settings ipv6;
     private final Ipam ipam;
     private final InventoryWatch watch;
     private final OwnedRanges owned;
@@ -78,6 +80,7 @@ public final class IpamService implements Service {
         this.identity = identity;
         this.liveness = liveness;
         this.names = names;
+        this.ipv6 = settings.ipv6();
         this.haveSourcesAnswered = haveSourcesAnswered;
         this.isKubernetesNode = node.isKubernetesNode();
         IpamConfig config = settings.config(mesh.name(), node.nickname());
@@ -139,7 +142,7 @@ public final class IpamService implements Service {
 
     /** Hands out addresses to threads that may wait. */
     public AddressPool pool() {
-        return new AllocatorPool(loop, ipam.allocator(), identity::allocationHold, names);
+        return new AllocatorPool(loop, ipam.allocator(), identity::allocationHold, names, ipv6);
     }
 
     /** Takes over addresses from peers that are gone. */

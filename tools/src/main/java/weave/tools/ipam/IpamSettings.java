@@ -4,6 +4,7 @@ import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamConfig;
 import weave.gossip.ipam.IpamInit;
+import weave.tools.workload.Ipv6Settings;
 
 /**
  * What the flags say about addresses.
@@ -12,12 +13,21 @@ import weave.gossip.ipam.IpamInit;
  * @param showsCallers whether containers of this host see who calls them from outside
  */
 public record IpamSettings(
-        Cidr range, boolean chosen, Cidr defaultSubnet, IpamInit init, boolean showsCallers) {
+        Cidr range,
+        boolean chosen,
+        Cidr defaultSubnet,
+        IpamInit init,
+        boolean showsCallers,
+        Ipv6Settings ipv6) {
     public static final String RANGE_DEFAULT = "10.32.0.0/12";
 
     /** Whether the first quorum depends on the number of direct peers. */
     public boolean derivesQuorum() {
         return init.mode() == IpamInit.Mode.CONSENSUS && init.count() == 0;
+    }
+
+    public IpamSettings with(Ipv6Settings other) {
+        return new IpamSettings(range, chosen, defaultSubnet, init, showsCallers, other);
     }
 
     public IpamConfig config(PeerName name, String nickname) {

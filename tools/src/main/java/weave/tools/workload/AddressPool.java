@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.HostInventory;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.tools.workload.AddressRequest.Given;
 import weave.tools.workload.AddressRequest.InDefaultSubnet;
 import weave.tools.workload.AddressRequest.InSubnet;
@@ -98,6 +99,16 @@ public interface AddressPool {
     /** The default subnet that goes with {@link #range}. */
     default Optional<Cidr> defaultSubnet() {
         return Optional.empty();
+    }
+
+    /** The settings for IPv6. */
+    default Ipv6Settings ipv6() {
+        return Ipv6Settings.NONE;
+    }
+
+    /** The IPv6 twins of the {@link #range}; empty without a prefix. */
+    default Optional<Ipv6Mapping> mapping() {
+        return range().flatMap(ipv6()::mapping);
     }
 
     /** The range that was replaced at this start. Waits for the decision, 10 s at most. */
