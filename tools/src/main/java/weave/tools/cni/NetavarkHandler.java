@@ -143,7 +143,9 @@ record NetavarkHandler(
             return "weave: ports are not published on an internal network\n";
         }
         List<PublishedPorts.Mapping> ipv4 =
-                setup.ports().stream().filter(PublishedPorts.Mapping::isIpv4).toList();
+                setup.ports().stream()
+                        .filter(port -> port.appliesTo(attached.addresses().getFirst().address()))
+                        .toList();
         try {
             publishedPorts.publish(
                     setup.spec().attachment().port(),

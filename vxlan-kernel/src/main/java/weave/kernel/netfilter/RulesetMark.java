@@ -68,10 +68,20 @@ public final class RulesetMark {
      * @throws LinuxException if one does not
      */
     public static long ofLegacy(List<String> tables) {
+        return ofLegacy(tables, AF_INET, IPPROTO_IP);
+    }
+
+    /** The same for {@code ip6tables-legacy}, whose request has the same number and layout. */
+    public static long ofLegacyIpv6(List<String> tables) {
+        return tables.isEmpty()
+                ? 0
+                : ofLegacy(tables, SocketConstants.AF_INET6, SocketConstants.IPPROTO_IPV6);
+    }
+
+    private static long ofLegacy(List<String> tables, int family, int level) {
         CallState state = new CallState();
         int socket =
-                Sockets.socket(
-                        state, AF_INET, SOCK_RAW | SOCK_CLOEXEC, SocketConstants.IPPROTO_UDP);
+                Sockets.socket(state, family, SOCK_RAW | SOCK_CLOEXEC, SocketConstants.IPPROTO_UDP);
         try (FileDescriptor file = new FileDescriptor("open raw socket", socket);
                 Arena arena = Arena.ofConfined()) {
             MemorySegment information = arena.allocate(IptGetinfo.LAYOUT);
@@ -85,7 +95,7 @@ public final class RulesetMark {
                         Sockets.getsockopt(
                                 state,
                                 file.number(),
-                                IPPROTO_IP,
+                                level,
                                 IPT_SO_GET_INFO,
                                 information.address(),
                                 length.address()));

@@ -18,6 +18,7 @@ final class Backend {
     private static final String NFTABLES = "nftables";
 
     private final NftTable emptyTable;
+    private final IpFamily family;
     private final Supplier<Optional<Iptables>> programs;
 
     /** Null before the first selection, and while nft is used. */
@@ -33,8 +34,20 @@ final class Backend {
      * @param programs finds the host's iptables
      */
     Backend(NftTable.Kind kind, String bridge, Supplier<Optional<Iptables>> programs) {
-        this.emptyTable = new NftTable(kind, bridge);
-        this.programs = programs;
+        this(kind, IpFamily.IPV4, bridge, programs);
+    }
+
+    /**
+     * @param programs finds the host's iptables for IPv4, whose set serves both families
+     */
+    Backend(
+            NftTable.Kind kind,
+            IpFamily family,
+            String bridge,
+            Supplier<Optional<Iptables>> programs) {
+        this.emptyTable = new NftTable(kind, family, bridge);
+        this.programs = () -> programs.get().map(family::programs).filter(Iptables::isInstalled);
+        this.family = family;
     }
 
     static boolean isInstalled() {
@@ -49,7 +62,8 @@ final class Backend {
     boolean select() {
         Iptables found = programs.get().orElse(null);
         if (found == null && !Nftables.isInstalled()) {
-            throw new FirewallException(NEITHER_INSTALLED);
+            throw new FirewallException(
+                    "neither " + family.keyword() + "tables nor nft is installed");
         }
         boolean isNew = found == null ? !usesNft : iptables == null;
         usesNft = found == null;
@@ -65,7 +79,7 @@ final class Backend {
 
     /** The prefix of log lines. */
     String name() {
-        return usesNft ? NFTABLES : IPTABLES;
+        return usesNft ? NFTABLES : family.keyword() + "tables";
     }
 
     /** Like {@link #name}, with the variant of iptables; empty before the first selection. */

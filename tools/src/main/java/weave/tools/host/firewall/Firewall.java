@@ -1,51 +1,22 @@
 package weave.tools.host.firewall;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.net.Inet4Address;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
-import weave.kernel.link.Addresses;
-import weave.kernel.link.Link;
-import weave.kernel.link.LinkAddress;
-import weave.kernel.link.Links;
-import weave.linux.LinuxException;
-import weave.tools.host.WeaveBridge;
-import weave.tools.host.firewall.HostRules.DockerBridge;
-import weave.tools.host.firewall.HostRules.ExposedNetwork;
+import weave.tools.host.Ipv6Forwarding;
 
 /**
- * Keeps the host's rules as they shall be. Whoever else changes the packet filter is noticed by its
- * mark; only then are the rules read, and mended where they differ. A host without iptables gets
- * them in an nftables table.
+ * Maintains the host's rules: always those for IPv4, and those for IPv6 once containers use it.
+ * Thread-safe.
  */
 public final class Firewall {
-    /** About as long as the time between two calls of {@link #look}. */
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
-
-    private static final Logger LOG = System.getLogger("weaved.host");
-
-    private final ReadBudget budget = new ReadBudget(CHECK_INTERVAL);
     private final String bridge;
-    private final int controlPort;
-    private final String dockerBridge;
-    private final int overlayPort;
-    private final Backend backend;
-    private final Set<String> leftAlone = new HashSet<>();
-    private List<ExposedNetwork> exposed = List.of();
-    private Supplier<List<String>> callees = List::of;
-    private List<String> unmasqueraded = List.of();
-
-    /** Whether to look at the rules whatever the mark says. */
-    private boolean isStale = true;
-
-    private volatile String lastTrouble = "";
+    private final FamilyFirewall ipv4;
+    private final FamilyFirewall ipv6;
+    private volatile List<FamilyFirewall> active;
+    private volatile boolean exposesIpv6;
 
     /**
      * @param bridge ours
@@ -64,200 +35,98 @@ public final class Firewall {
             int overlayPort,
             Supplier<Optional<Iptables>> programs) {
         this.bridge = bridge;
-        this.controlPort = controlPort;
-        this.dockerBridge = dockerBridge;
-        this.overlayPort = overlayPort;
-        this.backend = new Backend(NftTable.Kind.HOST, bridge, programs);
+        ipv4 =
+                new FamilyFirewall(
+                        IpFamily.IPV4, bridge, controlPort, dockerBridge, overlayPort, programs);
+        ipv6 = new FamilyFirewall(IpFamily.IPV6, bridge, 0, dockerBridge, overlayPort, programs);
+        active = List.of(ipv4);
     }
 
-    /** Whether rules can be made here at all. */
+    /** Whether iptables or nft is installed. */
     public static boolean isAvailable() {
         return Backend.isInstalled();
     }
 
-    /** The programs that rules are made with; empty if none were found yet. Any thread may ask. */
+    /** The programs that write the rules; empty if none were found yet. Does not block. */
     public String description() {
-        return backend.description();
+        return ipv4.description();
     }
 
     /**
-     * Says which networks the host is in. The rules follow when next looked at, or restored.
-     *
-     * @param masqueraded networks like {@code 10.32.0.0/12} for which the host stands in
-     * @param plain those for which it does not
+     * Maintains the rules for IPv6 too. Bridged frames need them even if no network is exposed,
+     * because Docker sets the policy of FORWARD to DROP.
      */
-    public synchronized void expose(Collection<String> masqueraded, Collection<String> plain) {
-        List<ExposedNetwork> networks = new ArrayList<>();
-        masqueraded.forEach(cidr -> networks.add(new ExposedNetwork(cidr, true)));
-        plain.forEach(cidr -> networks.add(new ExposedNetwork(cidr, false)));
-        exposed = networks;
-        isStale = true;
-    }
-
-    /**
-     * Has containers of this host see who calls them from outside.
-     *
-     * @param networks tells at each look which addresses only they can have; it may wait
-     */
-    public synchronized void showCallersTo(Supplier<List<String>> networks) {
-        callees = networks;
-        isStale = true;
-    }
-
-    /** Looks whether the rules are as they shall be, and mends them; trouble goes to the log. */
-    public synchronized void look() {
-        try {
-            if (isStale || !callees.get().equals(unmasqueraded)) {
-                restore();
-            } else if (backend.hasChanged() && !budget.isExhausted()) {
-                budget.spend(this::restore);
-            }
-            lastTrouble = "";
-        } catch (FirewallException | LinuxException e) {
-            if (Thread.currentThread().isInterrupted()) {
-                return; // the daemon ends
-            }
-            // Said once, not every few seconds.
-            if (!e.getMessage().equals(lastTrouble)) {
-                lastTrouble = e.getMessage();
-                LOG.log(Level.WARNING, backend.name() + ": " + lastTrouble);
-            }
+    public void enableIpv6() {
+        if (IpFamily.IPV6.isInKernel()) {
+            active = List.of(ipv4, ipv6);
         }
     }
 
-    /** Why the rules could not be set at the last look. Any thread may ask. */
+    /**
+     * Sets the networks of both families in which the host has an address, such as {@code
+     * 10.32.0.0/12}. The next {@link #look} or {@link #restore} applies them.
+     */
+    public void expose(Collection<String> masqueraded, Collection<String> plain) {
+        ipv4.expose(masqueraded, plain);
+        ipv6.expose(masqueraded, plain);
+        exposesIpv6 =
+                !IpFamily.IPV6.select(masqueraded).isEmpty()
+                        || !IpFamily.IPV6.select(plain).isEmpty();
+        if (exposesIpv6) {
+            enableIpv6();
+        }
+    }
+
+    /**
+     * Exempts external traffic to this host's containers from masquerading.
+     *
+     * @param networks supplies the networks that only they can be in; it may block
+     */
+    public void showCallersTo(Supplier<List<String>> networks) {
+        ipv4.showCallersTo(networks);
+        ipv6.showCallersTo(networks);
+    }
+
+    /** Restores the rules if any rule of the host has changed, and logs a failure. */
+    public void look() {
+        active.forEach(FamilyFirewall::look);
+        forwardIpv6();
+    }
+
+    /** Why the last {@link #look} failed. Does not block. */
     public Optional<String> trouble() {
-        return Optional.of(lastTrouble).filter(trouble -> !trouble.isEmpty());
+        return ipv4.trouble().or(ipv6::trouble);
     }
 
     /**
-     * Takes all rules away, and those that a bridge of another name left whose daemon does not run.
-     * If one does run, it keeps its rules and the chains.
-     *
-     * @return what is left nevertheless, and why, a line each
-     * @throws FirewallException if the rules cannot be read
-     */
-    public synchronized List<String> remove() {
-        isStale = true;
-        new PublishedPorts(bridge).clear();
-        return backend.remove(this::removeFrom);
-    }
-
-    private List<String> removeFrom(Iptables iptables) {
-        List<WantedTable> unwanted = new ArrayList<>();
-        boolean isShared = false;
-        for (String other : HostRules.bridges(iptables.save("filter"))) {
-            if (!other.equals(bridge) && WeaveBridge.isAtWork(other)) {
-                isShared = true;
-            } else if (!other.equals(bridge)) {
-                unwanted.addAll(
-                        new HostRules(other, 0, docker(), overlayPort, exposed, List.of())
-                                .unshared());
-            }
-        }
-        unwanted.addAll(isShared ? rules().unshared() : rules().tables());
-        return unwanted.stream().flatMap(table -> iptables.tryRemove(table).stream()).toList();
-    }
-
-    /**
-     * Makes the rules as they shall be, now.
+     * Writes the rules now.
      *
      * @throws FirewallException if that fails
      */
-    public synchronized void restore() {
-        if (!isAvailable()) {
-            throw new FirewallException(
-                    Backend.NEITHER_INSTALLED
-                            + ": containers reach external networks only if the host's own rules"
-                            + " allow it");
-        }
-        boolean isFirst = backend.select();
-        // What fails from here on is tried again at the next look.
-        isStale = true;
-        unmasqueraded = callees.get();
-        backend.recordMark();
-        HostRules rules = rules();
-        List<String> written;
-        try {
-            written = backend.establish(rules::nftTable, iptables -> restore(iptables, rules));
-        } finally {
-            if (isFirst) {
-                LOG.log(Level.INFO, "Firewall rules are managed with " + backend.description());
-                backend.iptables().ifPresent(this::removeLeftovers);
-            }
-        }
-        if (!isFirst && !written.isEmpty()) {
-            LOG.log(Level.INFO, backend.name() + ": rules set in " + String.join(", ", written));
-        }
-        backend.dropObsoleteTable();
-        // Who flushes them now would leave what the mark was asked of.
-        isStale = !written.isEmpty();
+    public void restore() {
+        active.forEach(FamilyFirewall::restore);
+        forwardIpv6();
     }
 
-    /** Returns the names of the tables that had to be written. */
-    private List<String> restore(Iptables iptables, HostRules rules) {
-        List<String> written = new ArrayList<>();
-        FirewallException failure = null;
-        for (WantedTable table : rules.tables()) {
-            try {
-                if (restore(iptables, table)) {
-                    written.add(table.name());
-                }
-            } catch (FirewallException e) {
-                // The other tables may do.
-                failure = table.essential() ? e : failure;
-            }
-        }
-        if (failure != null) {
-            throw failure;
-        }
-        return written;
-    }
-
-    /** Whether there was something to do. */
-    private boolean restore(Iptables iptables, WantedTable table) {
-        if (leftAlone.contains(table.name())) {
-            return false;
-        }
-        try {
-            return iptables.establish(table);
-        } catch (UnknownFormException e) {
-            // Adding again and again would fill the table.
-            leftAlone.add(table.name());
-            throw new FirewallException(e.getMessage() + " is no longer maintained");
+    private void forwardIpv6() {
+        if (exposesIpv6) {
+            Ipv6Forwarding.followIpv4(bridge);
         }
     }
 
-    private void removeLeftovers(Iptables iptables) {
-        try {
-            if (new PolicyLeftovers(iptables, bridge).remove()) {
-                LOG.log(Level.INFO, "iptables: removed the rules of Weave Net's policies");
-            }
-        } catch (FirewallException refused) {
-            LOG.log(
-                    Level.WARNING,
-                    "iptables: cannot remove the rules of Weave Net's policies: "
-                            + refused.getMessage());
+    /**
+     * Removes all rules, also those of another bridge whose daemon does not run. A running daemon
+     * keeps its rules and the chains.
+     *
+     * @return what is left, and why, a line each
+     * @throws FirewallException if the rules cannot be read
+     */
+    public List<String> remove() {
+        new PublishedPorts(bridge).clear();
+        List<String> left = new ArrayList<>(ipv4.remove());
+        if (IpFamily.IPV6.isInKernel()) {
+            left.addAll(ipv6.remove());
         }
-    }
-
-    private HostRules rules() {
-        return new HostRules(bridge, controlPort, docker(), overlayPort, exposed, unmasqueraded);
-    }
-
-    private DockerBridge docker() {
-        try (Links links = new Links();
-                Addresses addresses = new Addresses()) {
-            Optional<Link> link = links.byName(dockerBridge);
-            if (link.isEmpty()) {
-                return null;
-            }
-            return addresses.of(link.get()).stream()
-                    .map(LinkAddress::address)
-                    .filter(Inet4Address.class::isInstance)
-                    .map(address -> new DockerBridge(dockerBridge, address.getHostAddress()))
-                    .findFirst()
-                    .orElse(null);
-        }
+        return left;
     }
 }

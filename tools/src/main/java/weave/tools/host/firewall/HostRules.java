@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
  * @param overlayPort of the mesh
  * @param exposed networks of the bridge's own addresses
  * @param unmasqueraded networks of containers of this host that are to see who calls them
+ * @param family of all these networks
  */
 public record HostRules(
         String bridge,
@@ -42,7 +43,8 @@ public record HostRules(
         DockerBridge docker,
         int overlayPort,
         Collection<ExposedNetwork> exposed,
-        Collection<String> unmasqueraded) {
+        Collection<String> unmasqueraded,
+        IpFamily family) {
     private static final String CANARY = "WEAVE-CANARY";
     private static final String EXPOSE = "WEAVE-EXPOSE";
     private static final String WEAVE = "WEAVE";
@@ -51,9 +53,8 @@ public record HostRules(
     private static final Pattern WHOSE = Pattern.compile("--comment \"?weaved-([^\\s\"]+)");
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_-]+");
     private static final String UNMARKED = "weave";
-    private static final String MULTICAST = "224.0.0.0/4";
 
-    /** Docker's bridge and its address. */
+    /** Docker's bridge and its address; that is empty in the rules for IPv6. */
     record DockerBridge(String name, String address) {}
 
     /**
@@ -76,12 +77,16 @@ public record HostRules(
         List<String> input = new ArrayList<>();
         List<String> forward = new ArrayList<>();
         if (docker != null) {
-            String from = "iifname " + NftTable.quote(docker.name);
-            String toHost = from + " ip daddr " + docker.address;
+            forward.add(
+                    "iifname %s oifname %s drop"
+                            .formatted(NftTable.quote(docker.name), NftTable.quote(bridge)));
+        }
+        if (docker != null && !docker.address.isEmpty()) {
+            String toHost =
+                    "iifname " + NftTable.quote(docker.name) + " ip daddr " + docker.address;
             input.add(toHost + " tcp dport " + overlayPort + " drop");
             input.add(toHost + " udp dport " + overlayPort + " drop");
             input.add(toHost + " udp dport " + (overlayPort + 1) + " drop");
-            forward.add(from + " oifname " + NftTable.quote(bridge) + " drop");
         }
         if (controlPort != 0) {
             input.add(
@@ -89,24 +94,30 @@ public record HostRules(
                             + controlPort
                             + " ct state & (established | related) == 0 drop");
         }
-        return new NftTable(NftTable.Kind.HOST, bridge)
+        return new NftTable(NftTable.Kind.HOST, family, bridge)
                 .chain("input", "filter hook input priority 0", input)
                 .chain("forward", "filter hook forward priority 0", forward)
                 .chain("postrouting", "nat hook postrouting priority 100", nftMasquerading());
     }
 
     private List<String> nftMasquerading() {
+        String from = family.keyword() + " saddr ";
+        String to = family.keyword() + " daddr ";
         List<String> rules = new ArrayList<>();
-        unmasqueraded.forEach(cidr -> rules.add("ip daddr " + cidr + " return"));
+        unmasqueraded.forEach(cidr -> rules.add(to + cidr + " return"));
         for (ExposedNetwork network : exposed) {
             if (network.masqueraded) {
                 String cidr = network.cidr;
-                rules.add("ip saddr " + cidr + " ip daddr " + MULTICAST + " return");
-                rules.add("ip saddr != " + cidr + " ip daddr " + cidr + " masquerade");
-                rules.add("ip saddr " + cidr + " ip daddr != " + cidr + " masquerade");
+                rules.add(from + cidr + " " + to + family.multicast() + " return");
+                rules.add(from + "!= " + cidr + " " + to + cidr + " masquerade");
+                rules.add(from + cidr + " " + to + "!= " + cidr + " masquerade");
             }
         }
         return rules;
+    }
+
+    static boolean isInstalled(SavedRules table) {
+        return table.hasChain(CANARY);
     }
 
     /** The bridges whose rules are in the filter table, be they of this daemon or not. */
@@ -236,7 +247,7 @@ public record HostRules(
 
     private List<String> input() {
         List<String> rules = new ArrayList<>();
-        if (docker != null) {
+        if (docker != null && !docker.address.isEmpty()) {
             String from = "-d " + docker.address + "/32 -i " + docker.name + " -p ";
             rules.add(from + "tcp -m tcp --dport " + overlayPort + " -j DROP");
             rules.add(from + "udp -m udp --dport " + overlayPort + " -j DROP");
@@ -263,7 +274,7 @@ public record HostRules(
                 .map(ExposedNetwork::cidr)
                 .distinct()
                 .forEach(cidr -> {
-                    weave.add("-s " + cidr + " -d " + MULTICAST + mark() + " -j RETURN");
+                    weave.add("-s " + cidr + " -d " + family.multicast() + mark() + " -j RETURN");
                     weave.add("! -s " + cidr + " -d " + cidr + mark() + " -j MASQUERADE");
                     weave.add("-s " + cidr + " ! -d " + cidr + mark() + " -j MASQUERADE");
                 });

@@ -86,11 +86,13 @@ public final class Iptables {
         return Optional.of(nftCount > legacyCount ? nft : new Iptables(entrance, LEGACY, true));
     }
 
-    /**
-     * The programs of the same set for IPv6. Their {@link #mark} does not cover ip6tables-legacy.
-     */
+    /** The programs of the same set for IPv6. */
     public Iptables forIpv6() {
         return new Iptables(entrance, program.replace(DEFAULT, "ip6tables"), isLegacy);
+    }
+
+    boolean isInstalled() {
+        return Commands.exist(program);
     }
 
     /** Reads a table; one that does not exist yet is empty. */
@@ -187,7 +189,12 @@ public final class Iptables {
      * @throws LinuxException if the kernel does not tell
      */
     public long mark() {
-        return isLegacy ? RulesetMark.ofLegacy(legacyTables()) : RulesetMark.ofNftables();
+        if (!isLegacy) {
+            return RulesetMark.ofNftables();
+        }
+        return program.startsWith(DEFAULT)
+                ? RulesetMark.ofLegacy(legacyTables())
+                : RulesetMark.ofLegacyIpv6(legacyTablesOfIpv6());
     }
 
     private int count() {

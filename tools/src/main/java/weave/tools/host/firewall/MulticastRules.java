@@ -7,7 +7,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import weave.kernel.link.Namespace;
+import weave.kernel.netfilter.BaseChain;
 import weave.linux.LinuxException;
+import weave.linux.netlink.NetfilterConstants;
 
 /**
  * Rules inside a container: multicast is for the members of its subnets alone.
@@ -16,11 +18,15 @@ import weave.linux.LinuxException;
  *   INPUT -i ethwe -s 10.32.0.0/12 -d 224.0.0.0/4 -j ACCEPT     one for each subnet
  *   INPUT -i ethwe -d 224.0.0.0/4 -j DROP
  * </pre>
+ *
+ * <p>For IPv6 only UDP is dropped, because neighbour discovery is multicast too. Link-local sources
+ * belong to no subnet, and are accepted.
  */
 public final class MulticastRules {
     private static final Logger LOG = System.getLogger("weaved.host");
     private static final String TABLE = "filter";
     private static final String CHAIN = "INPUT";
+    private static final String LINK_LOCAL = "fe80::/10";
 
     private MulticastRules() {}
 
@@ -32,10 +38,32 @@ public final class MulticastRules {
      * @param subnets like {@code 10.32.0.0/12}; none removes the rules
      */
     public static void apply(Namespace container, String link, Collection<String> subnets) {
+        apply(IpFamily.IPV4, container, link, IpFamily.IPV4.select(subnets));
+        List<String> ipv6 = new ArrayList<>(IpFamily.IPV6.select(subnets));
+        if (!ipv6.isEmpty()) {
+            ipv6.add(LINK_LOCAL);
+        }
+        if (!ipv6.isEmpty() || container.call(MulticastRules::hasIpv6Tables)) {
+            apply(IpFamily.IPV6, container, link, ipv6);
+        }
+    }
+
+    /** Runs no program, so that containers without IPv6 attach no slower. */
+    private static boolean hasIpv6Tables() {
         try {
-            Optional<Iptables> iptables = Iptables.of(container);
+            return !Iptables.legacyTablesOfIpv6().isEmpty()
+                    || !BaseChain.of(NetfilterConstants.NFPROTO_IPV6).isEmpty();
+        } catch (LinuxException withoutNftables) {
+            return false;
+        }
+    }
+
+    private static void apply(
+            IpFamily family, Namespace container, String link, Collection<String> subnets) {
+        try {
+            Optional<Iptables> iptables = Iptables.of(container).map(family::programs);
             if (iptables.isEmpty() && Nftables.isInstalled() && Commands.exist("nsenter")) {
-                applyWithNftables(container, link, subnets);
+                applyWithNftables(family, container, link, subnets);
                 return;
             }
             if (iptables.isEmpty()) {
@@ -47,9 +75,9 @@ public final class MulticastRules {
                 return;
             }
             List<String> present = iptables.get().save(TABLE).rules(CHAIN);
-            script(present, link, subnets).ifPresent(iptables.get()::restore);
+            script(family, present, link, subnets).ifPresent(iptables.get()::restore);
             // A table from before iptables was installed would drop the multicast of new subnets.
-            NftTable obsolete = new NftTable(NftTable.Kind.MULTICAST, link);
+            NftTable obsolete = new NftTable(NftTable.Kind.MULTICAST, family, link);
             if (Nftables.isInstalled() && container.call(obsolete::exists)) {
                 Nftables.removeIn(container, obsolete);
             }
@@ -64,30 +92,32 @@ public final class MulticastRules {
     }
 
     private static void applyWithNftables(
-            Namespace container, String link, Collection<String> subnets) {
-        NftTable table = new NftTable(NftTable.Kind.MULTICAST, link);
+            IpFamily family, Namespace container, String link, Collection<String> subnets) {
+        NftTable table = new NftTable(NftTable.Kind.MULTICAST, family, link);
         if (subnets.isEmpty()) {
             Nftables.removeIn(container, table);
             return;
         }
-        String multicast = "iifname " + NftTable.quote(link) + " ip daddr 224.0.0.0/4";
+        String ip = " " + family.keyword();
+        String multicast = "iifname " + NftTable.quote(link) + ip + " daddr " + family.multicast();
         List<String> rules = new ArrayList<>();
-        subnets.forEach(subnet -> rules.add(multicast + " ip saddr " + subnet + " accept"));
-        rules.add(multicast + " drop");
+        subnets.forEach(subnet -> rules.add(multicast + ip + " saddr " + subnet + " accept"));
+        rules.add(multicast + (family == IpFamily.IPV6 ? " meta l4proto udp" : "") + " drop");
         Nftables.replaceIn(container, table.chain("input", "filter hook input priority 0", rules));
     }
 
     /** Accepting rules go to the top, the dropping one to the end. */
-    public static Optional<String> script(
-            List<String> present, String link, Collection<String> subnets) {
-        String drop = "-d 224.0.0.0/4 -i " + link + " -j DROP";
+    static Optional<String> script(
+            IpFamily family, List<String> present, String link, Collection<String> subnets) {
+        String match = "-d " + family.multicast() + " -i " + link;
+        String drop = match + (family == IpFamily.IPV6 ? " -p udp" : "") + " -j DROP";
         List<String> wanted =
                 subnets.stream()
-                        .map(subnet -> "-s " + subnet + " -d 224.0.0.0/4 -i " + link + " -j ACCEPT")
+                        .map(subnet -> "-s " + subnet + " " + match + " -j ACCEPT")
                         .toList();
         List<String> lines = new ArrayList<>();
         for (String rule : present) {
-            boolean isOurs = rule.contains(" -d 224.0.0.0/4 -i " + link + " ");
+            boolean isOurs = rule.contains(" " + match + " ");
             if (isOurs && rule.startsWith("-s ") && !wanted.contains(rule)) {
                 lines.add("-D " + CHAIN + " " + rule);
             }

@@ -2,6 +2,7 @@ package weave.tools.host.firewall;
 
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_INET;
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV4;
+import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV6;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ final class NftTable {
     private static final Pattern UNQUOTABLE = Pattern.compile("[\"*\\\\\\s]");
 
     private final Kind kind;
+    private final IpFamily family;
     private final String name;
 
     /** The lines of each chain, its hook first. */
@@ -44,8 +46,11 @@ final class NftTable {
             return "weaved-" + name().toLowerCase(Locale.ROOT) + "-";
         }
 
-        int family() {
-            return this == PEERS ? NFPROTO_INET : NFPROTO_IPV4;
+        int family(IpFamily ip) {
+            if (this == PEERS) {
+                return NFPROTO_INET;
+            }
+            return ip == IpFamily.IPV4 ? NFPROTO_IPV4 : NFPROTO_IPV6;
         }
     }
 
@@ -55,6 +60,11 @@ final class NftTable {
      * @param link the bridge or interface that it is for
      */
     NftTable(Kind kind, String link) {
+        this(kind, IpFamily.IPV4, link);
+    }
+
+    NftTable(Kind kind, IpFamily family, String link) {
+        this.family = family;
         this.kind = kind;
         // nft cannot quote a table's name. No interface name has a slash.
         name =
@@ -70,9 +80,11 @@ final class NftTable {
      * depend on conntrack, so their table is analysed like any other.
      */
     static boolean owns(BaseChain chain) {
+        IpFamily ip = chain.family() == NFPROTO_IPV6 ? IpFamily.IPV6 : IpFamily.IPV4;
         return Stream.of(Kind.HOST, Kind.ESP, Kind.PEERS)
                 .anyMatch(kind ->
-                        chain.family() == kind.family() && chain.table().startsWith(kind.prefix()));
+                        chain.family() == kind.family(ip)
+                                && chain.table().startsWith(kind.prefix()));
     }
 
     /** An interface's name as the operand of a rule. */
@@ -102,7 +114,8 @@ final class NftTable {
 
     /** Whether the calling thread's network namespace has a table of this name. Runs no program. */
     boolean exists() {
-        return BaseChain.of(kind.family()).stream().anyMatch(chain -> chain.table().equals(name));
+        return BaseChain.of(kind.family(family)).stream()
+                .anyMatch(chain -> chain.table().equals(name));
     }
 
     /** The table in nft's syntax. */
@@ -156,6 +169,6 @@ final class NftTable {
     /** Family and name, as nft's commands take them. */
     @Override
     public String toString() {
-        return (kind.family() == NFPROTO_INET ? "inet " : "ip ") + name;
+        return (kind.family(family) == NFPROTO_INET ? "inet" : family.keyword()) + " " + name;
     }
 }

@@ -9,10 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.tools.host.InterfaceSettings;
@@ -41,7 +45,10 @@ public final class PublishedPorts {
 
     private final String bridge;
     private final Path file;
-    private final Backend backend;
+    private final Map<IpFamily, Backend> backends = new EnumMap<>(IpFamily.class);
+
+    /** The families of which the kernel may have rules. */
+    private final Set<IpFamily> installed = EnumSet.noneOf(IpFamily.class);
 
     /** Like the lines of the file: the name of a container's port, a chain, and a rule. */
     private List<String> entries = List.of();
@@ -59,9 +66,14 @@ public final class PublishedPorts {
      */
     public record Mapping(
             String protocol, Optional<InetAddress> hostAddress, int hostPort, int containerPort) {
-        /** Only these can be published. */
-        public boolean isIpv4() {
-            return hostAddress.stream().allMatch(Inet4Address.class::isInstance);
+        /**
+         * Whether it can lead to this address of a container. The kernel cannot forward from ::1.
+         */
+        public boolean appliesTo(InetAddress container) {
+            return hostAddress.stream()
+                    .allMatch(host ->
+                            IpFamily.of(host) == IpFamily.of(container)
+                                    && (host instanceof Inet4Address || !host.isLoopbackAddress()));
         }
     }
 
@@ -72,12 +84,16 @@ public final class PublishedPorts {
 
     PublishedPorts(String bridge, Supplier<Optional<Iptables>> programs) {
         this.bridge = bridge;
-        this.backend = new Backend(NftTable.Kind.PORTS, bridge, programs);
+        for (IpFamily family : IpFamily.values()) {
+            backends.put(family, new Backend(NftTable.Kind.PORTS, family, bridge, programs));
+        }
         this.file = Path.of("/run/weave/published-ports-" + bridge);
         if (Files.exists(file)) {
             isStale = true;
             try {
+                installed.add(IpFamily.IPV4);
                 entries = Files.readAllLines(file);
+                installed.addAll(families());
             } catch (IOException e) {
                 LOG.log(Level.WARNING, "cannot read " + file + ": " + FileTrouble.reason(e));
             }
@@ -89,29 +105,30 @@ public final class PublishedPorts {
      * @throws FirewallException if the rules cannot be installed; {@link #withdraw} them then
      */
     public synchronized void publish(String port, InetAddress container, List<Mapping> mappings) {
-        if (mappings.isEmpty()) {
+        List<Mapping> applicable =
+                mappings.stream().filter(one -> one.appliesTo(container)).toList();
+        if (applicable.isEmpty()) {
             return;
         }
-        String address = container.getHostAddress();
+        IpFamily family = IpFamily.of(container);
         List<String> all = new ArrayList<>(entries);
-        for (Mapping mapping : mappings) {
+        for (Mapping mapping : applicable) {
             all.add(
-                    "%1$s %2$s %3$s-p %4$s -m %4$s --dport %5$s -j DNAT --to-destination %6$s:%7$s"
+                    "%1$s %2$s %3$s-p %4$s -m %4$s --dport %5$s -j DNAT --to-destination %6$s"
                             .formatted(
                                     port,
-                                    DNAT,
+                                    key(family, DNAT),
                                     mapping.hostAddress
                                             .filter(host -> !host.isAnyLocalAddress())
-                                            .map(host -> "-d " + host.getHostAddress() + "/32 ")
+                                            .map(host -> "-d " + IpFamily.hostPrefix(host) + " ")
                                             .orElse(""),
                                     mapping.protocol,
                                     mapping.hostPort,
-                                    address,
-                                    mapping.containerPort));
+                                    IpFamily.withPort(container, mapping.containerPort)));
         }
         all.add(
-                "%s %s -d %s/32 -m conntrack --ctstate DNAT -j MASQUERADE"
-                        .formatted(port, MASQUERADE, address));
+                "%s %s -d %s -m conntrack --ctstate DNAT -j MASQUERADE"
+                        .formatted(port, key(family, MASQUERADE), IpFamily.hostPrefix(container)));
         entries = all;
         apply();
     }
@@ -136,11 +153,11 @@ public final class PublishedPorts {
                             .filter(Links::isThere)
                             .toList();
             retain(entries.stream().filter(entry -> present.contains(portOf(entry))).toList());
-            if (isStale || backend.hasChanged()) {
+            if (isStale || installed.stream().map(backends::get).anyMatch(Backend::hasChanged)) {
                 apply();
             } else {
                 // A recreated bridge has lost the setting.
-                setRouteLocalnet(true);
+                setRouteLocalnet(installed.contains(IpFamily.IPV4));
             }
         } catch (FirewallException | LinuxException e) {
             if (!e.getMessage().equals(failure)) {
@@ -172,15 +189,18 @@ public final class PublishedPorts {
     private void apply() {
         isStale = true;
         try {
+            List<IpFamily> wanted = families();
+            List.copyOf(installed).stream()
+                    .filter(family -> !wanted.contains(family))
+                    .forEach(this::uninstall);
             if (entries.isEmpty()) {
-                uninstall();
                 Files.deleteIfExists(file);
             } else {
-                backend.select();
+                wanted.forEach(family -> backends.get(family).select());
                 Path next = file.resolveSibling(file.getFileName() + ".new");
                 Files.move(Files.write(next, entries), file, StandardCopyOption.ATOMIC_MOVE);
-                install();
-                setRouteLocalnet(true);
+                wanted.forEach(this::install);
+                setRouteLocalnet(installed.contains(IpFamily.IPV4));
             }
         } catch (IOException e) {
             throw new FirewallException("cannot write " + file + ": " + FileTrouble.reason(e));
@@ -189,18 +209,34 @@ public final class PublishedPorts {
         failure = "";
     }
 
-    private void install() {
+    private List<IpFamily> families() {
+        return Stream.of(IpFamily.values())
+                .filter(family -> !rules(family, DNAT).isEmpty())
+                .toList();
+    }
+
+    private void install(IpFamily family) {
+        Backend backend = backends.get(family);
+        installed.add(family);
         backend.recordMark();
         backend.establish(
-                () -> NftPortRules.table(bridge, rules(DNAT), rules(MASQUERADE)),
-                iptables -> iptables.establishAll(tables()));
+                () ->
+                        NftPortRules.table(
+                                family, bridge, rules(family, DNAT), rules(family, MASQUERADE)),
+                iptables -> iptables.establishAll(tables(family)));
         backend.dropObsoleteTable();
     }
 
-    private void uninstall() {
-        setRouteLocalnet(false);
-        backend.remove(iptables ->
-                tables().stream().flatMap(table -> iptables.remove(table).stream()).toList());
+    private void uninstall(IpFamily family) {
+        if (family == IpFamily.IPV4) {
+            setRouteLocalnet(false);
+        }
+        backends.get(family)
+                .remove(iptables ->
+                        tables(family).stream()
+                                .flatMap(table -> iptables.remove(table).stream())
+                                .toList());
+        installed.remove(family);
     }
 
     private void setRouteLocalnet(boolean isOn) {
@@ -209,12 +245,16 @@ public final class PublishedPorts {
     }
 
     /** In the form that iptables-save prints. */
-    private List<WantedTable> tables() {
+    private List<WantedTable> tables(IpFamily family) {
         List<String> guards =
-                List.of(
-                        "-d 127.0.0.0/8 -i " + bridge + " -j DROP",
-                        "-s 127.0.0.0/8 -i " + bridge + " -j DROP");
-        List<String> toDnat = List.of("-m addrtype --dst-type LOCAL -j " + DNAT);
+                family == IpFamily.IPV6
+                        ? List.of()
+                        : List.of(
+                                "-d 127.0.0.0/8 -i " + bridge + " -j DROP",
+                                "-s 127.0.0.0/8 -i " + bridge + " -j DROP");
+        // A client of localhost falls back to IPv4 only if ::1 refuses it.
+        String exception = family == IpFamily.IPV6 ? "! -d ::1/128 " : "";
+        List<String> toDnat = List.of(exception + "-m addrtype --dst-type LOCAL -j " + DNAT);
         return List.of(
                 new WantedTable(
                         "mangle",
@@ -226,7 +266,7 @@ public final class PublishedPorts {
                 new WantedTable(
                         "nat",
                         true,
-                        Map.of(DNAT, rules(DNAT), MASQUERADE, rules(MASQUERADE)),
+                        Map.of(DNAT, rules(family, DNAT), MASQUERADE, rules(family, MASQUERADE)),
                         Map.of(),
                         Map.of(
                                 "PREROUTING", toDnat,
@@ -235,10 +275,15 @@ public final class PublishedPorts {
                         Sharing.NONE));
     }
 
-    private List<String> rules(String chain) {
+    /** A chain in the saved entries. Daemons without IPv6 skip the names that they do not know. */
+    private static String key(IpFamily family, String chain) {
+        return family == IpFamily.IPV4 ? chain : chain + "6";
+    }
+
+    private List<String> rules(IpFamily family, String chain) {
         return entries.stream()
                 .map(entry -> entry.split(" ", 3))
-                .filter(fields -> fields.length == 3 && fields[1].equals(chain))
+                .filter(fields -> fields.length == 3 && fields[1].equals(key(family, chain)))
                 .map(fields -> fields[2])
                 .toList();
     }

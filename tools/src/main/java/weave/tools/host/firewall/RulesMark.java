@@ -4,7 +4,7 @@ import java.util.List;
 import weave.kernel.netfilter.RulesetMark;
 import weave.linux.LinuxException;
 
-/** Tells whether somebody has changed rules of nftables, or those of the older kind for IPv4. */
+/** Tells whether somebody has changed rules of nftables, iptables-legacy or ip6tables-legacy. */
 final class RulesMark {
     private static final long MULTIPLIER = 1_000_003;
 
@@ -15,6 +15,7 @@ final class RulesMark {
         try {
             List<String> legacy = Iptables.legacyTables();
             long mark = legacy.isEmpty() ? 0 : RulesetMark.ofLegacy(legacy);
+            mark = mark * MULTIPLIER + RulesetMark.ofLegacyIpv6(Iptables.legacyTablesOfIpv6());
             return mark * MULTIPLIER + ofNftables();
         } catch (LinuxException unknown) {
             return System.nanoTime();
@@ -23,7 +24,7 @@ final class RulesMark {
 
     /** Whether there are rules of whose changes the kernel tells nobody. */
     static boolean hasSilent() {
-        return !Iptables.legacyTables().isEmpty();
+        return !Iptables.legacyTables().isEmpty() || !Iptables.legacyTablesOfIpv6().isEmpty();
     }
 
     /** The same for ever in a kernel that has none. */

@@ -116,7 +116,8 @@ class WantedTableTest {
                         null,
                         6783,
                         List.of(new HostRules.ExposedNetwork("10.40.0.0/16", true)),
-                        List.of());
+                        List.of(),
+                        IpFamily.IPV4);
         WantedTable filter = rules.tables().get(0);
         WantedTable nat = rules.tables().get(1);
         SavedRules theirs =
@@ -202,14 +203,16 @@ class WantedTableTest {
                 -A INPUT -d 224.0.0.0/4 -i ethwe -j DROP
                 COMMIT
                 """,
-                MulticastRules.script(List.of(), "ethwe", List.of("10.32.0.0/12")).orElseThrow());
+                MulticastRules.script(IpFamily.IPV4, List.of(), "ethwe", List.of("10.32.0.0/12"))
+                        .orElseThrow());
         List<String> present =
                 List.of(
                         "-s 10.32.0.0/12 -d 224.0.0.0/4 -i ethwe -j ACCEPT",
                         "-i lo -j ACCEPT",
                         "-d 224.0.0.0/4 -i ethwe -j DROP");
         assertEquals(
-                Optional.empty(), MulticastRules.script(present, "ethwe", List.of("10.32.0.0/12")));
+                Optional.empty(),
+                MulticastRules.script(IpFamily.IPV4, present, "ethwe", List.of("10.32.0.0/12")));
         assertEquals(
                 """
                 *filter
@@ -217,7 +220,8 @@ class WantedTableTest {
                 -I INPUT 1 -s 10.2.0.0/16 -d 224.0.0.0/4 -i ethwe -j ACCEPT
                 COMMIT
                 """,
-                MulticastRules.script(present, "ethwe", List.of("10.2.0.0/16")).orElseThrow());
+                MulticastRules.script(IpFamily.IPV4, present, "ethwe", List.of("10.2.0.0/16"))
+                        .orElseThrow());
         assertEquals(
                 """
                 *filter
@@ -225,6 +229,6 @@ class WantedTableTest {
                 -D INPUT -d 224.0.0.0/4 -i ethwe -j DROP
                 COMMIT
                 """,
-                MulticastRules.script(present, "ethwe", List.of()).orElseThrow());
+                MulticastRules.script(IpFamily.IPV4, present, "ethwe", List.of()).orElseThrow());
     }
 }
