@@ -50,29 +50,42 @@ public final class Routes implements AutoCloseable {
         RequestWriter request = new RequestWriter(RTM_GETROUTE, 0);
         Rtmsg.rtm_family(request.memory(), request.body(Rtmsg.SIZE), family);
         return socket.dump("list routes", request).stream()
+                // A kernel without the family responds with the routes of all others.
+                .filter(route -> Rtmsg.rtm_family(route.memory(), route.body(Rtmsg.SIZE)) == family)
                 .map(Route::of)
                 .filter(route -> route.table() == RT_TABLE_MAIN)
                 .toList();
     }
 
-    /** The route that a packet to an address takes; empty if there is none. */
+    /** The same as {@link #to(InetAddress)}, kept for binary compatibility. */
     public Optional<Route> to(Inet4Address destination) {
+        return to((InetAddress) destination);
+    }
+
+    /** The same as {@link #to(InetAddress, Optional)}, kept for binary compatibility. */
+    public Optional<Route> to(Inet4Address destination, Optional<Inet4Address> source) {
+        return to((InetAddress) destination, source);
+    }
+
+    /** The route that a packet to an address takes; empty if there is none. */
+    public Optional<Route> to(InetAddress destination) {
         return to(destination, Optional.empty());
     }
 
     /**
      * The route that a packet from one address to another takes; empty if there is none.
      *
-     * @param source empty if the kernel may choose it
+     * @param source of the destination's family; empty if the kernel may choose it
      */
-    public Optional<Route> to(Inet4Address destination, Optional<Inet4Address> source) {
+    public Optional<Route> to(InetAddress destination, Optional<? extends InetAddress> source) {
         RequestWriter request = new RequestWriter(RTM_GETROUTE, 0);
         long body = request.body(Rtmsg.SIZE);
-        Rtmsg.rtm_family(request.memory(), body, AF_INET);
-        Rtmsg.rtm_dst_len(request.memory(), body, Integer.SIZE);
+        int bits = destination.getAddress().length * Byte.SIZE;
+        Rtmsg.rtm_family(request.memory(), body, family(destination));
+        Rtmsg.rtm_dst_len(request.memory(), body, bits);
         request.putBytes(RTA_DST, destination.getAddress());
         source.ifPresent(address -> {
-            Rtmsg.rtm_src_len(request.memory(), body, Integer.SIZE);
+            Rtmsg.rtm_src_len(request.memory(), body, bits);
             request.putBytes(RTA_SRC, address.getAddress());
         });
         String operation = "look up the route to " + destination.getHostAddress();
@@ -157,14 +170,17 @@ public final class Routes implements AutoCloseable {
             Link link, InetAddress destination, int prefixLength, int scope) {
         RequestWriter request = new RequestWriter(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL);
         long body = request.body(Rtmsg.SIZE);
-        int family = destination instanceof Inet4Address ? AF_INET : AF_INET6;
-        Rtmsg.rtm_family(request.memory(), body, family);
+        Rtmsg.rtm_family(request.memory(), body, family(destination));
         Rtmsg.rtm_dst_len(request.memory(), body, prefixLength);
         Rtmsg.rtm_table(request.memory(), body, RT_TABLE_MAIN);
         Rtmsg.rtm_protocol(request.memory(), body, RTPROT_BOOT);
         Rtmsg.rtm_scope(request.memory(), body, scope);
         Rtmsg.rtm_type(request.memory(), body, RTN_UNICAST);
         return request.putBytes(RTA_DST, destination.getAddress()).putInt(RTA_OIF, link.index());
+    }
+
+    private static int family(InetAddress address) {
+        return address instanceof Inet4Address ? AF_INET : AF_INET6;
     }
 
     private boolean add(String route, RequestWriter request) {
