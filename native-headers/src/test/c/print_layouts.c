@@ -253,6 +253,18 @@ static void print_netinet_in(void)
     FIELD(in_pktinfo, ipi_ifindex);
     FIELD(in_pktinfo, ipi_spec_dst);
     FIELD(in_pktinfo, ipi_addr);
+    STRUCT(in6_pktinfo);
+    FIELD(in6_pktinfo, ipi6_addr);
+    FIELD(in6_pktinfo, ipi6_ifindex);
+    CONSTANT(IPV6_UNICAST_HOPS);
+    CONSTANT(IPV6_MTU_DISCOVER);
+    CONSTANT(IPV6_MTU);
+    CONSTANT(IPV6_V6ONLY);
+    CONSTANT(IPV6_PKTINFO);
+    CONSTANT(IPV6_RECVTCLASS);
+    CONSTANT(IPV6_TCLASS);
+    CONSTANT(IPV6_PMTUDISC_DONT);
+    CONSTANT(IPV6_PMTUDISC_DO);
     CONSTANT(IPPROTO_IP);
     CONSTANT(IPPROTO_TCP);
     CONSTANT(IPPROTO_UDP);

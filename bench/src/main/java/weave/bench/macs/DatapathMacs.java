@@ -8,6 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import weave.bench.lab.BenchException;
 import weave.bench.lab.Namespace;
 import weave.core.control.ForwardingSnapshot;
+import weave.core.udp.UdpAddress;
 import weave.kernel.vxlan.VxlanConfig;
 import weave.kernel.vxlan.VxlanDatapath;
 
@@ -58,7 +59,7 @@ final class DatapathMacs implements MacProgramming {
                             .shortId(SELF, 1, true)
                             .shortId(PEER, 2, true)
                             .build());
-            datapath.neighbour(PEER, PEER_IP, 0, PORT, false);
+            datapath.neighbour(PEER, UdpAddress.inetOf(PEER_IP), UdpAddress.inetOf(0), PORT, false);
             datapath.carry(PEER, true);
             return null;
         });

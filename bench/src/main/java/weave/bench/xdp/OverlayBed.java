@@ -96,7 +96,7 @@ final class OverlayBed implements AutoCloseable {
 
     /** Opens ordinary UDP sockets. */
     Endpoint endpoint() {
-        return own.call(() -> Endpoint.open(0, PORT, tuning)).getFirst();
+        return own.call(() -> Endpoint.open(null, PORT, tuning)).getFirst();
     }
 
     /** Opens AF_XDP sockets on the link. */

@@ -69,13 +69,14 @@ final class OverlayWork implements QueueWork, AutoCloseable {
                         1,
                         OverlayBed.SELF,
                         OverlayBed.NEIGHBOUR,
-                        0,
+                        UdpAddress.NONE,
                         queue.sender(),
                         null,
                         null,
                         false,
                         new ConnectionCounters(counters, OverlayBed.NEIGHBOUR, ""));
-        connection.publishRemoteAddress(UdpAddress.pack(OverlayBed.neighbourIp(), OverlayBed.PORT));
+        connection.publishRemoteAddress(
+                UdpAddress.ofIpv4(OverlayBed.neighbourIp(), OverlayBed.PORT));
         int overhead = SleeveLayout.UDP_OVERHEAD + SleeveLayout.totalOverhead(false);
         connection.publishPathLimits(bed.mtu - overhead, bed.mtu - OUTER_HEADERS);
         engine.add(connection);

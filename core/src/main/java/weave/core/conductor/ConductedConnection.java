@@ -85,9 +85,9 @@ final class ConductedConnection
         connectionUid = request.connectionUid();
         logName = "sleeve ->[" + request.remotePeer() + "(" + request.nickName() + ")]: ";
         InetSocketAddress remote = request.sleeveAddress();
-        sleeve.publishRemoteAddress(UdpAddress.pack(remote));
+        sleeve.publishRemoteAddress(UdpAddress.of(remote));
         int tagLength = cipher == null ? 0 : cipher.sealer().tagLength();
-        link = new SleeveLink(this, connectionUid, remote, tagLength, timeScale);
+        link = new SleeveLink(this, connectionUid, remote, sleeve.isIpv6(), tagLength, timeScale);
         boolean renews = cipher != null && cipher.renewsKeys();
         keyRenewalNanos = renews ? KEY_RENEWAL_NANOS / timeScale : NEVER;
     }
@@ -150,7 +150,7 @@ final class ConductedConnection
     }
 
     void repeatHeartbeat() {
-        if (!established && !stopped && sleeve.remoteAddress() != UdpAddress.NONE) {
+        if (!established && !stopped && !sleeve.remoteAddress().isNone()) {
             sendHeartbeat();
         }
     }
@@ -195,10 +195,10 @@ final class ConductedConnection
         link.persist(false);
     }
 
-    void heartbeat(long uid, long from, long nowNanos) {
+    void heartbeat(long uid, UdpAddress from, long nowNanos) {
         heard = true;
         specialsReceived++;
-        link.heartbeatReceived(uid, UdpAddress.unpack(from), nowNanos);
+        link.heartbeatReceived(uid, from.toSocketAddress(), nowNanos);
     }
 
     void fragmentationTestArrived() {
@@ -347,13 +347,11 @@ final class ConductedConnection
 
     @Override
     public void remoteAddress(InetSocketAddress address) {
-        long packed = UdpAddress.pack(address);
-        if (sleeve.remoteAddress() != UdpAddress.NONE) {
-            LOG.log(
-                    Level.INFO,
-                    logName + "peer UDP address changed to " + UdpAddress.format(packed));
+        UdpAddress next = UdpAddress.of(address);
+        if (!sleeve.remoteAddress().isNone()) {
+            LOG.log(Level.INFO, logName + "peer UDP address changed to " + next);
         }
-        sleeve.publishRemoteAddress(packed);
+        sleeve.publishRemoteAddress(next);
     }
 
     @Override

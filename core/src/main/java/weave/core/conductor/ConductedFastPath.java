@@ -86,8 +86,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         this.messenger = messenger;
         connectionUid = request.connectionUid();
         logName = "fastdp ->[" + request.remotePeer() + "(" + request.nickName() + ")]: ";
-        int ip = UdpAddress.ip(path.remoteAddress());
-        link = new FastLink(this, connectionUid, ip, frameLengthMax, pace, timeScale);
+        link =
+                new FastLink(
+                        this, connectionUid, path.remoteAddress(), frameLengthMax, pace, timeScale);
     }
 
     /** Sets the tunnel that encrypts the frames. To be called before anything else. */
@@ -182,7 +183,8 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
      * previous connection follow to the new address at once.
      */
     private void begin(long nowNanos) {
-        carrier.neighbour(path.remotePeer(), path.remoteAddress(), path.sourceIp(), tunnel != null);
+        carrier.neighbour(
+                path.remotePeer(), path.remoteAddress(), path.localAddress(), tunnel != null);
         if (probes != null) {
             carrier.probe(path.remotePeer(), probes);
         } else {
@@ -212,13 +214,16 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         }
     }
 
-    void heartbeat(int length, int fromIp, long nowNanos) {
-        if (tunnel != null && fromIp != tunnel.remoteIp()) {
+    void heartbeat(int length, UdpAddress from, long nowNanos) {
+        if (from.isIpv6() != path.remoteAddress().isIpv6()) {
+            return; // A connection keeps its IP version.
+        }
+        if (tunnel != null && !from.inet().equals(tunnel.remoteIp())) {
             return; // Only what comes from that address is encrypted.
         }
         heard = true;
         heartbeatsReceived++;
-        link.heartbeatReceived(connectionUid, length, fromIp, nowNanos);
+        link.heartbeatReceived(connectionUid, length, from, nowNanos);
     }
 
     void carry(boolean carries) {
@@ -321,12 +326,10 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     }
 
     @Override
-    public void remoteIp(int ip) {
-        long address = UdpAddress.pack(ip, UdpAddress.port(path.remoteAddress()));
-        LOG.log(
-                Level.INFO,
-                logName + "peer VXLAN address changed to " + UdpAddress.format(address));
+    public void remoteIp(UdpAddress ip) {
+        UdpAddress address = ip.withPort(path.remoteAddress().port());
+        LOG.log(Level.INFO, logName + "peer VXLAN address changed to " + address);
         path.publishRemoteAddress(address);
-        carrier.neighbour(path.remotePeer(), address, path.sourceIp(), tunnel != null);
+        carrier.neighbour(path.remotePeer(), address, path.localAddress(), tunnel != null);
     }
 }

@@ -2,13 +2,14 @@ package weave.core.conductor;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 import weave.core.engine.Doorbell;
@@ -40,7 +41,7 @@ public final class Conductor implements Agent {
     private boolean portLostTold;
     private volatile IntConsumer upcallsLost = errno -> {};
     private volatile NotCutListener notCut = (destination, errno) -> {};
-    private final LongHashSet notCutTold = new LongHashSet();
+    private final Set<UdpAddress> notCutTold = new HashSet<>();
 
     public Conductor(Engine engine) {
         this.engine = engine;
@@ -68,10 +69,10 @@ public final class Conductor implements Agent {
         upcallsLost = listener;
     }
 
-    /** Hears that the kernel does not cut messages on the way to a packed {@link UdpAddress}. */
+    /** Hears that the kernel does not cut messages on the way to a destination. */
     @FunctionalInterface
     public interface NotCutListener {
-        void notCut(long destination, int errno);
+        void notCut(UdpAddress destination, int errno);
     }
 
     /** Sets who is told so, on the conductor's thread and once for each address. */
@@ -149,15 +150,15 @@ public final class Conductor implements Agent {
     private void onFastHeartbeat(DirectBuffer buffer, int index, int length) {
         ConductedFastPath path = fastPaths.get(EventRing.connectionUid(buffer, index));
         if (path != null) {
-            int ip = UdpAddress.ip(EventRing.address(buffer, index));
-            path.heartbeat(length, ip, EventRing.nanos(buffer, index));
+            path.heartbeat(
+                    length, EventRing.address(buffer, index), EventRing.nanos(buffer, index));
         }
     }
 
     private void tellLearned(DirectBuffer buffer, int index) {
         FastDatapath told = fastDatapath;
         if (told != null) {
-            told.learned(EventRing.connectionUid(buffer, index), EventRing.address(buffer, index));
+            told.learned(EventRing.connectionUid(buffer, index), EventRing.peer(buffer, index));
         }
     }
 
@@ -190,7 +191,7 @@ public final class Conductor implements Agent {
     }
 
     /** Tells the listener once, although every socket finds out by itself, and again and again. */
-    private void tellNotCut(long destination, int errno) {
+    private void tellNotCut(UdpAddress destination, int errno) {
         if (notCutTold.size() < NOT_CUT_TOLD_MAX && notCutTold.add(destination)) {
             notCut.notCut(destination, errno);
         }

@@ -2,6 +2,7 @@ package weave.core.conductor;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -97,7 +98,7 @@ final class EspTunnel {
         this.owner = owner;
     }
 
-    int remoteIp() {
+    InetAddress remoteIp() {
         return path.remoteIp();
     }
 

@@ -2,12 +2,13 @@ package weave.core.conductor;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ObjIntConsumer;
+import java.util.function.BiConsumer;
 import weave.core.fastdp.EspKernel;
 import weave.core.overlay.EspKeys;
 import weave.core.overlay.OverlayException;
@@ -35,7 +36,7 @@ public final class EspTunnels implements AutoCloseable {
     private final EspKeys keys;
     private final PeerName self;
     private final long renewalSeconds;
-    private final ObjIntConsumer<Runnable> afterGrace;
+    private final BiConsumer<Runnable, InetAddress> afterGrace;
     private final ScheduledExecutorService thread;
 
     /**
@@ -69,7 +70,7 @@ public final class EspTunnels implements AutoCloseable {
             EspKeys keys,
             PeerName self,
             Duration renewal,
-            ObjIntConsumer<Runnable> afterGrace,
+            BiConsumer<Runnable, InetAddress> afterGrace,
             ScheduledExecutorService thread) {
         this.kernel = kernel;
         this.keys = keys;
@@ -133,7 +134,7 @@ public final class EspTunnels implements AutoCloseable {
      * Runs a task on the thread of the tunnels when the kernel has stopped carrying what it was
      * told to forget before this call; see {@link FastDatapath#afterGrace}.
      */
-    void afterGrace(Runnable what, int ip) {
+    void afterGrace(Runnable what, InetAddress ip) {
         afterGrace.accept(() -> tell(what), ip);
     }
 

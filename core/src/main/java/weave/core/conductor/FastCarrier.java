@@ -6,6 +6,7 @@ import weave.core.fastdp.DirectStatus;
 import weave.core.fastdp.FrameCounts;
 import weave.core.fastdp.ProbeListener;
 import weave.core.overlay.OverlayTraffic;
+import weave.core.udp.UdpAddress;
 
 /**
  * Carries the fast datapath's frames. This is either a kernel that is told all it has to know, or
@@ -21,16 +22,20 @@ public interface FastCarrier {
      */
     boolean isUserSpace();
 
+    /** Whether it supports an IPv6 underlay. */
+    default boolean carriesIpv6() {
+        return false;
+    }
+
     /** Whether VXLAN can be received at a port that a neighbour has chosen. */
     boolean receivesAt(int udpPort);
 
     /**
      * Tells where a neighbour receives VXLAN.
      *
-     * @param address a packed {@link weave.core.udp.UdpAddress}
-     * @param localIp our address on this connection, 0 to let the kernel choose
+     * @param local our address on this connection, {@link UdpAddress#NONE} to let the kernel choose
      */
-    void neighbour(long peer, long address, int localIp, boolean encrypted);
+    void neighbour(long peer, UdpAddress address, UdpAddress local, boolean encrypted);
 
     /** Tells whether frames whose next hop is this neighbour are to go by VXLAN. */
     void carry(long peer, boolean carries);

@@ -2,6 +2,7 @@ package weave.core.conductor;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(GRACE_SECONDS);
 
     /** Stands for the addresses of all neighbours that a predecessor of this process had. */
-    static final int OF_PREDECESSOR = -1;
+    static final InetAddress OF_PREDECESSOR = InetAddress.ofLiteral("255.255.255.255");
 
     private final KernelDatapath kernel;
 
@@ -46,7 +47,7 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     private final Set<Long> unexpected = new HashSet<>();
 
     /** When each neighbour's address was last that of an unattended peer. On the same thread. */
-    private final Map<Integer, Long> unattendedNanos = new HashMap<>();
+    private final Map<InetAddress, Long> unattendedNanos = new HashMap<>();
 
     private volatile Consumer<Set<PeerName>> unattendedListener = _ -> {};
 
@@ -69,6 +70,11 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     @Override
     public String name() {
         return kernel.name();
+    }
+
+    @Override
+    public boolean carriesIpv6() {
+        return kernel.carriesIpv6();
     }
 
     @Override
@@ -98,10 +104,8 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     }
 
     @Override
-    public void neighbour(long peer, long address, int localIp, boolean encrypted) {
-        int ip = UdpAddress.ip(address);
-        int port = UdpAddress.port(address);
-        tell(() -> kernel.neighbour(peer, ip, localIp, port, encrypted));
+    public void neighbour(long peer, UdpAddress address, UdpAddress local, boolean encrypted) {
+        tell(() -> kernel.neighbour(peer, address.inet(), local.inet(), address.port(), encrypted));
     }
 
     @Override
@@ -213,11 +217,11 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
      * @param ip the neighbour's address, or {@link #OF_PREDECESSOR}; the task waits while the peer
      *     there is unattended
      */
-    void afterGrace(Runnable what, int ip) {
+    void afterGrace(Runnable what, InetAddress ip) {
         tell(() -> runUnlessUnattended(what, ip, GRACE_NANOS));
     }
 
-    private void runUnlessUnattended(Runnable what, int ip, long delayNanos) {
+    private void runUnlessUnattended(Runnable what, InetAddress ip, long delayNanos) {
         Runnable check =
                 () -> {
                     Long last = unattendedNanos.get(ip);

@@ -1,6 +1,5 @@
 package weave.core.conductor;
 
-import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +40,8 @@ public final class FastDatapathOverlay implements Overlay {
     private static final String PROBES = "path-probes";
     private static final String COUNTS = "frame-counts";
     private static final String DIRECT = "direct-routing";
+    private static final String IPV6 = "ipv6";
+    private static final String IPV6_ESP = "ipv6-esp";
     private static final int ETHERNET_HEADER_LENGTH = 14;
 
     private final CallState state = new CallState();
@@ -115,15 +116,20 @@ public final class FastDatapathOverlay implements Overlay {
         if (carrier.hasDirectRouting()) {
             extensions.add(DIRECT);
         }
+        if (carrier.carriesIpv6()) {
+            extensions.add(IPV6);
+        }
+        if (encryptsIpv6()) {
+            extensions.add(IPV6_ESP);
+        }
         return Map.of(EXTENSIONS, String.join(" ", extensions));
     }
 
     @Override
     public OverlayConnection prepare(OverlayRequest request, OverlayListener listener)
             throws OverlayException {
-        if (!(request.remote().getAddress() instanceof Inet4Address)) {
-            throw new OverlayException("fastdp needs IPv4, not " + request.remote());
-        }
+        UnderlayCheck.require(name(), engine.family(), request);
+        checkIpv6(request);
         checkEncryption(request);
         checkUserSpace(request);
         FastPath path = path(request);
@@ -171,7 +177,7 @@ public final class FastDatapathOverlay implements Overlay {
                 new FastPath(
                         ids.next(),
                         remotePeer,
-                        UdpAddress.ip(UdpAddress.pack(request.local())),
+                        UdpAddress.of(request.local()),
                         frameLengthMax(),
                         request.sessionKey() != null,
                         new ConnectionCounters(counters, remotePeer, "VXLAN "));
@@ -184,6 +190,30 @@ public final class FastDatapathOverlay implements Overlay {
 
     private int frameLengthMax() {
         return mtu + ETHERNET_HEADER_LENGTH;
+    }
+
+    /** Both ends must carry IPv6, or one would wait for heartbeats that never come. */
+    private void checkIpv6(OverlayRequest request) throws OverlayException {
+        if (!remoteAddress(request).isIpv6()) {
+            return;
+        }
+        boolean isEncrypted = request.sessionKey() != null;
+        String needed = isEncrypted ? "encryption over IPv6" : "an IPv6 underlay";
+        if (!(isEncrypted ? encryptsIpv6() : carrier.carriesIpv6())) {
+            throw new OverlayException(
+                    "the "
+                            + carrier.name()
+                            + " datapath does not support "
+                            + needed
+                            + " on this host");
+        }
+        if (!request.offers(EXTENSIONS, isEncrypted ? IPV6_ESP : IPV6)) {
+            throw new OverlayException("the peer's fast datapath does not support " + needed);
+        }
+    }
+
+    private boolean encryptsIpv6() {
+        return carrier.carriesIpv6() && tunnels != null && tunnels.kernel().carriesIpv6();
     }
 
     private void checkEncryption(OverlayRequest request) throws OverlayException {
@@ -200,7 +230,7 @@ public final class FastDatapathOverlay implements Overlay {
             throw new OverlayException(
                     "both peers forward in user space, where sleeve is more efficient");
         }
-        int udpPort = UdpAddress.port(remoteAddress(request));
+        int udpPort = remoteAddress(request).port();
         if (!carrier.receivesAt(udpPort)) {
             throw new OverlayException("the peer sends VXLAN to port " + udpPort);
         }
@@ -211,12 +241,12 @@ public final class FastDatapathOverlay implements Overlay {
             FastPath path,
             ControlMessenger messenger,
             ConductedFastPath conducted) {
-        long remote = path.remoteAddress();
+        UdpAddress remote = path.remoteAddress();
         EspPath between =
                 new EspPath(
-                        UdpAddress.ip(UdpAddress.pack(request.local())),
-                        UdpAddress.ip(remote),
-                        UdpAddress.port(remote),
+                        path.localAddress().inet(),
+                        remote.inet(),
+                        remote.port(),
                         request.connectionUid());
         CallState ringer = new CallState();
         return new EspTunnel(
@@ -245,11 +275,10 @@ public final class FastDatapathOverlay implements Overlay {
      * Where the neighbour receives VXLAN: at a port that follows from its control port. We know
      * that port only if we dialled; otherwise we assume that it is the same as ours.
      */
-    private long remoteAddress(OverlayRequest request) {
+    private UdpAddress remoteAddress(OverlayRequest request) {
         InetSocketAddress remote = request.remote();
         int controlPort = request.outbound() ? remote.getPort() : port;
-        int ip = UdpAddress.ip(UdpAddress.pack(remote));
-        return UdpAddress.pack(ip, controlPort + VxlanLayout.PORT_OFFSET);
+        return UdpAddress.of(remote.getAddress(), (controlPort + VxlanLayout.PORT_OFFSET) & 0xFFFF);
     }
 
     private static FastPace pace(OverlayRequest request) {

@@ -11,7 +11,6 @@ import weave.core.overlay.OverlayConnection;
 import weave.core.overlay.OverlayStatus;
 import weave.core.overlay.OverlayTraffic;
 import weave.core.overlay.PathFault;
-import weave.core.udp.UdpAddress;
 
 /**
  * The control thread's end of a fast datapath's connection: every call becomes a command for the
@@ -64,7 +63,7 @@ final class FastOverlayConnection implements OverlayConnection {
 
     @Override
     public String tooNarrow(int underlayMtu) {
-        int needed = FastMtu.underlay(mtu, conducted.tunnel() != null);
+        int needed = FastMtu.underlay(mtu, conducted.tunnel() != null, isIpv6());
         return underlayMtu >= needed
                 ? ""
                 : "the path MTU is "
@@ -72,14 +71,15 @@ final class FastOverlayConnection implements OverlayConnection {
                         + " bytes, below the required "
                         + needed
                         + ": set --mtu="
-                        + FastMtu.advised(underlayMtu)
+                        + FastMtu.advised(underlayMtu, isIpv6())
                         + " on every host";
     }
 
     @Override
     public PathFault mtuFault(int underlayMtu) {
-        if (underlayMtu < FastMtu.underlay(mtu, conducted.tunnel() != null)) {
-            return new PathFault(PathFault.Kind.MTU_TOO_SMALL, FastMtu.advised(underlayMtu));
+        if (underlayMtu < FastMtu.underlay(mtu, conducted.tunnel() != null, isIpv6())) {
+            return new PathFault(
+                    PathFault.Kind.MTU_TOO_SMALL, FastMtu.advised(underlayMtu, isIpv6()));
         }
         return conducted.losesLongFrames()
                 ? PathFault.of(PathFault.Kind.MTU_TOO_SMALL)
@@ -95,7 +95,7 @@ final class FastOverlayConnection implements OverlayConnection {
     public OverlayStatus status() {
         FastPath path = conducted.path();
         Map<String, String> details = new LinkedHashMap<>();
-        details.put("vxlan", UdpAddress.format(path.remoteAddress()));
+        details.put("vxlan", path.remoteAddress().toString());
         details.put("datapath", carrier.name());
         boolean encrypted = conducted.tunnel() != null;
         if (encrypted) {
@@ -125,5 +125,9 @@ final class FastOverlayConnection implements OverlayConnection {
                         ours.bytesSent(),
                         ours.datagramsReceived(),
                         ours.bytesReceived()));
+    }
+
+    private boolean isIpv6() {
+        return conducted.path().remoteAddress().isIpv6();
     }
 }

@@ -1,7 +1,5 @@
 package weave.core.conductor;
 
-import java.net.Inet4Address;
-import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -94,9 +92,7 @@ public final class SleeveOverlay implements Overlay {
     @Override
     public OverlayConnection prepare(OverlayRequest request, OverlayListener listener)
             throws OverlayException {
-        if (!(request.remote().getAddress() instanceof Inet4Address)) {
-            throw new OverlayException("sleeve needs IPv4, not " + request.remote());
-        }
+        UnderlayCheck.require(name(), engine.family(), request);
         FrameCipher cipher =
                 request.sessionKey() == null
                         ? null
@@ -127,7 +123,7 @@ public final class SleeveOverlay implements Overlay {
                 ids.next(),
                 self.value(),
                 remotePeer,
-                sourceIp(request.local()),
+                UdpAddress.of(request.local()),
                 queue.sender(),
                 cipher == null ? null : queue.sealer(cipher.sealer()),
                 cipher == null ? null : queue.opener(cipher.opener()),
@@ -146,10 +142,5 @@ public final class SleeveOverlay implements Overlay {
     /** Whether the neighbour decapsulates by RFC 6040 in user space, both sleeve and VXLAN. */
     static boolean propagatesEcn(OverlayRequest request) {
         return request.offers(EXTENSIONS, ECN);
-    }
-
-    /** The address that datagrams leave from: that of our end of the TCP connection. */
-    private static int sourceIp(InetSocketAddress local) {
-        return UdpAddress.ip(UdpAddress.pack(local));
     }
 }

@@ -71,7 +71,8 @@ final class SleeveOverlayConnection implements OverlayConnection {
     @Override
     public int underlayMtu() {
         boolean isKnown = conducted.isEstablished();
-        return isKnown ? conducted.sleeve().maxPayload() + SleeveLayout.UDP_OVERHEAD : 0;
+        int headers = SleeveLayout.udpOverhead(conducted.sleeve().isIpv6());
+        return isKnown ? conducted.sleeve().maxPayload() + headers : 0;
     }
 
     @Override
@@ -81,10 +82,7 @@ final class SleeveOverlayConnection implements OverlayConnection {
 
     @Override
     public Optional<InetSocketAddress> udpAddress() {
-        long remote = conducted.sleeve().remoteAddress();
-        return remote == UdpAddress.NONE
-                ? Optional.empty()
-                : Optional.of(UdpAddress.unpack(remote));
+        return Optional.ofNullable(conducted.sleeve().remoteAddress().toSocketAddress());
     }
 
     @Override
@@ -97,9 +95,9 @@ final class SleeveOverlayConnection implements OverlayConnection {
     public OverlayStatus status() {
         SleeveConnection sleeve = conducted.sleeve();
         Map<String, String> details = new LinkedHashMap<>();
-        long remote = sleeve.remoteAddress();
-        if (remote != UdpAddress.NONE) {
-            details.put("udp", UdpAddress.format(remote));
+        UdpAddress remote = sleeve.remoteAddress();
+        if (!remote.isNone()) {
+            details.put("udp", remote.toString());
         }
         if (cipher != null) {
             details.put("cipher", cipher.name());

@@ -3,6 +3,7 @@ package weave.core.conductor;
 import java.util.Optional;
 import weave.core.fastdp.FrameCounts;
 import weave.core.overlay.OverlayTraffic;
+import weave.core.udp.UdpAddress;
 
 /**
  * Has the agents carry all frames of the fast datapath. Egress knows from each {@link
@@ -25,6 +26,11 @@ public final class UserSpaceCarrier implements FastCarrier {
     }
 
     @Override
+    public boolean carriesIpv6() {
+        return true;
+    }
+
+    @Override
     public boolean isUserSpace() {
         return true;
     }
@@ -35,7 +41,7 @@ public final class UserSpaceCarrier implements FastCarrier {
     }
 
     @Override
-    public void neighbour(long peer, long address, int localIp, boolean encrypted) {}
+    public void neighbour(long peer, UdpAddress address, UdpAddress local, boolean encrypted) {}
 
     @Override
     public void carry(long peer, boolean carries) {}

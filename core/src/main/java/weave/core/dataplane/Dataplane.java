@@ -2,6 +2,7 @@ package weave.core.dataplane;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -129,7 +130,7 @@ public final class Dataplane implements AutoCloseable {
      * @throws weave.linux.LinuxException if the UDP port is in use
      */
     public synchronized void begin() {
-        Endpoint.bindAll(endpoints, localIp());
+        Endpoint.bindAll(endpoints, config.host());
         startThreads();
     }
 
@@ -143,8 +144,9 @@ public final class Dataplane implements AutoCloseable {
         }
     }
 
-    private int localIp() {
-        return config.host() == null ? 0 : UdpAddress.ipOf(config.host());
+    /** Whether the outer sockets support an IPv6 underlay. */
+    public boolean carriesIpv6() {
+        return engine.family().hasIpv6();
     }
 
     private void open(
@@ -156,12 +158,12 @@ public final class Dataplane implements AutoCloseable {
         if (kernel != null) {
             fastDatapath = keep(new FastDatapath(kernel, routes));
         }
-        int ip = localIp();
+        InetAddress ip = config.host();
         int mark = kernel == null ? Endpoint.NO_MARK : EspKernel.MARK;
         endpoints =
                 binds
                         ? Endpoint.open(ip, config.port(), config.tuning(), mark)
-                        : Endpoint.unbound(config.port(), config.tuning(), mark);
+                        : Endpoint.unbound(ip, config.port(), config.tuning(), mark);
         endpoints.forEach(this::keep);
         countersFile = keep(CountersFile.create(config.countersFile()));
         long self = config.self().value();
@@ -193,7 +195,7 @@ public final class Dataplane implements AutoCloseable {
      * How VXLAN comes to user space; {@code null} if it does not. Whoever else would receive it at
      * our port is gone by now.
      */
-    private VxlanIntake vxlan(KernelDatapath kernel, int ip) {
+    private VxlanIntake vxlan(KernelDatapath kernel, InetAddress ip) {
         if (kernel != null) {
             return kernel.upcalls();
         }
@@ -202,11 +204,11 @@ public final class Dataplane implements AutoCloseable {
                 : null;
     }
 
-    private static void logNotCut(long destination, int errno) {
+    private static void logNotCut(UdpAddress destination, int errno) {
         LOG.log(
                 Level.WARNING,
                 "UDP segmentation offload failed for "
-                        + UdpAddress.format(destination)
+                        + destination
                         + " (UDP_SEGMENT), sending datagrams individually: "
                         + Errno.describe(errno)
                         + "; retrying every minute");

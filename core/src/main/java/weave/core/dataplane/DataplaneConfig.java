@@ -1,6 +1,6 @@
 package weave.core.dataplane;
 
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.peer.PeerName;
@@ -12,7 +12,8 @@ import weave.core.tuning.Tuning;
  * The settings of a dataplane.
  *
  * @param self our own name
- * @param host the address that the outer sockets are bound to, {@code null} for any
+ * @param host the address that the outer sockets are bound to, {@code null} or a wildcard for any
+ *     of both families
  * @param port UDP, 1 to 65535
  * @param takesVxlan whether user space receives VXLAN, at the port after {@code port}. Then there
  *     is no kernel datapath, and {@code port} is below 65535
@@ -22,7 +23,7 @@ import weave.core.tuning.Tuning;
  */
 public record DataplaneConfig(
         PeerName self,
-        Inet4Address host,
+        InetAddress host,
         int port,
         boolean takesVxlan,
         int localMtu,

@@ -13,6 +13,7 @@ import weave.core.port.FramePort;
 import weave.core.tuning.Tuning;
 import weave.core.udp.Endpoint;
 import weave.core.udp.PeerQueues;
+import weave.core.udp.SocketFamily;
 import weave.core.udp.Uplink;
 
 /**
@@ -20,6 +21,7 @@ import weave.core.udp.Uplink;
  * which its neighbour's name selects ({@link PeerQueues}).
  */
 public final class Engine implements AutoCloseable {
+    private final SocketFamily family;
     private final EventRing events = new EventRing();
     private final Doorbell conductorDoorbell = new Doorbell();
     private final HandOverRings rings;
@@ -44,6 +46,7 @@ public final class Engine implements AutoCloseable {
             List<? extends Uplink> uplinks,
             ForwardingTable routes,
             CountersManager countersManager) {
+        family = endpoints.getFirst().family();
         int count = ports.size();
         assert endpoints.size() == count : endpoints.size();
         // Only then do datagrams come to other queues than their neighbours': a card deals out
@@ -173,6 +176,11 @@ public final class Engine implements AutoCloseable {
             sum += queue.counters().read(counter);
         }
         return sum;
+    }
+
+    /** The IP versions of the outer sockets. */
+    public SocketFamily family() {
+        return family;
     }
 
     /** Frees everything, after every thread that ran an agent has ended. */

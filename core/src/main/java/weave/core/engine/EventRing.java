@@ -9,13 +9,15 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RecordDescriptor;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+import weave.core.udp.SourceAddress;
+import weave.core.udp.UdpAddress;
 
 /**
  * Carries reports from the agents to the conductor: of special frames that arrived, datagrams that
  * were too long for their path, and whatever else concerns connections.
  *
  * <pre>
- *   | connection id (4) | value (4) | connection UID (8) | remote address (8) | time (8) |
+ *   | connection id (4) | value (4) | connection UID (8) | peer (8) | time (8) | address (20) |
  * </pre>
  */
 public final class EventRing {
@@ -52,7 +54,8 @@ public final class EventRing {
     public static final int FAST_HEARTBEAT = 8;
 
     /**
-     * A MAC address was seen to send: the peer at which it lives is in place of the UDP address.
+     * A MAC address was seen to send: it is in place of the connection UID, with the peer at which
+     * it lives.
      */
     public static final int LEARNED = 9;
 
@@ -70,14 +73,19 @@ public final class EventRing {
 
     private static final int VALUE_OFFSET = 4;
     private static final int UID_OFFSET = 8;
-    private static final int ADDRESS_OFFSET = 16;
+    private static final int PEER_OFFSET = 16;
     private static final int TIME_OFFSET = 24;
+    private static final int HIGH_OFFSET = 32;
+    private static final int LOW_OFFSET = 40;
+    private static final int PORT_OFFSET = 48;
 
     /**
      * With the ring's own header this is a power of two, so that records never leave a gap at the
      * end of the ring: who reads there would find nothing, and sleep although there is more.
      */
     private static final int LENGTH = 64 - RecordDescriptor.HEADER_LENGTH;
+
+    private static final SourceAddress NO_ADDRESS = new SourceAddress();
 
     private final RingBuffer ring =
             new ManyToOneRingBuffer(
@@ -90,7 +98,23 @@ public final class EventRing {
      * Reports an event; returns false when the conductor is far behind and the event is lost. Any
      * agent may call this.
      */
-    boolean offer(int type, int connectionId, int value, long connectionUid, long address) {
+    boolean offer(int type, int connectionId, int value, long connectionUid, long peer) {
+        return offer(type, connectionId, value, connectionUid, peer, NO_ADDRESS);
+    }
+
+    /** Reports an event with an address. */
+    boolean offer(
+            int type, int connectionId, int value, long connectionUid, SourceAddress address) {
+        return offer(type, connectionId, value, connectionUid, 0, address);
+    }
+
+    private boolean offer(
+            int type,
+            int connectionId,
+            int value,
+            long connectionUid,
+            long peer,
+            SourceAddress address) {
         int index = ring.tryClaim(type, LENGTH);
         if (index < 0) {
             return false;
@@ -99,7 +123,10 @@ public final class EventRing {
         buffer.putInt(index, connectionId);
         buffer.putInt(index + VALUE_OFFSET, value);
         buffer.putLong(index + UID_OFFSET, connectionUid);
-        buffer.putLong(index + ADDRESS_OFFSET, address);
+        buffer.putLong(index + PEER_OFFSET, peer);
+        buffer.putLong(index + HIGH_OFFSET, address.high());
+        buffer.putLong(index + LOW_OFFSET, address.low());
+        buffer.putInt(index + PORT_OFFSET, address.port());
         buffer.putLong(index + TIME_OFFSET, System.nanoTime());
         ring.commit(index);
         return true;
@@ -122,9 +149,15 @@ public final class EventRing {
         return buffer.getLong(index + UID_OFFSET);
     }
 
-    /** The address in an event, a packed {@link weave.core.udp.UdpAddress}. */
-    public static long address(DirectBuffer buffer, int index) {
-        return buffer.getLong(index + ADDRESS_OFFSET);
+    public static UdpAddress address(DirectBuffer buffer, int index) {
+        return new UdpAddress(
+                buffer.getLong(index + HIGH_OFFSET),
+                buffer.getLong(index + LOW_OFFSET),
+                buffer.getInt(index + PORT_OFFSET));
+    }
+
+    public static long peer(DirectBuffer buffer, int index) {
+        return buffer.getLong(index + PEER_OFFSET);
     }
 
     /** When an event was reported, by {@link System#nanoTime}. */

@@ -10,12 +10,12 @@ import weave.core.udp.UdpAddress;
  * whether frames go this way at all. The conductor publishes both, egress sends accordingly.
  */
 public final class FastPath implements NeighbourConnection {
-    private static final VarHandle REMOTE_ADDRESS = field("remoteAddress", long.class);
+    private static final VarHandle REMOTE_ADDRESS = field("remoteAddress", UdpAddress.class);
     private static final VarHandle CARRIES = field("carries", boolean.class);
 
     private final int id;
     private final long remotePeer;
-    private final int sourceIp;
+    private final UdpAddress localAddress;
     private final int frameLengthMax;
     private final boolean encrypted;
     private final ConnectionCounters counters;
@@ -25,26 +25,27 @@ public final class FastPath implements NeighbourConnection {
     private boolean carriesEcn;
 
     @SuppressWarnings("unused") // used through REMOTE_ADDRESS
-    private long remoteAddress;
+    private UdpAddress remoteAddress = UdpAddress.NONE;
 
     @SuppressWarnings("unused") // used through CARRIES
     private boolean carries;
 
     /**
-     * @param sourceIp our address for its datagrams, 0 to let the kernel choose
+     * @param localAddress our address for its datagrams, {@link UdpAddress#NONE} to let the kernel
+     *     choose
      * @param frameLengthMax the length of the longest frame that it carries, in bytes
      * @param encrypted whether nothing may leave in clear
      */
     public FastPath(
             int id,
             long remotePeer,
-            int sourceIp,
+            UdpAddress localAddress,
             int frameLengthMax,
             boolean encrypted,
             ConnectionCounters counters) {
         this.id = id;
         this.remotePeer = remotePeer;
-        this.sourceIp = sourceIp;
+        this.localAddress = localAddress;
         this.frameLengthMax = frameLengthMax;
         this.encrypted = encrypted;
         this.counters = counters;
@@ -60,9 +61,9 @@ public final class FastPath implements NeighbourConnection {
         return remotePeer;
     }
 
-    /** Our address for datagrams on this path, 0 to let the kernel choose. */
-    public int sourceIp() {
-        return sourceIp;
+    /** Our address for datagrams on this path, {@link UdpAddress#NONE} to let the kernel choose. */
+    public UdpAddress localAddress() {
+        return localAddress;
     }
 
     int frameLengthMax() {
@@ -115,13 +116,13 @@ public final class FastPath implements NeighbourConnection {
         return bytesReceived.getAcquire();
     }
 
-    /** Publishes where the neighbour receives VXLAN, a packed {@link UdpAddress}. */
-    public void publishRemoteAddress(long address) {
+    /** Publishes where the neighbour receives VXLAN. */
+    public void publishRemoteAddress(UdpAddress address) {
         REMOTE_ADDRESS.setRelease(this, address);
     }
 
-    public long remoteAddress() {
-        return (long) REMOTE_ADDRESS.getAcquire(this);
+    public UdpAddress remoteAddress() {
+        return (UdpAddress) REMOTE_ADDRESS.getAcquire(this);
     }
 
     /** Publishes whether frames for the neighbour go this way. */

@@ -9,7 +9,6 @@ import weave.core.frame.TrafficClass;
 import weave.core.tuning.Dscp;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.SendPath;
-import weave.core.udp.UdpAddress;
 
 /**
  * Packs frames in VXLAN for neighbours that the fast datapath reaches, each frame as a datagram of
@@ -90,7 +89,7 @@ final class FastTransmitter {
 
     /** Sends a heartbeat to the neighbour, unless the path has no address yet. */
     void heartbeat(FastPath path, int length, long connectionUid) {
-        if (path.remoteAddress() == UdpAddress.NONE
+        if (path.remoteAddress().isNone()
                 || snapshot.shortId(path.remotePeer()) == ForwardingSnapshot.NO_SHORT_ID) {
             return;
         }
@@ -115,6 +114,6 @@ final class FastTransmitter {
         int inner = TrafficClass.of(sender.buffer(), at + VxlanLayout.HEADER_LENGTH, frameLength);
         int outer = dscp.outerClass(inner, path.isEncrypted(), path.carriesEcn());
         sender.submit(
-                way, at, length, 0, 0, path.remoteAddress(), path.sourceIp(), path.id(), outer);
+                way, at, length, 0, 0, path.remoteAddress(), path.localAddress(), path.id(), outer);
     }
 }

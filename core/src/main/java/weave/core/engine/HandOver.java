@@ -3,7 +3,7 @@ package weave.core.engine;
 import org.agrona.DirectBuffer;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.udp.PeerQueues;
-import weave.core.udp.UdpAddress;
+import weave.core.udp.SourceAddress;
 import weave.linux.call.CallState;
 
 /**
@@ -128,13 +128,13 @@ final class HandOver {
     /**
      * Hands over a datagram to the ingress of the queue to which its sender belongs.
      *
-     * @param source where the datagram came from, a packed {@link UdpAddress}
+     * @param source where the datagram came from
      * @param port our port that it came to
      * @return false if there was no room for it
      */
     boolean datagram(
             long neighbour,
-            long source,
+            SourceAddress source,
             int port,
             int trafficClass,
             DirectBuffer from,
@@ -143,7 +143,10 @@ final class HandOver {
         int owner = ownerOf(neighbour);
         HandOverRing ring = rings[owner];
         int kind = HandOverRing.DATAGRAM;
-        return notify(owner, ring.offer(kind, source, port, trafficClass, from, offset, length));
+        long details = HandedOverDatagrams.details(source.port(), port, trafficClass);
+        return notify(
+                owner,
+                ring.offer(kind, source.high(), source.low(), details, from, offset, length));
     }
 
     /** Wakes the taker at the first frame of a duty cycle, so that it can begin at once. */

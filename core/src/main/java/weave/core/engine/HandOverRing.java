@@ -38,8 +38,8 @@ final class HandOverRing implements AutoCloseable {
     static final int FLOOD = 4;
 
     /**
-     * A datagram for another ingress. The source is the address that it came from, the destination
-     * the port that it came to, and the next hop its traffic class.
+     * A datagram for another ingress. Source and destination are the halves of the address that it
+     * came from, and the next hop is {@link HandedOverDatagrams#details}.
      */
     static final int DATAGRAM = 5;
 

@@ -1,7 +1,9 @@
 package weave.core.engine;
 
+import java.util.Arrays;
 import weave.core.frame.FrameMemory;
 import weave.core.udp.DatagramSource;
+import weave.core.udp.SourceAddress;
 
 /**
  * Datagrams for this queue that other queues' ingresses have received. A network card deals
@@ -12,7 +14,7 @@ final class HandedOverDatagrams implements DatagramSource {
     private final HandOverRing ring;
     private final int[] offsets;
     private final int[] lengths;
-    private final long[] sources;
+    private final SourceAddress[] sources;
     private final int[] ports;
     private final int[] trafficClasses;
 
@@ -24,9 +26,15 @@ final class HandedOverDatagrams implements DatagramSource {
         this.ring = ring;
         offsets = new int[batch];
         lengths = new int[batch];
-        sources = new long[batch];
+        sources = new SourceAddress[batch];
+        Arrays.setAll(sources, _ -> new SourceAddress());
         ports = new int[batch];
         trafficClasses = new int[batch];
+    }
+
+    /** Packs the ports and the traffic class of a datagram into one field of the ring. */
+    static long details(int sourcePort, int port, int trafficClass) {
+        return (long) sourcePort << Integer.SIZE | (long) port << Short.SIZE | trafficClass;
     }
 
     @Override
@@ -41,9 +49,10 @@ final class HandedOverDatagrams implements DatagramSource {
         while (count < offsets.length && ring.next()) {
             offsets[count] = ring.frameOffset();
             lengths[count] = ring.frameLength();
-            sources[count] = ring.source();
-            ports[count] = (int) ring.destination();
-            trafficClasses[count] = (int) ring.hop();
+            long details = ring.hop();
+            sources[count].set(ring.source(), ring.destination(), (int) (details >>> Integer.SIZE));
+            ports[count] = (int) details >>> Short.SIZE;
+            trafficClasses[count] = (int) details & 0xFF;
             count++;
         }
         return count;
@@ -65,8 +74,8 @@ final class HandedOverDatagrams implements DatagramSource {
     }
 
     @Override
-    public long source(int index) {
-        return sources[index];
+    public void source(int index, SourceAddress into) {
+        into.set(sources[index]);
     }
 
     @Override

@@ -14,7 +14,7 @@ import weave.core.sleeve.SleeveDecoder;
 import weave.core.sleeve.SleeveLayout;
 import weave.core.sleeve.SpecialFrame;
 import weave.core.udp.DatagramSource;
-import weave.core.udp.UdpAddress;
+import weave.core.udp.SourceAddress;
 import weave.linux.call.CallState;
 
 /**
@@ -79,7 +79,7 @@ public final class IngressAgent implements Agent, RecordHandler {
 
     // The datagram at hand.
     private SleeveConnection connection;
-    private long source;
+    private final SourceAddress source = new SourceAddress();
     private int outerClass;
 
     IngressAgent(AgentParts parts) {
@@ -158,11 +158,11 @@ public final class IngressAgent implements Agent, RecordHandler {
         if (length < SleeveLayout.NAME_LENGTH || receiver.segmentLength(index) < length) {
             return false;
         }
-        long from = receiver.source(index);
+        receiver.source(index, source);
         int port = receiver.destinationPort(index);
         long neighbour =
                 port == vxlanPort
-                        ? vxlan.neighbourAt(from)
+                        ? vxlan.neighbourAt(source)
                         : SleeveLayout.senderName(buffer, offset);
         if (toIngresses.isOwn(neighbour)) {
             return false;
@@ -170,7 +170,7 @@ public final class IngressAgent implements Agent, RecordHandler {
         boolean taken =
                 toIngresses.datagram(
                         neighbour,
-                        from,
+                        source,
                         port,
                         receiver.trafficClass(index),
                         buffer,
@@ -193,7 +193,7 @@ public final class IngressAgent implements Agent, RecordHandler {
 
     /** Takes one message, which may hold many datagrams of one sender. */
     private void accept(int index) {
-        source = receiver.source(index);
+        receiver.source(index, source);
         outerClass = receiver.trafficClass(index);
         boolean isVxlan = receiver.destinationPort(index) == vxlanPort;
         int segmentLength = receiver.segmentLength(index);
@@ -241,11 +241,10 @@ public final class IngressAgent implements Agent, RecordHandler {
         if (connection == null || connection.remotePeer() != sender) {
             connection = table.byNeighbour(sender);
         }
-        if (connection == null) {
+        if (connection == null || !connection.receivesFrom(source)) {
             counters.increment(DataplaneCounter.RECEIVE_NO_CONNECTION);
             return;
         }
-        connection.receivingFrom(source);
         SleeveDecoder decoder = connection.decoder();
         int result = decoder.open(buffer, offset, length);
         if (result != SleeveDecoder.OK) {
@@ -293,7 +292,7 @@ public final class IngressAgent implements Agent, RecordHandler {
     private void onSpecial(long sourcePeer, long destinationPeer, int offset, int length) {
         if (sourcePeer != connection.remotePeer()
                 || destinationPeer != snapshot.self()
-                || source == UdpAddress.NONE) {
+                || source.isNone()) {
             counters.increment(DataplaneCounter.RECEIVE_BAD_SPECIAL);
             return;
         }

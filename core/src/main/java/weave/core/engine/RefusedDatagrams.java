@@ -1,6 +1,8 @@
 package weave.core.engine;
 
 import weave.core.udp.DatagramSender;
+import weave.core.udp.SourceAddress;
+import weave.core.udp.UdpAddress;
 import weave.linux.call.CallState;
 
 /**
@@ -13,6 +15,7 @@ final class RefusedDatagrams implements DatagramSender.Refusals {
     private final EventRing events;
     private final Doorbell conductor;
     private final DataplaneCounters counters;
+    private final SourceAddress reported = new SourceAddress();
 
     RefusedDatagrams(
             CallState state, EventRing events, Doorbell conductor, DataplaneCounters counters) {
@@ -31,8 +34,9 @@ final class RefusedDatagrams implements DatagramSender.Refusals {
     }
 
     @Override
-    public void notCut(long destination, int errno) {
-        events.offer(EventRing.NOT_CUT, 0, errno, 0, destination);
+    public void notCut(UdpAddress destination, int errno) {
+        reported.set(destination.high(), destination.low(), destination.port());
+        events.offer(EventRing.NOT_CUT, 0, errno, 0, reported);
         conductor.ring(state);
     }
 

@@ -13,6 +13,7 @@ import weave.core.sleeve.SleeveLayout;
 import weave.core.tuning.Dscp;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.SendPath;
+import weave.core.udp.SourceAddress;
 import weave.core.udp.UdpAddress;
 
 /**
@@ -20,7 +21,7 @@ import weave.core.udp.UdpAddress;
  * decoder, and the conductor publishes what it finds out about the path.
  */
 public final class SleeveConnection implements DatagramSink, NeighbourConnection {
-    private static final VarHandle REMOTE_ADDRESS = field("remoteAddress", long.class);
+    private static final VarHandle REMOTE_ADDRESS = field("remoteAddress", UdpAddress.class);
     private static final VarHandle PATH_LIMITS = field("pathLimits", long.class);
     private static final VarHandle FRAGMENTS = field("fragments", boolean.class);
 
@@ -28,7 +29,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
 
     private final int id;
     private final long remotePeer;
-    private final int sourceIp;
+    private final UdpAddress localAddress;
     private final DatagramTarget sender;
     private final SleeveEncoder encoder;
     private final FrameOpener opener;
@@ -38,7 +39,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     private boolean carriesEcn;
 
     @SuppressWarnings("unused") // used through REMOTE_ADDRESS; written by the conductor
-    private long remoteAddress;
+    private UdpAddress remoteAddress = UdpAddress.NONE;
 
     @SuppressWarnings("unused") // used through PATH_LIMITS; written by the conductor
     private long pathLimits;
@@ -71,7 +72,8 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
 
     /**
      * @param id which no other connection has in the life of a process
-     * @param sourceIp our address for its datagrams, 0 to let the kernel choose
+     * @param localAddress our address for its datagrams, {@link UdpAddress#NONE} to let the kernel
+     *     choose an IPv4 address
      * @param sealer {@code null} if frames go in clear
      * @param opener {@code null} if frames go in clear
      * @param leavesChecksums whether both ends leave the TCP checksums of their frames to the
@@ -81,7 +83,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
             int id,
             long self,
             long remotePeer,
-            int sourceIp,
+            UdpAddress localAddress,
             DatagramTarget sender,
             FrameSealer sealer,
             FrameOpener opener,
@@ -89,7 +91,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
             ConnectionCounters counters) {
         this.id = id;
         this.remotePeer = remotePeer;
-        this.sourceIp = sourceIp;
+        this.localAddress = localAddress;
         this.sender = sender;
         this.counters = counters;
         this.leavesChecksums = leavesChecksums;
@@ -124,14 +126,19 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         carriesEcn = true;
     }
 
+    /** Whether the underlay is IPv6; that never changes. */
+    public boolean isIpv6() {
+        return localAddress.isIpv6();
+    }
+
     public ConnectionCounters counters() {
         return counters;
     }
 
     // --- Published by the conductor.
 
-    /** Publishes where datagrams for the neighbour go, a packed {@link UdpAddress}. */
-    public void publishRemoteAddress(long address) {
+    /** Publishes where datagrams for the neighbour go. */
+    public void publishRemoteAddress(UdpAddress address) {
         REMOTE_ADDRESS.setRelease(this, address);
     }
 
@@ -155,8 +162,8 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         LONG_AWAITED.setRelease(this, true);
     }
 
-    public long remoteAddress() {
-        return (long) REMOTE_ADDRESS.getAcquire(this);
+    public UdpAddress remoteAddress() {
+        return (UdpAddress) REMOTE_ADDRESS.getAcquire(this);
     }
 
     public int mtu() {
@@ -182,8 +189,14 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         return decoder;
     }
 
-    void receivingFrom(long source) {
-        isFromTunnel = source == UdpAddress.NONE;
+    /**
+     * Begins a datagram; returns false if it must be dropped. A connection accepts its own IP
+     * version only, as the host's firewall may not cover the other, and no link-local sender, as
+     * every container is one.
+     */
+    boolean receivesFrom(SourceAddress source) {
+        isFromTunnel = source.isNone();
+        return isFromTunnel || (source.isIpv6() == isIpv6() && !source.isIpv6LinkLocal());
     }
 
     /** A tunnel counts for itself: these counters show the neighbour whether UDP arrives. */
@@ -300,8 +313,8 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
             tunnelWriter.append(tunnel, offset, headLength, tailAddress, tailLength);
             return;
         }
-        long destination = remoteAddress();
-        if (destination == UdpAddress.NONE) {
+        UdpAddress destination = remoteAddress();
+        if (destination.isNone()) {
             sender.release(offset);
             return;
         }
@@ -315,7 +328,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
                 tailAddress,
                 tailLength,
                 destination,
-                sourceIp,
+                localAddress,
                 id,
                 outerClass);
     }

@@ -5,7 +5,7 @@ import org.agrona.MutableDirectBuffer;
 import weave.core.frame.FrameMemory;
 import weave.core.sleeve.SleeveLayout;
 import weave.core.udp.DatagramSource;
-import weave.core.udp.UdpAddress;
+import weave.core.udp.SourceAddress;
 import weave.linux.Errno;
 import weave.linux.call.CallState;
 import weave.linux.call.Files;
@@ -152,10 +152,10 @@ final class TcpTunnelReader implements DatagramSource {
         return lengths[index];
     }
 
-    /** {@link UdpAddress#NONE}, by which ingress knows a tunnel's datagrams. */
+    /** No address, by which ingress knows a tunnel's datagrams. */
     @Override
-    public long source(int index) {
-        return UdpAddress.NONE;
+    public void source(int index, SourceAddress into) {
+        into.clear();
     }
 
     @Override

@@ -285,7 +285,7 @@ final class Transmitter {
     /** Sends a special frame at once and alone. Its connection may be gone by now. */
     void special(int connectionId, int path, int length, long connectionUid) {
         SleeveConnection connection = table.byId(connectionId);
-        if (connection == null || connection.remoteAddress() == UdpAddress.NONE) {
+        if (connection == null || connection.remoteAddress().isNone()) {
             return;
         }
         makeRoom();
@@ -360,7 +360,7 @@ final class Transmitter {
                 : counted(tunnels.admit(tunnel), frames);
     }
 
-    private boolean admit(long address, int length, int frames) {
+    private boolean admit(UdpAddress address, int length, int frames) {
         return counted(neighbours.admit(address, length), frames);
     }
 
@@ -382,7 +382,7 @@ final class Transmitter {
             // A stream has no MTU.
             return PathDecision.SEND_NON_DF;
         }
-        boolean known = connection.remoteAddress() != UdpAddress.NONE;
+        boolean known = !connection.remoteAddress().isNone();
         int frameClass = FrameClass.of(buffer, offset, length);
         int mtu = connection.mtu();
         boolean pass = connection.carriesFragments();

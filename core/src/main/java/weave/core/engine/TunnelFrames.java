@@ -7,7 +7,7 @@ import weave.core.fastdp.FastHeartbeat;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.Ethernet;
 import weave.core.sleeve.SpecialFrame;
-import weave.core.udp.UdpAddress;
+import weave.core.udp.SourceAddress;
 import weave.linux.call.CallState;
 
 /**
@@ -46,13 +46,13 @@ final class TunnelFrames {
      * @param arrivals for the memory in which the frame lies
      * @param buffer the same memory
      * @param tunnelId the VXLAN network identifier, untrusted
-     * @param fromIp the address of the host that sent it
+     * @param from the address of the host that sent it
      */
     void accept(
             Arrivals arrivals,
             DirectBuffer buffer,
             int tunnelId,
-            int fromIp,
+            SourceAddress from,
             int offset,
             int length) {
         assert length >= Ethernet.HEADER_LENGTH : length;
@@ -61,20 +61,19 @@ final class TunnelFrames {
         if (source == ForwardingSnapshot.NONE || destination == ForwardingSnapshot.NONE) {
             counters.increment(DataplaneCounter.RECEIVE_UNKNOWN_PEER);
         } else if (SpecialFrame.isSpecial(buffer, offset, length)) {
-            onSpecial(destination, buffer, fromIp, offset, length);
+            onSpecial(destination, buffer, from, offset, length);
         } else {
             arrivals.accept(source, destination, offset, length, false);
         }
     }
 
     private void onSpecial(
-            long destination, DirectBuffer buffer, int fromIp, int offset, int length) {
+            long destination, DirectBuffer buffer, SourceAddress from, int offset, int length) {
         if (destination != snapshot.self() || !FastHeartbeat.isWhole(buffer, offset, length)) {
             counters.increment(DataplaneCounter.RECEIVE_BAD_SPECIAL);
             return;
         }
         long uid = FastHeartbeat.connectionUid(buffer, offset);
-        long from = UdpAddress.pack(fromIp, 0);
         if (!events.offer(EventRing.FAST_HEARTBEAT, 0, length, uid, from)) {
             counters.increment(DataplaneCounter.EVENT_OVERFLOW);
         }

@@ -6,6 +6,7 @@ import weave.core.fastdp.Upcall;
 import weave.core.fastdp.UpcallPort;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameBatch;
+import weave.core.udp.SourceAddress;
 import weave.linux.Errno;
 import weave.linux.call.CallState;
 
@@ -23,6 +24,7 @@ final class UpcallReader {
     private final EventRing events;
     private final Doorbell conductor;
     private final DataplaneCounters counters;
+    private final SourceAddress sender = new SourceAddress();
     private boolean lostTold;
 
     UpcallReader(AgentParts parts, UpcallPort port) {
@@ -63,22 +65,17 @@ final class UpcallReader {
     }
 
     private void accept(int upcall, int length) {
-        int offset = upcall + Upcall.HEADER_LENGTH;
-        int frameLength = length - Upcall.HEADER_LENGTH;
         if (!Upcall.isWhole(buffer, upcall, length)
-                || frameLength < Ethernet.HEADER_LENGTH
+                || length < Upcall.headerLength(buffer, upcall) + Ethernet.HEADER_LENGTH
                 || !Upcall.restoreTag(buffer, upcall, length)) {
             counters.increment(DataplaneCounter.UPCALL_MALFORMED);
             return;
         }
         counters.increment(DataplaneCounter.UPCALLS_RECEIVED);
-        frames.accept(
-                arrivals,
-                buffer,
-                Upcall.tunnelId(buffer, upcall),
-                Upcall.address(buffer, upcall),
-                offset,
-                frameLength);
+        Upcall.sender(buffer, upcall, sender);
+        int header = Upcall.headerLength(buffer, upcall);
+        int tunnelId = Upcall.tunnelId(buffer, upcall);
+        frames.accept(arrivals, buffer, tunnelId, sender, upcall + header, length - header);
     }
 
     void close() {

@@ -12,7 +12,7 @@ import weave.core.frame.LeftChecksum;
 import weave.core.frame.TrafficClass;
 import weave.core.frame.UncutFrame;
 import weave.core.sleeve.SpecialFrame;
-import weave.core.udp.UdpAddress;
+import weave.core.udp.SourceAddress;
 
 /**
  * Takes frames out of VXLAN where no kernel does. Part of ingress; {@link FastTransmitter} sends
@@ -82,11 +82,9 @@ final class VxlanReader {
     /**
      * The neighbour to which frames from this address belong; {@link ForwardingSnapshot#NONE} if
      * they would not be taken.
-     *
-     * @param source a packed {@link UdpAddress}
      */
-    long neighbourAt(long source) {
-        FastPath path = pathFrom(UdpAddress.ip(source));
+    long neighbourAt(SourceAddress source) {
+        FastPath path = pathFrom(source);
         return path == null ? ForwardingSnapshot.NONE : path.remotePeer();
     }
 
@@ -95,12 +93,11 @@ final class VxlanReader {
      *
      * @param arrivals for the memory in which the datagram lies
      * @param buffer the same memory
-     * @param source a packed {@link UdpAddress}
      */
     void accept(
             Arrivals arrivals,
             MutableDirectBuffer buffer,
-            long source,
+            SourceAddress source,
             int outerClass,
             int offset,
             int length) {
@@ -110,8 +107,7 @@ final class VxlanReader {
             counters.increment(DataplaneCounter.VXLAN_MALFORMED);
             return;
         }
-        int ip = UdpAddress.ip(source);
-        FastPath path = pathFrom(ip);
+        FastPath path = pathFrom(source);
         if (path != null) {
             path.counters().datagramReceived(length);
         } else if (!SpecialFrame.isSpecial(buffer, frame, frameLength)) {
@@ -132,9 +128,9 @@ final class VxlanReader {
         if (isUncut) {
             // Frames that came before must be delivered before.
             arrivals.flush();
-            acceptCut(tunnelId, ip);
+            acceptCut(tunnelId, source);
         } else {
-            frames.accept(arrivals, buffer, tunnelId, ip, frame, frameLength);
+            frames.accept(arrivals, buffer, tunnelId, source, frame, frameLength);
         }
     }
 
@@ -146,13 +142,13 @@ final class VxlanReader {
         for (int queue = 0; path == null && queue < tables.size(); queue++) {
             path = tables.get(queue).byNeighbour(source);
         }
-        if (path != null && leadsTo(path, UdpAddress.ip(sender.remoteAddress()))) {
+        if (path != null && path.remoteAddress().hasIpOf(sender.remoteAddress())) {
             path.frameReceived(segments, length);
         }
     }
 
     /** Takes each segment as if it had come alone. */
-    private void acceptCut(int tunnelId, int ip) {
+    private void acceptCut(int tunnelId, SourceAddress source) {
         int at = 0;
         for (int i = 0; i < uncut.count(); i++) {
             int length = uncut.length(i);
@@ -162,24 +158,26 @@ final class VxlanReader {
             }
             at += HEADROOM;
             uncut.write(i, cut.buffer(), at);
-            frames.accept(arrivalsOfCut, cut.buffer(), tunnelId, ip, at, length);
+            frames.accept(arrivalsOfCut, cut.buffer(), tunnelId, source, at, length);
             at += length;
         }
         arrivalsOfCut.flush();
     }
 
     /** The path in clear that leads to an address; {@code null} if none does. */
-    private FastPath pathFrom(int ip) {
-        int place = ip * MULTIPLIER >>> Integer.SIZE - RECENT_BITS;
+    private FastPath pathFrom(SourceAddress source) {
+        int place =
+                Long.hashCode(source.high() ^ source.low()) * MULTIPLIER
+                        >>> Integer.SIZE - RECENT_BITS;
         FastPath known = recent[place];
-        if (known != null && leadsTo(known, ip)) {
+        if (known != null && leadsTo(known, source)) {
             return known;
         }
         for (int queue = 0; queue < tables.size(); queue++) {
             Connections.Table<FastPath> table = tables.get(queue);
             for (int i = 0; i < table.count(); i++) {
                 FastPath path = table.at(i);
-                if (leadsTo(path, ip) && !path.isEncrypted()) {
+                if (leadsTo(path, source) && !path.isEncrypted()) {
                     recent[place] = path;
                     return path;
                 }
@@ -193,7 +191,7 @@ final class VxlanReader {
         cut.close();
     }
 
-    private static boolean leadsTo(FastPath path, int ip) {
-        return UdpAddress.ip(path.remoteAddress()) == ip;
+    private static boolean leadsTo(FastPath path, SourceAddress source) {
+        return source.hasIpOf(path.remoteAddress());
     }
 }

@@ -18,6 +18,14 @@ public interface EspKernel extends AutoCloseable {
     String trouble();
 
     /**
+     * Whether it supports an IPv6 underlay; if not, such connections use sleeve. May be called on
+     * any thread.
+     */
+    default boolean carriesIpv6() {
+        return false;
+    }
+
+    /**
      * Begins to receive under a further key.
      *
      * @param key of {@link weave.core.overlay.EspKeys#KEY_LENGTH} bytes, not kept

@@ -3,6 +3,7 @@ package weave.core.fastdp;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import weave.core.sleeve.link.Deadline;
+import weave.core.udp.UdpAddress;
 
 /**
  * The life of one connection's fast datapath. Each side sends heartbeats in VXLAN and confirms the
@@ -81,7 +82,7 @@ public final class FastLink {
     private final Deadline fullTimeout = new Deadline();
     private final HeartbeatRequests requests;
 
-    private int remoteIp;
+    private UdpAddress remoteIp;
     private long intervalNanos;
 
     /** How many short heartbeats in a row have said that we become quiet. */
@@ -131,7 +132,7 @@ public final class FastLink {
     public FastLink(
             FastLinkActions actions,
             long connectionUid,
-            int remoteIp,
+            UdpAddress remoteIp,
             int fullLength,
             FastPace pace,
             int timeScale) {
@@ -185,13 +186,13 @@ public final class FastLink {
      *
      * @param uid the connection UID that it carries
      * @param length of its frame, in bytes
-     * @param ip the IPv4 address that it came from
+     * @param ip the address that it came from; the port is ignored
      */
-    public void heartbeatReceived(long uid, int length, int ip, long nowNanos) {
+    public void heartbeatReceived(long uid, int length, UdpAddress ip, long nowNanos) {
         if (stopped || uid != connectionUid) {
             return;
         }
-        if (ip != remoteIp) {
+        if (!ip.hasIpOf(remoteIp)) {
             remoteIp = ip;
             actions.remoteIp(ip);
         }

@@ -1,5 +1,7 @@
 package weave.core.fastdp;
 
+import weave.core.udp.UdpAddress;
+
 /** The actions that a {@link FastLink} asks for. None of them calls back into the link. */
 public interface FastLinkActions {
     /** Sends a {@link FastHeartbeat} of {@code length} bytes. */
@@ -20,6 +22,6 @@ public interface FastLinkActions {
     /** Something gets through again, after {@link #unhealthy}. */
     void recovered();
 
-    /** The neighbour's frames come from this IPv4 address, and ours go there from now on. */
-    void remoteIp(int ip);
+    /** The neighbour's frames come from this IP address, and ours go there from now on. */
+    void remoteIp(UdpAddress ip);
 }

@@ -1,5 +1,6 @@
 package weave.core.fastdp;
 
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
@@ -32,6 +33,14 @@ public interface KernelDatapath extends AutoCloseable {
     String name();
 
     /**
+     * Whether it supports an IPv6 underlay; if not, such connections use sleeve. May be called on
+     * any thread.
+     */
+    default boolean carriesIpv6() {
+        return false;
+    }
+
+    /**
      * Begins to follow what happens in the kernel. {@link #GRACE_SECONDS} later, what a predecessor
      * has left and nobody has told anew ends.
      *
@@ -48,13 +57,13 @@ public interface KernelDatapath extends AutoCloseable {
      * carries}. Called again when the neighbour's address has changed.
      *
      * @param peer the neighbour's name
-     * @param ip its IPv4 address, host order
-     * @param localIp our address on this connection, from which its frames leave; 0 to let the
-     *     kernel choose
+     * @param ip its address; IPv6 only if this {@link #carriesIpv6}
+     * @param localIp our address on this connection, from which its frames leave; the wildcard to
+     *     let the kernel choose
      * @param udpPort where it receives VXLAN; where we receive its, too
      * @param encrypted whether an {@link EspKernel} encrypts what goes to it
      */
-    void neighbour(long peer, int ip, int localIp, int udpPort, boolean encrypted);
+    void neighbour(long peer, InetAddress ip, InetAddress localIp, int udpPort, boolean encrypted);
 
     /**
      * Says whether frames whose next hop is this neighbour go to it from the kernel, or to user

@@ -5,6 +5,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import weave.core.frame.Ethernet;
 import weave.core.frame.VlanTags;
+import weave.core.udp.SourceAddress;
 
 /**
  * The header before a frame that the kernel received in VXLAN and leaves to user space. It says
@@ -12,13 +13,14 @@ import weave.core.frame.VlanTags;
  *
  * <pre>
  *   | magic (4) | tunnel id (4) | sender's IPv4 address (4) | our UDP port (4) | Ethernet frame |
+ *   | IPv6 magic (4) | tunnel id (4) | unused (4) | our UDP port (4) | sender (16) | frame |
  * </pre>
  *
  * The kernel keeps a frame's outer VLAN tag as metadata, and a TAP inserts it at offset 12 of what
  * it transmits: before the port. {@link #restoreTag} moves it into the frame.
  */
 public final class Upcall {
-    /** Bytes before the frame. */
+    /** Bytes before the frame in the IPv4 form. */
     public static final int HEADER_LENGTH = 16;
 
     /**
@@ -31,11 +33,28 @@ public final class Upcall {
     public static final int ADDRESS_OFFSET = 8;
     public static final int PORT_OFFSET = 12;
 
+    /** Marks the form with an IPv6 address, which may be a mapped IPv4 address. */
+    public static final int IPV6_MAGIC = 0x0277_6436;
+
+    public static final int IPV6_HEADER_LENGTH = 32;
+    public static final int IPV6_ADDRESS_OFFSET = 16;
+
     private Upcall() {}
 
     /** Whether {@code length} bytes at {@code offset}, which are untrusted, are an upcall. */
     public static boolean isWhole(DirectBuffer buffer, int offset, int length) {
-        return length >= HEADER_LENGTH && buffer.getInt(offset, ByteOrder.BIG_ENDIAN) == MAGIC;
+        if (length < HEADER_LENGTH) {
+            return false;
+        }
+        int magic = buffer.getInt(offset, ByteOrder.BIG_ENDIAN);
+        return magic == MAGIC || (magic == IPV6_MAGIC && length >= IPV6_HEADER_LENGTH);
+    }
+
+    /** Bytes before the frame of an upcall that {@link #isWhole}. */
+    public static int headerLength(DirectBuffer buffer, int offset) {
+        return buffer.getInt(offset, ByteOrder.BIG_ENDIAN) == IPV6_MAGIC
+                ? IPV6_HEADER_LENGTH
+                : HEADER_LENGTH;
     }
 
     /**
@@ -49,11 +68,12 @@ public final class Upcall {
         if (!VlanTags.isTag(Ethernet.type(buffer, offset))) {
             return true;
         }
-        if (length < HEADER_LENGTH + Ethernet.VLAN_TAG_LENGTH + Ethernet.HEADER_LENGTH) {
+        int header = headerLength(buffer, offset);
+        if (length < header + Ethernet.VLAN_TAG_LENGTH + Ethernet.HEADER_LENGTH) {
             return false;
         }
         int tag = buffer.getInt(offset + PORT_OFFSET);
-        int place = offset + HEADER_LENGTH + Ethernet.TYPE_OFFSET;
+        int place = offset + header + Ethernet.TYPE_OFFSET;
         for (int at = offset + PORT_OFFSET; at < place; at += Integer.BYTES) {
             buffer.putInt(at, buffer.getInt(at + Ethernet.VLAN_TAG_LENGTH));
         }
@@ -66,7 +86,22 @@ public final class Upcall {
         return buffer.getInt(offset + TUNNEL_ID_OFFSET, ByteOrder.BIG_ENDIAN);
     }
 
-    /** The IPv4 address of the host that sent the frame. */
+    /**
+     * Reads the address of the host that sent the frame, with port 0, after {@link #restoreTag}.
+     */
+    public static void sender(DirectBuffer buffer, int offset, SourceAddress into) {
+        if (headerLength(buffer, offset) == HEADER_LENGTH) {
+            into.setIpv4(address(buffer, offset), 0);
+        } else {
+            int ip = offset + IPV6_ADDRESS_OFFSET;
+            into.set(
+                    buffer.getLong(ip, ByteOrder.BIG_ENDIAN),
+                    buffer.getLong(ip + Long.BYTES, ByteOrder.BIG_ENDIAN),
+                    0);
+        }
+    }
+
+    /** The sender's address in the IPv4 form. */
     public static int address(DirectBuffer buffer, int offset) {
         return buffer.getInt(offset + ADDRESS_OFFSET, ByteOrder.BIG_ENDIAN);
     }
@@ -83,5 +118,14 @@ public final class Upcall {
         buffer.putInt(offset + TUNNEL_ID_OFFSET, tunnelId, ByteOrder.BIG_ENDIAN);
         buffer.putInt(offset + ADDRESS_OFFSET, address, ByteOrder.BIG_ENDIAN);
         buffer.putInt(offset + PORT_OFFSET, port, ByteOrder.BIG_ENDIAN);
+    }
+
+    /** Like {@link #write}, in the IPv6 form. */
+    public static void writeIpv6(
+            MutableDirectBuffer buffer, int offset, int tunnelId, long high, long low, int port) {
+        write(buffer, offset, tunnelId, 0, port);
+        buffer.putInt(offset, IPV6_MAGIC, ByteOrder.BIG_ENDIAN);
+        buffer.putLong(offset + IPV6_ADDRESS_OFFSET, high, ByteOrder.BIG_ENDIAN);
+        buffer.putLong(offset + IPV6_ADDRESS_OFFSET + Long.BYTES, low, ByteOrder.BIG_ENDIAN);
     }
 }

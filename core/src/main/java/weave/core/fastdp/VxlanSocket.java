@@ -1,5 +1,6 @@
 package weave.core.fastdp;
 
+import java.net.InetAddress;
 import weave.core.tuning.Tuning;
 import weave.core.udp.ReceivingSocket;
 
@@ -16,12 +17,12 @@ public final class VxlanSocket implements VxlanIntake, AutoCloseable {
     }
 
     /**
-     * @param ip the local IPv4 address as a number, 0 for any
+     * @param ip the local address; see {@link weave.core.udp.SocketFamily#of}
      * @param port where VXLAN is received, 1 to 65535
      * @throws weave.linux.LinuxException if the kernel refuses, for example because the port is in
      *     use
      */
-    public static VxlanSocket open(int ip, int port, Tuning tuning) {
+    public static VxlanSocket open(InetAddress ip, int port, Tuning tuning) {
         return new VxlanSocket(ReceivingSocket.open(ip, port, tuning));
     }
 

@@ -70,6 +70,8 @@ public final class SleeveLayout {
     /** Bytes of an IPv4 header without options and a UDP header. */
     public static final int UDP_OVERHEAD = 28;
 
+    private static final int UDP_OVERHEAD_IPV6 = 48;
+
     /**
      * The largest UDP payload over IPv4, in bytes; also what a path is assumed to carry at first.
      */
@@ -85,6 +87,11 @@ public final class SleeveLayout {
 
     private SleeveLayout() {}
 
+    /** Bytes of the outer IP and UDP headers. */
+    public static int udpOverhead(boolean isIpv6) {
+        return isIpv6 ? UDP_OVERHEAD_IPV6 : UDP_OVERHEAD;
+    }
+
     public static int packetOverhead(boolean sealed) {
         return sealed ? PACKET_OVERHEAD_SEALED : PACKET_OVERHEAD_PLAIN;
     }
@@ -99,7 +106,7 @@ public final class SleeveLayout {
     }
 
     /**
-     * By how many bytes the underlay's MTU is larger than a connection's inner one.
+     * By how many bytes an IPv4 underlay's MTU is larger than a connection's inner one.
      *
      * @param tagLength of the connection's cipher; 0 if it is unencrypted
      */
@@ -108,7 +115,8 @@ public final class SleeveLayout {
     }
 
     /**
-     * By how many bytes the underlay's MTU is larger than the inner one: 62 in clear, 86 sealed.
+     * By how many bytes an IPv4 underlay's MTU is larger than the inner one: 62 in clear, 86
+     * sealed.
      */
     public static int totalOverhead(boolean sealed) {
         return totalOverhead(sealed ? TAG_LENGTH : 0);

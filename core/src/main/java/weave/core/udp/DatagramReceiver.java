@@ -11,9 +11,9 @@ import weave.linux.call.Datagrams;
 import weave.linux.call.Sockets;
 import weave.linux.socket.Cmsghdr;
 import weave.linux.socket.Iovec;
+import weave.linux.socket.Ipv6Constants;
 import weave.linux.socket.Mmsghdr;
 import weave.linux.socket.Msghdr;
-import weave.linux.socket.SockaddrIn;
 import weave.linux.socket.SocketConstants;
 import weave.linux.socket.UdpConstants;
 
@@ -25,7 +25,7 @@ import weave.linux.socket.UdpConstants;
 public final class DatagramReceiver implements DatagramSource {
     private static final int HEADROOM = 64;
 
-    /** Bytes of a control message: {@code UDP_GRO} and {@code IP_TOS} are padded to the same. */
+    /** Bytes of a control message: {@code UDP_GRO} and the traffic class are padded to the same. */
     private static final long ONE_CONTROL = Cmsghdr.space(Integer.BYTES);
 
     private static final long CONTROL_SPACE = 2 * ONE_CONTROL;
@@ -64,15 +64,15 @@ public final class DatagramReceiver implements DatagramSource {
         port = portOf(state, fd);
         memory = new FrameMemory(slots, slotLength, hugePages);
         messages = arena.allocate(Mmsghdr.SIZE * slots, Long.BYTES);
-        addresses = arena.allocate(SockaddrIn.SIZE * slots, Long.BYTES);
+        addresses = arena.allocate(Sockaddrs.SIZE * slots, Long.BYTES);
         controls = arena.allocate(CONTROL_SPACE * slots, Long.BYTES);
         MemorySegment vectors = arena.allocate(Iovec.SIZE * slots, Long.BYTES);
         for (int i = 0; i < slots; i++) {
             Iovec.iov_base(vectors, i * Iovec.SIZE, memory.address(offset(i)));
             Iovec.iov_len(vectors, i * Iovec.SIZE, slotLength - HEADROOM);
             long header = header(i);
-            Msghdr.msg_name(messages, header, addresses.address() + i * SockaddrIn.SIZE);
-            Msghdr.msg_namelen(messages, header, (int) SockaddrIn.SIZE);
+            Msghdr.msg_name(messages, header, addresses.address() + i * Sockaddrs.SIZE);
+            Msghdr.msg_namelen(messages, header, (int) Sockaddrs.SIZE);
             Msghdr.msg_iov(messages, header, vectors.address() + i * Iovec.SIZE);
             Msghdr.msg_iovlen(messages, header, 1);
             Msghdr.msg_control(messages, header, controls.address() + i * CONTROL_SPACE);
@@ -82,13 +82,15 @@ public final class DatagramReceiver implements DatagramSource {
 
     private static int portOf(CallState state, int fd) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment address = arena.allocate(SockaddrIn.LAYOUT);
+            MemorySegment address = arena.allocate(Sockaddrs.SIZE, Long.BYTES);
             MemorySegment length = arena.allocate(ValueLayout.JAVA_INT);
-            length.set(ValueLayout.JAVA_INT, 0, (int) SockaddrIn.SIZE);
+            length.set(ValueLayout.JAVA_INT, 0, (int) Sockaddrs.SIZE);
             LinuxException.check(
                     "getsockname(UDP)",
                     Sockets.getsockname(state, fd, address.address(), length.address()));
-            return SockaddrIn.sin_port(address, 0);
+            SourceAddress bound = new SourceAddress();
+            Sockaddrs.read(address, 0, bound);
+            return bound.port();
         }
     }
 
@@ -111,12 +113,11 @@ public final class DatagramReceiver implements DatagramSource {
 
     /**
      * Makes room for addresses and control messages again. The kernel has left there how much it
-     * filled in last time, and for an IPv6 address how long it would have been: with that as the
-     * room, the next one would be written beyond its place.
+     * filled in last time.
      */
     private void resetLengths() {
         for (int i = 0; i < received; i++) {
-            Msghdr.msg_namelen(messages, header(i), (int) SockaddrIn.SIZE);
+            Msghdr.msg_namelen(messages, header(i), (int) Sockaddrs.SIZE);
             Msghdr.msg_controllen(messages, header(i), CONTROL_SPACE);
         }
     }
@@ -141,7 +142,15 @@ public final class DatagramReceiver implements DatagramSource {
     @Override
     public int trafficClass(int index) {
         long data = controlData(index, SocketConstants.IPPROTO_IP, SocketConstants.IP_TOS);
-        return data == ABSENT ? 0 : controls.get(ValueLayout.JAVA_BYTE, data) & 0xFF;
+        if (data != ABSENT) {
+            return controls.get(ValueLayout.JAVA_BYTE, data) & 0xFF;
+        }
+        data = ipv6Class(index);
+        return data == ABSENT ? 0 : controls.get(ValueLayout.JAVA_INT, data);
+    }
+
+    private long ipv6Class(int index) {
+        return controlData(index, SocketConstants.IPPROTO_IPV6, Ipv6Constants.IPV6_TCLASS);
     }
 
     /** The offset of the data of a message's control message, or {@link #ABSENT}. */
@@ -162,10 +171,13 @@ public final class DatagramReceiver implements DatagramSource {
     }
 
     @Override
-    public long source(int index) {
-        long base = index * SockaddrIn.SIZE;
-        return UdpAddress.pack(
-                SockaddrIn.sin_addr(addresses, base), SockaddrIn.sin_port(addresses, base));
+    public void source(int index, SourceAddress into) {
+        Sockaddrs.read(addresses, index * Sockaddrs.SIZE, into);
+        if (!into.isIpv6() && ipv6Class(index) != ABSENT) {
+            // Linux delivers IPv6 packets with a mapped source. They must not pass for IPv4, whose
+            // firewall they have bypassed.
+            into.set(0, 0, into.port());
+        }
     }
 
     @Override

@@ -16,10 +16,10 @@ public final class DatagramSender implements DatagramTarget {
         void tooBig(int connectionId, int length);
 
         /**
-         * The kernel does not cut messages on the way to {@code destination}, a packed {@link
-         * UdpAddress}. For a while every datagram leaves by itself there.
+         * The kernel does not cut messages on the way to {@code destination}. For a while every
+         * datagram leaves by itself there.
          */
-        void notCut(long destination, int errno);
+        void notCut(UdpAddress destination, int errno);
 
         /** A datagram was refused for any other reason; {@code errno} is positive. */
         void refused(int connectionId, int errno);
@@ -108,8 +108,8 @@ public final class DatagramSender implements DatagramTarget {
             int headLength,
             long tailAddress,
             int tailLength,
-            long destination,
-            int sourceIp,
+            UdpAddress destination,
+            UdpAddress source,
             int connectionId,
             int trafficClass) {
         block.keep(offset, headLength);
@@ -120,7 +120,7 @@ public final class DatagramSender implements DatagramTarget {
                 tailAddress,
                 tailLength,
                 destination,
-                sourceIp,
+                source,
                 connectionId,
                 trafficClass);
     }
@@ -138,8 +138,8 @@ public final class DatagramSender implements DatagramTarget {
             int headLength,
             long tailAddress,
             int tailLength,
-            long destination,
-            int sourceIp,
+            UdpAddress destination,
+            UdpAddress source,
             int connectionId,
             int trafficClass) {
         queues[path.ordinal()].append(
@@ -148,7 +148,7 @@ public final class DatagramSender implements DatagramTarget {
                 tailAddress,
                 tailLength,
                 destination,
-                sourceIp,
+                source,
                 connectionId,
                 trafficClass);
     }

@@ -31,8 +31,8 @@ public interface DatagramSource extends AutoCloseable {
      */
     int segmentLength(int index);
 
-    /** The address that message {@code index} came from, a packed {@link UdpAddress}. */
-    long source(int index);
+    /** Reads the address that message {@code index} came from. */
+    void source(int index, SourceAddress into);
 
     /** The DSCP and ECN with which all datagrams of message {@code index} arrived. */
     int trafficClass(int index);

@@ -38,8 +38,8 @@ public interface DatagramTarget extends AutoCloseable {
      * @param headLength bytes at {@code offset}
      * @param tailAddress the address of the bytes that lie elsewhere
      * @param tailLength how many lie elsewhere; 0 if none do
-     * @param destination a packed {@link UdpAddress}
-     * @param sourceIp our address, 0 to let the system choose
+     * @param source our address, whose port is ignored; {@link UdpAddress#NONE} to let the system
+     *     choose
      * @param connectionId told to {@link DatagramSender.Refusals}
      * @param trafficClass the DSCP and ECN of its IP header
      */
@@ -49,8 +49,8 @@ public interface DatagramTarget extends AutoCloseable {
             int headLength,
             long tailAddress,
             int tailLength,
-            long destination,
-            int sourceIp,
+            UdpAddress destination,
+            UdpAddress source,
             int connectionId,
             int trafficClass);
 

@@ -1,7 +1,6 @@
 package weave.core.udp;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -10,7 +9,6 @@ import weave.linux.LinuxException;
 import weave.linux.call.CallState;
 import weave.linux.call.Files;
 import weave.linux.call.Sockets;
-import weave.linux.socket.SockaddrIn;
 import weave.linux.socket.SocketConstants;
 
 /**
@@ -54,7 +52,7 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /** Opens the sockets of all queues, without a mark. */
-    public static List<Endpoint> open(int ip, int port, Tuning tuning) {
+    public static List<Endpoint> open(InetAddress ip, int port, Tuning tuning) {
         return open(ip, port, tuning, NO_MARK);
     }
 
@@ -62,13 +60,13 @@ public final class Endpoint implements AutoCloseable {
      * Opens the sockets of all queues, as one reuseport group. The main sockets come first in it,
      * in the order of their queues, because {@link PeerQueues} selects by that order.
      *
-     * @param ip the local IPv4 address as a number, 0 for any
+     * @param ip the local address; see {@link SocketFamily#of}
      * @param port 1 to 65535
      * @param mark the mark for {@link SendPath#MARKED}; {@link #NO_MARK} if there is none
      * @throws LinuxException if the kernel refuses, for example because the port is in use
      */
-    public static List<Endpoint> open(int ip, int port, Tuning tuning, int mark) {
-        List<Endpoint> endpoints = unbound(port, tuning, mark);
+    public static List<Endpoint> open(InetAddress ip, int port, Tuning tuning, int mark) {
+        List<Endpoint> endpoints = unbound(ip, port, tuning, mark);
         try {
             bindAll(endpoints, ip);
             return endpoints;
@@ -82,25 +80,26 @@ public final class Endpoint implements AutoCloseable {
      * Creates the sockets of {@link #open} while another process may still have the port. They must
      * not be used before {@link #bindAll}.
      */
-    public static List<Endpoint> unbound(int port, Tuning tuning, int mark) {
+    public static List<Endpoint> unbound(InetAddress ip, int port, Tuning tuning, int mark) {
         CallState state = new CallState();
         int queues = tuning.queues();
         List<Integer> opened = new ArrayList<>();
         int[][] spares = new int[queues][SPARE_SOCKETS];
-        SocketOptions options = new SocketOptions(state, tuning);
+        SocketFamily family = SocketFamily.of(ip);
+        SocketOptions options = new SocketOptions(state, family, tuning);
         try {
             for (int i = 0; i < queues; i++) {
-                member(state, SocketConstants.IP_PMTUDISC_DONT, opened);
+                member(state, family, false, opened);
             }
             for (int i = 0; i < queues; i++) {
-                member(state, SocketConstants.IP_PMTUDISC_DO, opened);
+                member(state, family, true, opened);
             }
             for (int i = 0; i < queues && mark != NO_MARK; i++) {
-                int fd = member(state, SocketConstants.IP_PMTUDISC_DO, opened);
+                int fd = member(state, family, true, opened);
                 option(state, fd, SocketConstants.SOL_SOCKET, SocketConstants.SO_MARK, mark);
             }
             for (int[] ofQueue : spares) {
-                Arrays.setAll(ofQueue, _ -> member(state, SocketConstants.IP_PMTUDISC_DO, opened));
+                Arrays.setAll(ofQueue, _ -> member(state, family, true, opened));
             }
             // Sockets that never receive need the options, too: to decide whether to join what
             // comes from a network card, the kernel looks at any socket of the group, without
@@ -126,70 +125,49 @@ public final class Endpoint implements AutoCloseable {
      *
      * @throws LinuxException if the kernel refuses, for example because the port is in use
      */
-    public static void bindAll(List<Endpoint> endpoints, int ip) {
+    public static void bindAll(List<Endpoint> endpoints, InetAddress ip) {
         CallState state = new CallState();
         int port = endpoints.getFirst().port;
-        refusePortInUse(state, ip, port);
+        SocketFamily family = endpoints.getFirst().family();
+        refusePortInUse(state, family, ip, port);
         for (int i = 0; i < endpoints.size(); i++) {
-            bind(state, endpoints.get(i).mainFd, ip, port);
+            family.bind(state, endpoints.get(i).mainFd, ip, port);
             if (i == 0) {
                 PeerQueues.attach(state, endpoints.get(i).mainFd, endpoints.size());
             }
         }
         for (Endpoint endpoint : endpoints) {
-            bind(state, endpoint.dontFragmentFd, ip, port);
+            family.bind(state, endpoint.dontFragmentFd, ip, port);
             if (endpoint.markedFd != endpoint.dontFragmentFd) {
-                bind(state, endpoint.markedFd, ip, port);
+                family.bind(state, endpoint.markedFd, ip, port);
             }
             for (int fd : endpoint.spareFds) {
-                bind(state, fd, ip, port);
+                family.bind(state, fd, ip, port);
             }
         }
     }
 
-    private static int member(CallState state, int pathMtuMode, List<Integer> opened) {
-        int fd = socket(state);
+    private static int member(
+            CallState state, SocketFamily family, boolean dontFragment, List<Integer> opened) {
+        int fd = family.socket(state);
         opened.add(fd);
         option(state, fd, SocketConstants.SOL_SOCKET, SocketConstants.SO_REUSEPORT, 1);
-        pathMtu(state, fd, pathMtuMode);
+        LinuxException.check(
+                "setsockopt(MTU_DISCOVER)", family.setDontFragment(state, fd, dontFragment));
         return fd;
     }
 
     /**
      * Fails if the port is in use; SO_REUSEPORT would let a second daemon share it without a word.
      */
-    private static void refusePortInUse(CallState state, int ip, int port) {
-        int probe = socket(state);
+    private static void refusePortInUse(
+            CallState state, SocketFamily family, InetAddress ip, int port) {
+        int probe = family.socket(state);
         try {
-            bind(state, probe, ip, port);
+            family.bind(state, probe, ip, port);
         } finally {
             Files.close(state, probe);
         }
-    }
-
-    /** Makes a UDP socket for IPv4 that is not bound yet. */
-    static int socket(CallState state) {
-        return LinuxException.check(
-                "socket(AF_INET, SOCK_DGRAM)",
-                Sockets.socket(
-                        state,
-                        SocketConstants.AF_INET,
-                        SocketConstants.SOCK_DGRAM | SocketConstants.SOCK_CLOEXEC,
-                        0));
-    }
-
-    static void bind(CallState state, int fd, int ip, int port) {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment address = arena.allocate(SockaddrIn.LAYOUT);
-            SockaddrIn.set(address, 0, ip, port);
-            LinuxException.check(
-                    "bind(UDP port " + port + ")",
-                    Sockets.bind(state, fd, address.address(), (int) SockaddrIn.SIZE));
-        }
-    }
-
-    private static void pathMtu(CallState state, int fd, int mode) {
-        option(state, fd, SocketConstants.IPPROTO_IP, SocketConstants.IP_MTU_DISCOVER, mode);
     }
 
     private static void option(CallState state, int fd, int level, int option, int value) {
@@ -226,6 +204,10 @@ public final class Endpoint implements AutoCloseable {
     /** The mark of {@link SendPath#MARKED}, or {@link #NO_MARK}. */
     int mark() {
         return mark;
+    }
+
+    public SocketFamily family() {
+        return options.family();
     }
 
     public int port() {

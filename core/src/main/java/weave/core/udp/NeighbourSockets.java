@@ -22,6 +22,7 @@ public final class NeighbourSockets {
     private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final CallState state;
+    private final SocketFamily family;
     private final int mark;
     private final Slot[] slots;
 
@@ -34,7 +35,7 @@ public final class NeighbourSockets {
     private static final class Slot {
         final int fd;
         final BacklogLimit limit = new BacklogLimit();
-        long destination;
+        UdpAddress destination;
         long busyNanos;
 
         /** The path for which the socket's options are set; {@code null} if unknown. */
@@ -51,6 +52,7 @@ public final class NeighbourSockets {
 
     NeighbourSockets(Endpoint endpoint, CallState state) {
         this.state = state;
+        family = endpoint.family();
         mark = endpoint.mark();
         int[] fds = endpoint.spareFds();
         slots = new Slot[fds.length];
@@ -62,10 +64,8 @@ public final class NeighbourSockets {
     /**
      * Whether a frame may be sent to a neighbour, or has to be dropped because the neighbour's
      * backlog is at its limit. Heartbeats and probes do not ask.
-     *
-     * @param destination a packed {@link UdpAddress}
      */
-    public boolean admit(long destination, int length) {
+    public boolean admit(UdpAddress destination, int length) {
         Slot slot = find(destination);
         return slot == null || measured(slot).limit.admit(length);
     }
@@ -80,7 +80,7 @@ public final class NeighbourSockets {
      *
      * @param mayAssign whether a destination without one is to get one
      */
-    int select(long destination, SendPath path, boolean mayAssign) {
+    int select(UdpAddress destination, SendPath path, boolean mayAssign) {
         Slot slot = find(destination);
         if (slot == null && mayAssign) {
             slot = assign(destination);
@@ -117,9 +117,9 @@ public final class NeighbourSockets {
         return Math.max(0, Sockets.ioctlInt(state, fd, SocketConstants.SIOCOUTQ));
     }
 
-    private Slot find(long destination) {
+    private Slot find(UdpAddress destination) {
         for (int i = 0; i < assigned; i++) {
-            if (slots[i].destination == destination) {
+            if (slots[i].destination.equals(destination)) {
                 return slots[i];
             }
         }
@@ -140,7 +140,7 @@ public final class NeighbourSockets {
     }
 
     /** Returns {@code null} if all sockets are taken; one candidate is checked for each call. */
-    private Slot assign(long destination) {
+    private Slot assign(UdpAddress destination) {
         if (assigned == slots.length) {
             nextVictim = (nextVictim + 1) % slots.length;
             if (slots[nextVictim].limit.isActive() || !releaseIfEmpty(nextVictim)) {
@@ -173,11 +173,7 @@ public final class NeighbourSockets {
     private boolean configure(Slot slot, SendPath path) {
         if (slot.path != path) {
             slot.path = null;
-            int discovery =
-                    path == SendPath.FRAGMENTABLE
-                            ? SocketConstants.IP_PMTUDISC_DONT
-                            : SocketConstants.IP_PMTUDISC_DO;
-            if (set(slot, SocketConstants.IPPROTO_IP, SocketConstants.IP_MTU_DISCOVER, discovery)
+            if (family.setDontFragment(state, slot.fd, path != SendPath.FRAGMENTABLE) >= 0
                     && setMark(slot, path == SendPath.MARKED ? mark : Endpoint.NO_MARK)) {
                 slot.path = path;
             }

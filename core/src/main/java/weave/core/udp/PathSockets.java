@@ -37,8 +37,8 @@ final class PathSockets {
         return !isCongested && !neighbours.isInUse();
     }
 
-    /** The socket for a packed {@link UdpAddress}; valid until the next call. */
-    int fdFor(long destination) {
+    /** The socket for a destination; valid until the next call. */
+    int fdFor(UdpAddress destination) {
         int own = neighbours.select(destination, path, isCongested);
         return own == NeighbourSockets.SHARED ? sharedFd : own;
     }

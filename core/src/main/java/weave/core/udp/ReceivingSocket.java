@@ -1,5 +1,6 @@
 package weave.core.udp;
 
+import java.net.InetAddress;
 import weave.core.tuning.Tuning;
 import weave.linux.LinuxException;
 import weave.linux.call.CallState;
@@ -19,16 +20,17 @@ public final class ReceivingSocket implements AutoCloseable {
     }
 
     /**
-     * @param ip the local IPv4 address as a number, 0 for any
+     * @param ip the local address; see {@link SocketFamily#of}
      * @param port 1 to 65535
      * @throws LinuxException if the kernel refuses, for example because the port is in use
      */
-    public static ReceivingSocket open(int ip, int port, Tuning tuning) {
+    public static ReceivingSocket open(InetAddress ip, int port, Tuning tuning) {
         CallState state = new CallState();
-        int fd = Endpoint.socket(state);
+        SocketFamily family = SocketFamily.of(ip);
+        int fd = family.socket(state);
         try {
-            Endpoint.bind(state, fd, ip, port);
-            new SocketOptions(state, tuning).applyUnjoined(fd);
+            family.bind(state, fd, ip, port);
+            new SocketOptions(state, family, tuning).applyUnjoined(fd);
         } catch (RuntimeException refused) {
             Files.close(state, fd);
             throw refused;

@@ -4,11 +4,12 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import weave.linux.socket.Cmsghdr;
+import weave.linux.socket.In6Pktinfo;
 import weave.linux.socket.InPktinfo;
 import weave.linux.socket.Iovec;
+import weave.linux.socket.Ipv6Constants;
 import weave.linux.socket.Mmsghdr;
 import weave.linux.socket.Msghdr;
-import weave.linux.socket.SockaddrIn;
 import weave.linux.socket.SocketConstants;
 import weave.linux.socket.UdpConstants;
 
@@ -19,10 +20,12 @@ import weave.linux.socket.UdpConstants;
  *   control messages of one:  | IP_TOS | UDP_SEGMENT: bytes per datagram | IP_PKTINFO: source |
  *   left out:                   when 0   for a single datagram             when not chosen
  * </pre>
+ *
+ * <p>IPv6 has {@code IPV6_TCLASS} and {@code IPV6_PKTINFO} in the same places.
  */
 final class SendMessages {
     private static final long SEGMENT_SPACE = Cmsghdr.space(Short.BYTES);
-    private static final long SOURCE_SPACE = Cmsghdr.space(InPktinfo.SIZE);
+    private static final long SOURCE_SPACE = Cmsghdr.space(In6Pktinfo.SIZE);
     private static final long CLASS_SPACE = Cmsghdr.space(Integer.BYTES);
     private static final long CONTROL_SPACE = SEGMENT_SPACE + SOURCE_SPACE + CLASS_SPACE;
 
@@ -34,7 +37,7 @@ final class SendMessages {
     SendMessages(Arena arena, long vectors, int capacity) {
         this.vectors = vectors;
         headers = arena.allocate(Mmsghdr.SIZE * capacity, Long.BYTES);
-        addresses = arena.allocate(SockaddrIn.SIZE * capacity, Long.BYTES);
+        addresses = arena.allocate(Sockaddrs.SIZE * capacity, Long.BYTES);
         controls = arena.allocate(CONTROL_SPACE * capacity, Long.BYTES);
         for (int i = 0; i < capacity; i++) {
             wire(i);
@@ -43,10 +46,7 @@ final class SendMessages {
 
     private void wire(int index) {
         long header = header(index);
-        Msghdr.msg_name(headers, header, addresses.address() + index * SockaddrIn.SIZE);
-        Msghdr.msg_namelen(headers, header, (int) SockaddrIn.SIZE);
-        long source = sourceControl(index);
-        putHead(source, InPktinfo.SIZE, SocketConstants.IPPROTO_IP, SocketConstants.IP_PKTINFO);
+        Msghdr.msg_name(headers, header, addresses.address() + index * Sockaddrs.SIZE);
     }
 
     /**
@@ -61,25 +61,22 @@ final class SendMessages {
             int firstVector,
             int vectorCount,
             int segmentLength,
-            long destination,
-            int sourceIp,
+            UdpAddress destination,
+            UdpAddress source,
             int trafficClass) {
-        SockaddrIn.set(
-                addresses,
-                index * SockaddrIn.SIZE,
-                UdpAddress.ip(destination),
-                UdpAddress.port(destination));
         long header = header(index);
+        int nameLength = Sockaddrs.write(addresses, index * Sockaddrs.SIZE, destination);
+        Msghdr.msg_namelen(headers, header, nameLength);
         Msghdr.msg_iov(headers, header, vectors + firstVector * Iovec.SIZE);
         Msghdr.msg_iovlen(headers, header, vectorCount);
-        setControls(index, segmentLength, sourceIp, trafficClass);
+        setControls(index, destination.isIpv6(), segmentLength, source, trafficClass);
     }
 
     /** Writes them from back to front, because they must be contiguous. */
-    private void setControls(int index, int segmentLength, int sourceIp, int trafficClass) {
+    private void setControls(
+            int index, boolean isIpv6, int segmentLength, UdpAddress source, int trafficClass) {
         long begin = sourceControl(index);
-        long end = sourceIp == 0 ? begin : begin + SOURCE_SPACE;
-        InPktinfo.ipi_spec_dst(controls, begin + Cmsghdr.SIZE, sourceIp);
+        long end = source.isNone() ? begin : begin + putSource(begin, source);
         if (segmentLength > 0) {
             begin -= SEGMENT_SPACE;
             putHead(begin, Short.BYTES, SocketConstants.IPPROTO_UDP, UdpConstants.UDP_SEGMENT);
@@ -87,11 +84,32 @@ final class SendMessages {
         }
         if (trafficClass != 0) {
             begin -= CLASS_SPACE;
-            putHead(begin, Integer.BYTES, SocketConstants.IPPROTO_IP, SocketConstants.IP_TOS);
+            int level = isIpv6 ? SocketConstants.IPPROTO_IPV6 : SocketConstants.IPPROTO_IP;
+            int type = isIpv6 ? Ipv6Constants.IPV6_TCLASS : SocketConstants.IP_TOS;
+            putHead(begin, Integer.BYTES, level, type);
             controls.set(ValueLayout.JAVA_INT, begin + Cmsghdr.SIZE, trafficClass);
         }
         Msghdr.msg_control(headers, header(index), controls.address() + begin);
         Msghdr.msg_controllen(headers, header(index), end - begin);
+    }
+
+    /** Returns the space that the control message takes. */
+    private long putSource(long control, UdpAddress source) {
+        long data = control + Cmsghdr.SIZE;
+        if (source.isIpv6()) {
+            putHead(
+                    control,
+                    In6Pktinfo.SIZE,
+                    SocketConstants.IPPROTO_IPV6,
+                    Ipv6Constants.IPV6_PKTINFO);
+            Sockaddrs.writeIpv6(controls, data + In6Pktinfo.IPI6_ADDR_OFFSET, source);
+            return SOURCE_SPACE;
+        }
+        putHead(control, InPktinfo.SIZE, SocketConstants.IPPROTO_IP, SocketConstants.IP_PKTINFO);
+        // An IPv6 address may have been here.
+        InPktinfo.ipi_ifindex(controls, data, 0);
+        InPktinfo.ipi_spec_dst(controls, data, source.ipv4());
+        return Cmsghdr.space(InPktinfo.SIZE);
     }
 
     private void putHead(long control, long dataLength, int level, int type) {

@@ -51,8 +51,8 @@ final class SendQueue implements AutoCloseable {
     /** The first vector of each datagram, and behind the last datagram the number of vectors. */
     private final int[] vectorFirsts;
 
-    private final long[] destinations;
-    private final int[] sourceIps;
+    private final UdpAddress[] destinations;
+    private final UdpAddress[] sources;
     private final int[] connectionIds;
     private final int[] trafficClasses;
     private final int[] firsts;
@@ -80,8 +80,8 @@ final class SendQueue implements AutoCloseable {
         messages = new SendMessages(arena, vectors.address(), capacity);
         lengths = new int[capacity];
         vectorFirsts = new int[capacity + 1];
-        destinations = new long[capacity];
-        sourceIps = new int[capacity];
+        destinations = new UdpAddress[capacity];
+        sources = new UdpAddress[capacity];
         connectionIds = new int[capacity];
         trafficClasses = new int[capacity];
         firsts = new int[capacity];
@@ -94,8 +94,8 @@ final class SendQueue implements AutoCloseable {
             int length,
             long tailAddress,
             int tailLength,
-            long destination,
-            int sourceIp,
+            UdpAddress destination,
+            UdpAddress source,
             int connectionId,
             int trafficClass) {
         assert count < lengths.length : "there is room";
@@ -105,7 +105,7 @@ final class SendQueue implements AutoCloseable {
         }
         lengths[count] = length + tailLength;
         destinations[count] = destination;
-        sourceIps[count] = sourceIp;
+        sources[count] = source;
         connectionIds[count] = connectionId;
         trafficClasses[count] = trafficClass;
         count++;
@@ -145,7 +145,7 @@ final class SendQueue implements AutoCloseable {
                 waited = true;
                 Polling.poll(state, writable.address(), 1, WAIT_MILLIS);
             } else if (cannotSegment(-result, next)) {
-                long destination = destinations[firsts[next]];
+                UdpAddress destination = destinations[firsts[next]];
                 uncut.add(destination, System.nanoTime());
                 refusals.notCut(destination, -result);
                 messageCount = build(firsts[next]);
@@ -165,7 +165,8 @@ final class SendQueue implements AutoCloseable {
     /** How many messages from {@code first} on have the same destination. */
     private int toOneDestination(int first, int messageCount) {
         int end = first + 1;
-        while (end < messageCount && destinations[firsts[end]] == destinations[firsts[first]]) {
+        while (end < messageCount
+                && destinations[firsts[end]].equals(destinations[firsts[first]])) {
             end++;
         }
         return end - first;
@@ -185,7 +186,7 @@ final class SendQueue implements AutoCloseable {
                     vectorFirsts[first + size] - vectorFirsts[first],
                     size > 1 ? lengths[first] : 0,
                     destinations[first],
-                    sourceIps[first],
+                    sources[first],
                     trafficClasses[first]);
             message++;
             first += size;
@@ -209,8 +210,8 @@ final class SendQueue implements AutoCloseable {
                 && lengths[first + size - 1] == length
                 && lengths[first + size] <= length
                 && total + lengths[first + size] <= MESSAGE_LENGTH_MAX
-                && destinations[first + size] == destinations[first]
-                && sourceIps[first + size] == sourceIps[first]
+                && destinations[first + size].equals(destinations[first])
+                && sources[first + size].equals(sources[first])
                 && trafficClasses[first + size] == trafficClasses[first]
                 && connectionIds[first + size] == connectionIds[first]) {
             total += lengths[first + size];

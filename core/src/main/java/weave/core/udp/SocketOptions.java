@@ -4,6 +4,7 @@ import weave.core.tuning.Tuning;
 import weave.linux.LinuxException;
 import weave.linux.call.CallState;
 import weave.linux.call.Sockets;
+import weave.linux.socket.Ipv6Constants;
 import weave.linux.socket.SocketConstants;
 import weave.linux.socket.UdpConstants;
 
@@ -15,6 +16,7 @@ public final class SocketOptions {
     private static final int LEVEL = SocketConstants.SOL_SOCKET;
 
     private final CallState state;
+    private final SocketFamily family;
     private final Tuning tuning;
     private int receiveBufferLength;
     private int sendBufferLength;
@@ -22,9 +24,14 @@ public final class SocketOptions {
     private int joinErrno;
     private int busyPollErrno;
 
-    SocketOptions(CallState state, Tuning tuning) {
+    SocketOptions(CallState state, SocketFamily family, Tuning tuning) {
         this.state = state;
+        this.family = family;
         this.tuning = tuning;
+    }
+
+    SocketFamily family() {
+        return family;
     }
 
     /**
@@ -44,7 +51,9 @@ public final class SocketOptions {
 
     /** Sets all options but those that join and cut datagrams. */
     void applyUnjoined(int fd) {
-        required(set(fd, SocketConstants.IPPROTO_IP, SocketConstants.IP_RECVTOS, 1), "IP_RECVTOS");
+        required(
+                family.set(state, fd, SocketConstants.IP_RECVTOS, Ipv6Constants.IPV6_RECVTCLASS, 1),
+                "IP_RECVTOS");
         buffers(fd);
         receiveBufferLength = bufferLength(fd, SocketConstants.SO_RCVBUF);
         sendBufferLength = bufferLength(fd, SocketConstants.SO_SNDBUF);

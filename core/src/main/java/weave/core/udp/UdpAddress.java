@@ -4,31 +4,39 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 
 /**
- * An IPv4 address and UDP port packed into a {@code long}, so that agents compare and carry it
- * without objects: {@code ip << 16 | port}, both in network order of significance. 0 is no address.
+ * An underlay address of either family with a UDP port. The control plane creates these; agents
+ * only pass references on and compare them, and receive into a {@link SourceAddress}.
+ *
+ * @param high the first 64 bits of the IPv6 address; IPv4 is mapped, as {@code ::ffff:a.b.c.d}
+ * @param low its last 64 bits
  */
-public final class UdpAddress {
-    /** Says that an address is not known yet, or that there is none. */
-    public static final long NONE = 0;
+public record UdpAddress(long high, long low, int port) {
+    /** An unknown address; as a source address, it lets the kernel choose. */
+    public static final UdpAddress NONE = ofIpv4(0, 0);
 
-    private static final int PORT_BITS = 16;
-    private static final int PORT_MASK = 0xFFFF;
+    private static final long MAPPED = 0xFFFF;
 
-    private UdpAddress() {}
-
-    /** Packs the four bytes of an IPv4 address, most significant first, and a port. */
-    public static long pack(int ip, int port) {
-        return (ip & 0xFFFF_FFFFL) << PORT_BITS | port & PORT_MASK;
+    /** From the four bytes of an IPv4 address, most significant first. */
+    public static UdpAddress ofIpv4(int ip, int port) {
+        return new UdpAddress(0, mapped(ip), port);
     }
 
-    /** Packs Java's form of an address; {@link #NONE} for {@code null} and for what is not IPv4. */
-    public static long pack(InetSocketAddress address) {
-        if (address == null || !(address.getAddress() instanceof Inet4Address ip)) {
-            return NONE;
-        }
-        return pack(ipOf(ip), address.getPort());
+    /** Returns {@link #NONE} for {@code null} and for an unresolved address. */
+    public static UdpAddress of(InetSocketAddress address) {
+        return address == null || address.isUnresolved()
+                ? NONE
+                : of(address.getAddress(), address.getPort());
+    }
+
+    /** The scope of an IPv6 address is not kept. */
+    public static UdpAddress of(InetAddress ip, int port) {
+        ByteBuffer bytes = ByteBuffer.wrap(ip.getAddress());
+        return ip instanceof Inet4Address
+                ? ofIpv4(bytes.getInt(), port)
+                : new UdpAddress(bytes.getLong(), bytes.getLong(), port);
     }
 
     /** The four bytes of an IPv4 address as a number, most significant first. */
@@ -39,38 +47,81 @@ public final class UdpAddress {
 
     /** Java's form of an IPv4 address that is given as a number. */
     public static Inet4Address inetOf(int ip) {
-        byte[] bytes = {(byte) (ip >>> 24), (byte) (ip >>> 16), (byte) (ip >>> 8), (byte) ip};
+        return (Inet4Address) ofIpv4(ip, 0).inet();
+    }
+
+    static long mapped(int ip) {
+        return MAPPED << Integer.SIZE | Integer.toUnsignedLong(ip);
+    }
+
+    static boolean isMapped(long high, long low) {
+        return high == 0 && low >>> Integer.SIZE == MAPPED;
+    }
+
+    public boolean isNone() {
+        return port == 0 && hasIpOf(NONE);
+    }
+
+    public boolean isIpv6() {
+        return !isMapped(high, low);
+    }
+
+    /** The IPv4 address as a number; meaningless if this {@link #isIpv6}. */
+    public int ipv4() {
+        return (int) low;
+    }
+
+    public boolean hasIpOf(UdpAddress other) {
+        return low == other.low && high == other.high;
+    }
+
+    public UdpAddress withPort(int other) {
+        return new UdpAddress(high, low, other);
+    }
+
+    public InetAddress inet() {
         try {
-            return (Inet4Address) InetAddress.getByAddress(bytes);
+            return InetAddress.getByAddress(
+                    ByteBuffer.allocate(2 * Long.BYTES).putLong(high).putLong(low).array());
         } catch (UnknownHostException e) {
-            throw new AssertionError("four bytes are an IPv4 address", e);
+            throw new AssertionError("sixteen bytes are an IP address", e);
         }
     }
 
-    public static int ip(long packed) {
-        return (int) (packed >>> PORT_BITS);
+    /** Returns {@code null} for {@link #NONE}. */
+    public InetSocketAddress toSocketAddress() {
+        return isNone() ? null : new InetSocketAddress(inet(), port);
     }
 
-    public static int port(long packed) {
-        return (int) packed & PORT_MASK;
+    /** Written out, because the generated method allocates when an agent first calls it. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof UdpAddress that && port == that.port && hasIpOf(that);
     }
 
-    /** Java's form of a packed address, for pages and logs; {@code null} for {@link #NONE}. */
-    public static InetSocketAddress unpack(long packed) {
-        return packed == NONE ? null : new InetSocketAddress(inetOf(ip(packed)), port(packed));
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(31 * high + low) + port;
     }
 
-    /** The text form of a packed address, {@code 10.0.0.1:6783}, for pages and logs. */
-    public static String format(long packed) {
-        int ip = ip(packed);
-        return (ip >>> 24)
-                + "."
-                + (ip >>> 16 & 0xFF)
-                + "."
-                + (ip >>> 8 & 0xFF)
-                + "."
-                + (ip & 0xFF)
-                + ":"
-                + port(packed);
+    /** {@code 10.0.0.1:6783} or {@code [fd00::1]:6783}. */
+    @Override
+    public String toString() {
+        String ip = inet().getHostAddress();
+        return (isIpv6() ? "[" + compressed(ip) + "]" : ip) + ":" + port;
+    }
+
+    /** Omits the first longest run of zero groups: RFC 5952, section 4.2. */
+    private static String compressed(String ip) {
+        String padded = ":" + ip + ":";
+        for (int groups = 8; groups > 1; groups--) {
+            String run = ":0".repeat(groups) + ":";
+            int at = padded.indexOf(run);
+            if (at >= 0) {
+                int end = Math.min(at + run.length() - 1, ip.length());
+                return ip.substring(0, Math.max(at - 1, 0)) + "::" + ip.substring(end);
+            }
+        }
+        return ip;
     }
 }

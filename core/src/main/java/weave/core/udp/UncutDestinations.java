@@ -11,16 +11,11 @@ final class UncutDestinations {
     private static final int COUNT_MAX = 64;
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final long[] destinations = new long[COUNT_MAX];
+    private final UdpAddress[] destinations = new UdpAddress[COUNT_MAX];
     private final long[] sinceNanos = new long[COUNT_MAX];
     private int count;
 
-    /**
-     * Notes one.
-     *
-     * @param destination a packed {@link UdpAddress}
-     */
-    void add(long destination, long nowNanos) {
+    void add(UdpAddress destination, long nowNanos) {
         if (count == COUNT_MAX) {
             remove(0);
         }
@@ -29,9 +24,9 @@ final class UncutDestinations {
         count++;
     }
 
-    boolean contains(long destination) {
+    boolean contains(UdpAddress destination) {
         for (int i = 0; i < count; i++) {
-            if (destinations[i] == destination) {
+            if (destinations[i].equals(destination)) {
                 return true;
             }
         }

@@ -21,6 +21,7 @@ import weave.core.overlay.OverlayException;
 import weave.core.overlay.OverlayListener;
 import weave.core.overlay.OverlayRequest;
 import weave.core.peer.PeerName;
+import weave.core.udp.UdpAddress;
 
 /** The order in which one connection's encryption is put into the kernel and told. */
 class EspTunnelTest {
@@ -28,7 +29,8 @@ class EspTunnelTest {
     private static final PeerName PEER = PeerName.parse("02:00:00:00:00:02");
     private static final long RENEWAL_SECONDS = 3600;
     private static final long CHECK_SECONDS = 10;
-    private static final EspPath PATH = new EspPath(0x0A000001, 0x0A000002, 6784, 99);
+    private static final EspPath PATH =
+            new EspPath(UdpAddress.inetOf(0x0A000001), UdpAddress.inetOf(0x0A000002), 6784, 99);
 
     private final List<String> events = new ArrayList<>();
     private final ManualSchedule schedule = new ManualSchedule();

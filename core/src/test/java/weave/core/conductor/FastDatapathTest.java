@@ -2,6 +2,8 @@ package weave.core.conductor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -45,7 +47,7 @@ class FastDatapathTest {
     private final Kernel kernel = new Kernel();
     private final ForwardingTable routes = new ForwardingTable(ForwardingSnapshot.alone(1));
     private final Tuning tuning = Tuning.builder().queues(1).build();
-    private final List<Endpoint> endpoints = Endpoint.open(IP, 0, tuning);
+    private final List<Endpoint> endpoints = Endpoint.open(UdpAddress.inetOf(IP), 0, tuning);
     private final CountersManager counters =
             new CountersManager(
                     new UnsafeBuffer(ByteBuffer.allocateDirect(256 * 1024)),
@@ -77,11 +79,11 @@ class FastDatapathTest {
                 new FastPath(
                         ++connections,
                         PEER,
-                        0,
+                        UdpAddress.NONE,
                         FRAME_LENGTH,
                         false,
                         new ConnectionCounters(counters, PEER, "VXLAN " + connections));
-        path.publishRemoteAddress(UdpAddress.pack(IP, 6784));
+        path.publishRemoteAddress(UdpAddress.ofIpv4(IP, 6784));
         return new ConductedFastPath(
                 path,
                 new OverlayRequest(
@@ -109,7 +111,7 @@ class FastDatapathTest {
         connection.control(FastControl.HEARTBEAT_RECEIVED, new byte[0], 0);
         connection.carry(true);
         connection.onTimer(4 * SECOND);
-        connection.heartbeat(FRAME_LENGTH, IP + 1, 4 * SECOND);
+        connection.heartbeat(FRAME_LENGTH, UdpAddress.ofIpv4(IP + 1, 0), 4 * SECOND);
         connection.carry(false);
         connection.close(false);
         connection.close(false);
@@ -194,8 +196,15 @@ class FastDatapathTest {
         }
 
         @Override
-        public void neighbour(long peer, int ip, int localIp, int udpPort, boolean encrypted) {
-            told.add("neighbour " + peer + " " + Integer.toHexString(ip) + " " + udpPort);
+        public void neighbour(
+                long peer, InetAddress ip, InetAddress localIp, int udpPort, boolean encrypted) {
+            told.add(
+                    "neighbour "
+                            + peer
+                            + " "
+                            + Integer.toHexString(UdpAddress.ipOf((Inet4Address) ip))
+                            + " "
+                            + udpPort);
         }
 
         @Override

@@ -46,7 +46,8 @@ class KeyRenewalTest {
                     new UnsafeBuffer(ByteBuffer.allocateDirect(256 * 1024)),
                     new UnsafeBuffer(ByteBuffer.allocateDirect(64 * 1024)));
     private final int port = freePort();
-    private final List<Endpoint> endpoints = Endpoint.open(LOOPBACK, port, ONE_QUEUE);
+    private final List<Endpoint> endpoints =
+            Endpoint.open(UdpAddress.inetOf(LOOPBACK), port, ONE_QUEUE);
     private final Engine engine =
             new Engine(
                     SELF,
@@ -132,7 +133,7 @@ class KeyRenewalTest {
 
     /** A heartbeat has come, timers have run, egress has done what it was asked to. */
     private void pass(ConductedConnection connection, long now) throws Exception {
-        connection.heartbeat(UID, UdpAddress.pack(LOOPBACK, port), now);
+        connection.heartbeat(UID, UdpAddress.ofIpv4(LOOPBACK, port), now);
         if (connection.deadlineNanos() <= now) {
             connection.onTimer(now);
         }
@@ -152,7 +153,7 @@ class KeyRenewalTest {
                         1,
                         SELF,
                         2,
-                        0,
+                        UdpAddress.NONE,
                         queue.sender(),
                         cipher.sealer(),
                         cipher.opener(),

@@ -22,6 +22,7 @@ import weave.core.overlay.OverlayRequest;
 import weave.core.peer.PeerName;
 import weave.core.tuning.Tuning;
 import weave.core.udp.Endpoint;
+import weave.core.udp.UdpAddress;
 
 /** With whom the fast datapath in user space connects. */
 class UserSpaceOverlayTest {
@@ -34,7 +35,7 @@ class UserSpaceOverlayTest {
                     new UnsafeBuffer(ByteBuffer.allocateDirect(256 * 1024)),
                     new UnsafeBuffer(ByteBuffer.allocateDirect(64 * 1024)));
     private final Tuning tuning = Tuning.builder().queues(1).build();
-    private final List<Endpoint> endpoints = Endpoint.open(LOOPBACK, 0, tuning);
+    private final List<Endpoint> endpoints = Endpoint.open(UdpAddress.inetOf(LOOPBACK), 0, tuning);
     private final Engine engine =
             new Engine(
                     1,
@@ -107,7 +108,7 @@ class UserSpaceOverlayTest {
                 Map.of(
                         FEATURE,
                         "quick-heartbeats quiet-heartbeats repeated-heartbeats user-space"
-                                + " frame-counts"),
+                                + " frame-counts ipv6"),
                 overlay.features());
         assertDeclined(
                 "sleeve is more efficient",

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import weave.core.udp.DatagramSource;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.SendPath;
+import weave.core.udp.SourceAddress;
 import weave.core.udp.UdpAddress;
 import weave.linux.call.CallState;
 import weave.linux.call.Scheduling;
@@ -200,7 +201,15 @@ public abstract class DatagramContract {
         target.buffer().putBytes(offset, bytes, 0, head);
         long address = elsewhere.address();
         target.submit(
-                way, offset, head, address, tail, path.destination(), 0, CONNECTION, trafficClass);
+                way,
+                offset,
+                head,
+                address,
+                tail,
+                path.destination(),
+                UdpAddress.NONE,
+                CONNECTION,
+                trafficClass);
         return bytes;
     }
 
@@ -223,8 +232,9 @@ public abstract class DatagramContract {
     private void receive(DatagramSource source, List<byte[]> into) {
         int messages = source.receive();
         for (int i = 0; i < messages; i++) {
-            assertEquals(
-                    UdpAddress.format(path.origin()), UdpAddress.format(source.source(i)), "from");
+            SourceAddress from = new SourceAddress();
+            source.source(i, from);
+            assertEquals(path.origin(), from.copy());
             int segmentLength = source.segmentLength(i);
             for (int at = 0; at < source.length(i); at += segmentLength) {
                 byte[] datagram = new byte[Math.min(segmentLength, source.length(i) - at)];

@@ -23,13 +23,13 @@ public interface DatagramPath extends AutoCloseable {
     List<DatagramSource> sources();
 
     /** The other host's {@link UdpAddress}. */
-    default long destination() {
-        return UdpAddress.pack(RIGHT, PORT);
+    default UdpAddress destination() {
+        return UdpAddress.ofIpv4(RIGHT, PORT);
     }
 
     /** Where the other host sees datagrams come from. */
-    default long origin() {
-        return UdpAddress.pack(LEFT, PORT);
+    default UdpAddress origin() {
+        return UdpAddress.ofIpv4(LEFT, PORT);
     }
 
     RecordedRefusals refusals();

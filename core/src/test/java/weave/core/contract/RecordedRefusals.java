@@ -3,12 +3,13 @@ package weave.core.contract;
 import java.util.ArrayList;
 import java.util.List;
 import weave.core.udp.DatagramSender;
+import weave.core.udp.UdpAddress;
 
 /** What a target of datagrams could not send. */
 public final class RecordedRefusals implements DatagramSender.Refusals {
     private final List<Integer> tooBig = new ArrayList<>();
     private final List<Integer> refused = new ArrayList<>();
-    private final List<Long> notCut = new ArrayList<>();
+    private final List<UdpAddress> notCut = new ArrayList<>();
     private boolean anyExpected;
 
     /** From now on all else may be refused, too. */
@@ -32,7 +33,7 @@ public final class RecordedRefusals implements DatagramSender.Refusals {
     }
 
     @Override
-    public void notCut(long destination, int errno) {
+    public void notCut(UdpAddress destination, int errno) {
         if (!anyExpected) {
             throw new AssertionError("errno " + errno);
         }
@@ -40,7 +41,7 @@ public final class RecordedRefusals implements DatagramSender.Refusals {
     }
 
     /** Where the kernel does not cut messages, if that may be. */
-    public List<Long> notCut() {
+    public List<UdpAddress> notCut() {
         return notCut;
     }
 

@@ -19,6 +19,8 @@ import weave.core.udp.DatagramSender;
 import weave.core.udp.DatagramSource;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.SendPath;
+import weave.core.udp.SourceAddress;
+import weave.core.udp.UdpAddress;
 import weave.core.udp.Uplink;
 import weave.testkit.Await;
 
@@ -116,8 +118,8 @@ class UnsentDatagramsTest {
         }
 
         @Override
-        public long source(int index) {
-            throw new AssertionError();
+        public void source(int index, SourceAddress into) {
+            into.clear();
         }
 
         @Override
@@ -157,8 +159,8 @@ class UnsentDatagramsTest {
                 int headLength,
                 long tailAddress,
                 int tailLength,
-                long destination,
-                int sourceIp,
+                UdpAddress destination,
+                UdpAddress source,
                 int connectionId,
                 int trafficClass) {
             throw new AssertionError();

@@ -76,7 +76,7 @@ final class EngineHost implements AutoCloseable {
         port = ports.get((int) (name % queues));
         routes = new ForwardingTable(ForwardingSnapshot.alone(name));
         Tuning tuning = Tuning.builder().queues(queues).build();
-        endpoints = Endpoint.open(LOOPBACK, udpPort, tuning);
+        endpoints = Endpoint.open(UdpAddress.inetOf(LOOPBACK), udpPort, tuning);
         engine =
                 new Engine(
                         name, ports, vxlan, LOCAL_MTU, tuning, endpoints, uplinks, routes,
@@ -88,8 +88,8 @@ final class EngineHost implements AutoCloseable {
         return udpPort;
     }
 
-    long address() {
-        return UdpAddress.pack(LOOPBACK, udpPort);
+    UdpAddress address() {
+        return UdpAddress.ofIpv4(LOOPBACK, udpPort);
     }
 
     SleeveConnection connect(EngineHost to, int mtu) {
@@ -103,7 +103,7 @@ final class EngineHost implements AutoCloseable {
                         ++lastId,
                         name,
                         to.name,
-                        0,
+                        UdpAddress.NONE,
                         queue.sender(),
                         queue.sealer(sealer),
                         queue.opener(opener),
@@ -116,16 +116,16 @@ final class EngineHost implements AutoCloseable {
     }
 
     /** A fast path whose VXLAN goes to {@code address}; it does not carry yet. */
-    FastPath connectFast(EngineHost to, long address, int frameLengthMax) {
+    FastPath connectFast(EngineHost to, UdpAddress address, int frameLengthMax) {
         return connectFast(to, address, frameLengthMax, false);
     }
 
-    FastPath connectFast(EngineHost to, long address, int frameLengthMax, boolean encrypted) {
+    FastPath connectFast(EngineHost to, UdpAddress address, int frameLengthMax, boolean encrypted) {
         FastPath path =
                 new FastPath(
                         ++lastId,
                         to.name,
-                        0,
+                        UdpAddress.NONE,
                         frameLengthMax,
                         encrypted,
                         new ConnectionCounters(counters, to.name, "VXLAN "));

@@ -83,8 +83,8 @@ class FastPathsTest {
         }
     }
 
-    private static long vxlan(DatagramSocket socket) {
-        return UdpAddress.pack(LOOPBACK, socket.getLocalPort());
+    private static UdpAddress vxlan(DatagramSocket socket) {
+        return UdpAddress.ofIpv4(LOOPBACK, socket.getLocalPort());
     }
 
     @BeforeEach
@@ -279,7 +279,7 @@ class FastPathsTest {
         upcalls.put(upcall(ID_A, ID_B, heartbeat));
         b.work();
         assertEquals(
-                List.of("8 " + UID + " " + UdpAddress.pack(0x0A4D0001, 0) + " 1390"),
+                List.of("8 " + UID + " " + UdpAddress.ofIpv4(0x0A4D0001, 0) + " 1390"),
                 drainEvents());
     }
 
@@ -389,7 +389,9 @@ class FastPathsTest {
                                     + " "
                                     + EventRing.connectionUid(buffer, index)
                                     + " "
-                                    + EventRing.address(buffer, index)
+                                    + (type == EventRing.LEARNED
+                                            ? EventRing.peer(buffer, index)
+                                            : EventRing.address(buffer, index))
                                     + (value == 0 ? "" : " " + value));
                 });
         return events;

@@ -26,6 +26,7 @@ import weave.core.sleeve.SleeveLayout;
 import weave.core.udp.DatagramSource;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.SendPath;
+import weave.core.udp.UdpAddress;
 import weave.testkit.Allocation;
 import weave.testkit.Await;
 import weave.testkit.Seed;
@@ -202,13 +203,14 @@ class OuterClassTest {
 
     private void pass(List<Datagram> datagrams, IntUnaryOperator classOf, int queue) {
         DatagramTarget wire = a.engine.queues().getFirst().sender();
-        long to = random.nextBoolean() ? b.address() : uplinks.address(queue);
+        UdpAddress to = random.nextBoolean() ? b.address() : uplinks.address(queue);
         for (int i = 0; i < datagrams.size(); i++) {
             byte[] bytes = datagrams.get(i).bytes();
             int at = wire.claim(bytes.length);
             wire.buffer().putBytes(at, bytes);
             int outer = classOf.applyAsInt(i);
-            wire.submit(SendPath.DONT_FRAGMENT, at, bytes.length, 0, 0, to, 0, 1, outer);
+            wire.submit(
+                    SendPath.DONT_FRAGMENT, at, bytes.length, 0, 0, to, UdpAddress.NONE, 1, outer);
         }
         wire.flush();
     }

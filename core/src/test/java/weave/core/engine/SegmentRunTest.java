@@ -21,6 +21,7 @@ import weave.core.frame.VnetHeader;
 import weave.core.sleeve.SleeveLayout;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.SendPath;
+import weave.core.udp.UdpAddress;
 import weave.testkit.Await;
 import weave.testkit.Seed;
 
@@ -207,7 +208,16 @@ class SegmentRunTest {
     private static void submit(DatagramTarget wire, byte[] datagram, EngineHost to) {
         int offset = wire.claim(datagram.length);
         wire.buffer().putBytes(offset, datagram);
-        wire.submit(SendPath.DONT_FRAGMENT, offset, datagram.length, 0, 0, to.address(), 0, 1, 0);
+        wire.submit(
+                SendPath.DONT_FRAGMENT,
+                offset,
+                datagram.length,
+                0,
+                0,
+                to.address(),
+                UdpAddress.NONE,
+                1,
+                0);
     }
 
     private List<byte[]> receive(EngineHost host) {

@@ -73,12 +73,13 @@ class VxlanReaderTest {
         try (DatagramSocket free = new DatagramSocket(0)) {
             port = free.getLocalPort();
         }
-        return VxlanSocket.open(LOOPBACK, port, Tuning.builder().queues(1).build());
+        return VxlanSocket.open(
+                UdpAddress.inetOf(LOOPBACK), port, Tuning.builder().queues(1).build());
     }
 
-    private static long address(DatagramSocket socket) {
+    private static UdpAddress address(DatagramSocket socket) {
         byte[] ip = socket.getLocalAddress().getAddress();
-        return UdpAddress.pack(0x7F000000 + ip[3], socket.getLocalPort());
+        return UdpAddress.ofIpv4(0x7F000000 + ip[3], socket.getLocalPort());
     }
 
     @BeforeEach
@@ -391,7 +392,7 @@ class VxlanReaderTest {
                 .events()
                 .drain((type, buffer, index, length) -> {
                     if (type == EventRing.FAST_HEARTBEAT) {
-                        String address = UdpAddress.format(EventRing.address(buffer, index));
+                        String address = EventRing.address(buffer, index).toString();
                         events.add(
                                 type
                                         + " "

@@ -45,7 +45,7 @@ public final class SteeredUplinks implements AutoCloseable {
         Steered() {
             // A card brings every datagram by itself.
             Tuning tuning = Tuning.builder().queues(1).offloads(false).build();
-            endpoint = Endpoint.open(LOOPBACK, freePort(), tuning).getFirst();
+            endpoint = Endpoint.open(UdpAddress.inetOf(LOOPBACK), freePort(), tuning).getFirst();
             receiver = new DatagramReceiver(new CallState(), endpoint.mainFd(), BATCH, SLOT_LENGTH);
         }
 
@@ -91,8 +91,8 @@ public final class SteeredUplinks implements AutoCloseable {
     }
 
     /** The same, packed. */
-    public long address(int queue) {
-        return UdpAddress.pack(LOOPBACK, port(queue));
+    public UdpAddress address(int queue) {
+        return UdpAddress.ofIpv4(LOOPBACK, port(queue));
     }
 
     @Override

@@ -11,12 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.sleeve.link.Deadline;
+import weave.core.udp.UdpAddress;
 import weave.testkit.Seed;
 
 /** Times in tests are milliseconds. */
 class FastLinkTest {
     private static final long UID = 0x1122_3344_5566_7788L;
-    private static final int IP = 0x0A4D0001;
+    private static final UdpAddress IP = UdpAddress.ofIpv4(0x0A4D0001, 0);
+    private static final UdpAddress MOVED = UdpAddress.ofIpv4(0x0A4D0002, 0);
     private static final int FULL = 1390;
     private static final int SHORT = FastHeartbeat.LENGTH_MIN;
     private static final long MILLI = 1_000_000;
@@ -63,8 +65,8 @@ class FastLinkTest {
         }
 
         @Override
-        public void remoteIp(int ip) {
-            lines.add("remote " + Integer.toHexString(ip));
+        public void remoteIp(UdpAddress ip) {
+            lines.add("remote " + Integer.toHexString(ip.ipv4()));
         }
     }
 
@@ -423,8 +425,8 @@ class FastLinkTest {
     @Test
     void shouldFollowTheNeighbourWhenItsAddressChanges() {
         FastLink link = established(true);
-        link.heartbeatReceived(UID, FULL, IP + 1, now);
-        link.heartbeatReceived(UID, FULL, IP + 1, now);
+        link.heartbeatReceived(UID, FULL, MOVED, now);
+        link.heartbeatReceived(UID, FULL, MOVED, now);
         assertEquals(List.of("remote a4d0002"), actions.take());
     }
 
@@ -433,7 +435,7 @@ class FastLinkTest {
         FastLink link = link(true);
         link.confirm(0);
         actions.take();
-        link.heartbeatReceived(UID + 1, FULL, IP + 1, 0);
+        link.heartbeatReceived(UID + 1, FULL, MOVED, 0);
         assertEquals(List.of(), actions.take());
     }
 

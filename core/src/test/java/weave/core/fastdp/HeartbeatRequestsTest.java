@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.sleeve.link.Deadline;
+import weave.core.udp.UdpAddress;
 
 /** Two links on a virtual clock, joined by a path that loses heartbeats. */
 class HeartbeatRequestsTest {
@@ -58,7 +59,8 @@ class HeartbeatRequestsTest {
         public void sendHeartbeat(int length) {
             requests += FastHeartbeat.isRequest(length) ? 1 : 0;
             if (!isLost.test(length)) {
-                deliver(() -> other.link.heartbeatReceived(1, length, 1, other.time()));
+                deliver(() ->
+                        other.link.heartbeatReceived(1, length, UdpAddress.NONE, other.time()));
             }
         }
 
@@ -84,7 +86,7 @@ class HeartbeatRequestsTest {
         public void recovered() {}
 
         @Override
-        public void remoteIp(int ip) {}
+        public void remoteIp(UdpAddress ip) {}
     }
 
     private void deliver(Runnable action) {
@@ -95,7 +97,7 @@ class HeartbeatRequestsTest {
         ends.addAll(List.of(new End(0), new End(1_234 * MILLI)));
         for (End end : ends) {
             end.other = ends.get(1 - ends.indexOf(end));
-            end.link = new FastLink(end, 1, 1, FULL, pace, 1);
+            end.link = new FastLink(end, 1, UdpAddress.NONE, FULL, pace, 1);
             end.link.confirm(end.time());
         }
         run(20 * SECOND);

@@ -35,7 +35,12 @@ final class SleeveSpecialVectorsTest {
             if (kind.equals("heartbeat") || link == null) {
                 link =
                         new SleeveLink(
-                                actions, Vectors.unsigned(vector.path("ConnUID")), null, 0, 1);
+                                actions,
+                                Vectors.unsigned(vector.path("ConnUID")),
+                                null,
+                                false,
+                                0,
+                                1);
             }
             receive(frame);
             assertEquals(controls(vector.get("ReplyControl")), controls(), kind);

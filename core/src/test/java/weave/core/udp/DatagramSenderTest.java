@@ -100,14 +100,16 @@ class DatagramSenderTest {
     private static List<Integer> sendAfterInvalid() {
         RecordedRefusals refusals = new RecordedRefusals();
         refusals.expectAny();
-        try (Endpoint left = Endpoint.open(LOOPBACK, PORT, ONE_QUEUE).getFirst();
-                Endpoint right = Endpoint.open(LOOPBACK, PORT + 1, ONE_QUEUE).getFirst();
+        try (Endpoint left =
+                        Endpoint.open(UdpAddress.inetOf(LOOPBACK), PORT, ONE_QUEUE).getFirst();
+                Endpoint right =
+                        Endpoint.open(UdpAddress.inetOf(LOOPBACK), PORT + 1, ONE_QUEUE).getFirst();
                 DatagramReceiver receiver =
                         new DatagramReceiver(new CallState(), right.mainFd(), 2, LENGTH_MAX);
                 DatagramSender sender = sender(left, refusals, 2)) {
-            flush(sender, SendPath.DONT_FRAGMENT, UdpAddress.pack(LOOPBACK, 0), 300, 300);
+            flush(sender, SendPath.DONT_FRAGMENT, UdpAddress.ofIpv4(LOOPBACK, 0), 300, 300);
             assertEquals(List.of(Errno.EINVAL, Errno.EINVAL), refusals.refused());
-            flush(sender, SendPath.DONT_FRAGMENT, UdpAddress.pack(LOOPBACK, PORT + 1), 300, 300);
+            flush(sender, SendPath.DONT_FRAGMENT, UdpAddress.ofIpv4(LOOPBACK, PORT + 1), 300, 300);
             return receive(receiver, 600);
         }
     }
@@ -139,19 +141,21 @@ class DatagramSenderTest {
         RecordedRefusals refusals = new RecordedRefusals();
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (DatagramSocket receiver = new DatagramSocket(any);
-                Endpoint endpoint = Endpoint.open(LOOPBACK, PORT, ONE_QUEUE, MARK).getFirst();
+                Endpoint endpoint =
+                        Endpoint.open(UdpAddress.inetOf(LOOPBACK), PORT, ONE_QUEUE, MARK)
+                                .getFirst();
                 DatagramSender sender = sender(endpoint, refusals, lengths.length)) {
-            flush(sender, path, UdpAddress.pack(LOOPBACK, receiver.getLocalPort()), lengths);
+            flush(sender, path, UdpAddress.ofIpv4(LOOPBACK, receiver.getLocalPort()), lengths);
             List<Integer> arrived = receive(receiver, (int) sender.datagramsSent());
             return new Outcome(refusals.tooBig(), arrived, sender.datagramsSent());
         }
     }
 
     private static void flush(
-            DatagramSender sender, SendPath path, long destination, int... lengths) {
+            DatagramSender sender, SendPath path, UdpAddress destination, int... lengths) {
         for (int length : lengths) {
             int offset = sender.claim(length);
-            sender.submit(path, offset, length, 0, 0, destination, 0, 1, 0);
+            sender.submit(path, offset, length, 0, 0, destination, UdpAddress.NONE, 1, 0);
         }
         sender.flush();
     }

@@ -70,7 +70,7 @@ class EndpointTest {
     }
 
     private static Endpoint open(Tuning tuning) {
-        return Endpoint.open(LOOPBACK, PORT, tuning).getFirst();
+        return Endpoint.open(UdpAddress.inetOf(LOOPBACK), PORT, tuning).getFirst();
     }
 
     private static int read(Endpoint endpoint, int level, int option) {

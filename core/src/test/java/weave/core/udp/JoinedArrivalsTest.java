@@ -62,7 +62,7 @@ class JoinedArrivalsTest {
     @ValueSource(ints = {1, 4})
     void shouldReceiveDatagramsJoinedWhateverThePortOfTheirSender(int queues) throws Exception {
         Tuning tuning = Tuning.builder().queues(queues).build();
-        List<Endpoint> endpoints = right.call(() -> Endpoint.open(0, PORT, tuning));
+        List<Endpoint> endpoints = right.call(() -> Endpoint.open(null, PORT, tuning));
         int fd = endpoints.getFirst().mainFd();
         try (DatagramReceiver receiver =
                 new DatagramReceiver(new CallState(), fd, DATAGRAMS, 66 * 1024)) {

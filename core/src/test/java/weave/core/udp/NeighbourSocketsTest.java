@@ -29,8 +29,8 @@ class NeighbourSocketsTest {
     private static final int LENGTH = 1_300;
     private static final int LOOPBACK = 0x7F000001;
     private static final int SLOW_NETWORK = 0x7F010001;
-    private static final long FAST = UdpAddress.pack(LOOPBACK, PORT + 1);
-    private static final long SLOW = UdpAddress.pack(SLOW_NETWORK, PORT + 2);
+    private static final UdpAddress FAST = UdpAddress.ofIpv4(LOOPBACK, PORT + 1);
+    private static final UdpAddress SLOW = UdpAddress.ofIpv4(SLOW_NETWORK, PORT + 2);
 
     private final NetworkNamespace host = NetworkNamespace.create("slow");
     private final RecordedRefusals refusals = new RecordedRefusals();
@@ -47,8 +47,12 @@ class NeighbourSocketsTest {
         run("tc qdisc add dev lo parent 1:2 pfifo limit 100000");
         run("tc filter add dev lo parent 1: protocol ip u32 match ip dst 127.1.0.0/16 flowid 1:2");
         Tuning tuning = Tuning.builder().queues(1).socketBufferLength(100_000).build();
-        own = host.call(() -> Endpoint.open(LOOPBACK, PORT, tuning, MARK).getFirst());
-        other = host.call(() -> Endpoint.open(LOOPBACK, PORT + 1, tuning).getFirst());
+        own =
+                host.call(() ->
+                        Endpoint.open(UdpAddress.inetOf(LOOPBACK), PORT, tuning, MARK).getFirst());
+        other =
+                host.call(() ->
+                        Endpoint.open(UdpAddress.inetOf(LOOPBACK), PORT + 1, tuning).getFirst());
         sender = new DatagramSender(own, new CallState(), refusals, 1 << 20, 64, false);
         receiver = new DatagramReceiver(new CallState(), other.mainFd(), 8, 65_536);
         refusals.expectAny();
@@ -67,12 +71,12 @@ class NeighbourSocketsTest {
         return host.run(command.split(" ")).orFail();
     }
 
-    private void submit(SendPath path, long destination, int length) {
-        sender.submit(path, sender.claim(length), length, 0, 0, destination, 0, 1, 0);
+    private void submit(SendPath path, UdpAddress destination, int length) {
+        sender.submit(path, sender.claim(length), length, 0, 0, destination, UdpAddress.NONE, 1, 0);
     }
 
     /** Sends a datagram as egress does; returns whether it was admitted. */
-    private boolean offer(long destination) {
+    private boolean offer(UdpAddress destination) {
         boolean isAdmitted = sender.neighbours().admit(destination, LENGTH);
         if (isAdmitted) {
             submit(SendPath.DONT_FRAGMENT, destination, LENGTH);
@@ -81,14 +85,16 @@ class NeighbourSocketsTest {
         return isAdmitted;
     }
 
-    private void overload(long destination) {
+    private void overload(UdpAddress destination) {
         Await.until("the limit is reached", LONG, () -> !offer(destination));
     }
 
     private void awaitArrival(int length) {
         Await.until("a datagram", LONG, () -> receiver.receive() > 0);
         assertEquals(length, receiver.length(0));
-        assertEquals(UdpAddress.pack(LOOPBACK, PORT), receiver.source(0));
+        SourceAddress from = new SourceAddress();
+        receiver.source(0, from);
+        assertEquals(UdpAddress.ofIpv4(LOOPBACK, PORT), from.copy());
     }
 
     @Test
@@ -104,11 +110,11 @@ class NeighbourSocketsTest {
     @Test
     void shouldLoseNothingForOthersWhenAllButOneSpareSocketAreSlow() {
         for (int i = 0; i < Endpoint.SPARE_SOCKETS - 1; i++) {
-            overload(UdpAddress.pack(SLOW_NETWORK + i, PORT + 2));
+            overload(UdpAddress.ofIpv4(SLOW_NETWORK + i, PORT + 2));
         }
         // More fast destinations than sockets are left.
         for (int i = 0; i < 100; i++) {
-            assertTrue(offer(UdpAddress.pack(LOOPBACK + 1 + i, PORT + 2)));
+            assertTrue(offer(UdpAddress.ofIpv4(LOOPBACK + 1 + i, PORT + 2)));
             assertTrue(offer(FAST));
             awaitArrival(LENGTH);
         }

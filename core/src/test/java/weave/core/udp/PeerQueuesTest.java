@@ -93,7 +93,7 @@ class PeerQueuesTest {
                 for (int i = 0; i < 50; i++) {
                     long name = random.nextLong() & 0xFFFF_FFFF_FFFFL;
                     int queue = PeerQueues.queueOf(name, queues);
-                    int bytes = from.send(name, 40, 1_200, UdpAddress.pack(0x0A63_0002, PORT));
+                    int bytes = from.send(name, 40, 1_200, UdpAddress.ofIpv4(0x0A63_0002, PORT));
                     for (int got = 0; got < bytes; ) {
                         got += to.await(queue);
                     }
@@ -122,7 +122,7 @@ class PeerQueuesTest {
         private final List<DatagramReceiver> receivers;
 
         Group(int queues) {
-            endpoints = Endpoint.open(0, PORT, Tuning.builder().queues(queues).build());
+            endpoints = Endpoint.open(null, PORT, Tuning.builder().queues(queues).build());
             receivers =
                     endpoints.stream()
                             .map(it -> new DatagramReceiver(state, it.mainFd(), 1, 66 * 1024))
@@ -147,7 +147,7 @@ class PeerQueuesTest {
         }
 
         /** Sends equal datagrams that begin with a name; returns how many bytes they have. */
-        int send(long name, int count, int length, long destination) {
+        int send(long name, int count, int length, UdpAddress destination) {
             DatagramSender.Refusals none =
                     new DatagramSender.Refusals() {
                         @Override
@@ -156,7 +156,7 @@ class PeerQueuesTest {
                         }
 
                         @Override
-                        public void notCut(long destination, int errno) {
+                        public void notCut(UdpAddress destination, int errno) {
                             throw new AssertionError(errno);
                         }
 
@@ -173,7 +173,15 @@ class PeerQueuesTest {
                         sender.buffer().putByte(offset + b, (byte) (name >>> 8 * (5 - b)));
                     }
                     sender.submit(
-                            SendPath.DONT_FRAGMENT, offset, length, 0, 0, destination, 0, 1, 0);
+                            SendPath.DONT_FRAGMENT,
+                            offset,
+                            length,
+                            0,
+                            0,
+                            destination,
+                            UdpAddress.NONE,
+                            1,
+                            0);
                 }
                 sender.flush();
                 assertEquals(count, sender.datagramsSent());

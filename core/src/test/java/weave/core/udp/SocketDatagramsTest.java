@@ -36,8 +36,8 @@ class SocketDatagramsTest extends DatagramContract {
             left.ip("addr add 10.9.0.1/24 dev eth0");
             right.ip("addr add 10.9.0.2/24 dev eth0");
             Tuning tuning = Tuning.builder().queues(1).build();
-            from = left.call(() -> Endpoint.open(LEFT, PORT, tuning)).getFirst();
-            to = right.call(() -> Endpoint.open(0, PORT, tuning)).getFirst();
+            from = left.call(() -> Endpoint.open(UdpAddress.inetOf(LEFT), PORT, tuning)).getFirst();
+            to = right.call(() -> Endpoint.open(null, PORT, tuning)).getFirst();
             sender =
                     new DatagramSender(
                             from, new CallState(), refusals, BLOCK_LENGTH, DATAGRAMS_MAX, false);

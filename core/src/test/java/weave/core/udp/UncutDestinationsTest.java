@@ -27,13 +27,13 @@ class UncutDestinationsTest {
     @Test
     void shouldTryADestinationAgainAfterAMinute() {
         UncutDestinations uncut = new UncutDestinations();
-        uncut.add(1, 0);
-        uncut.add(2, seconds(30));
+        uncut.add(UdpAddress.ofIpv4(1, PORT), 0);
+        uncut.add(UdpAddress.ofIpv4(2, PORT), seconds(30));
         uncut.expire(seconds(59));
-        assertTrue(uncut.contains(1));
+        assertTrue(uncut.contains(UdpAddress.ofIpv4(1, PORT)));
         uncut.expire(seconds(60));
-        assertFalse(uncut.contains(1));
-        assertTrue(uncut.contains(2));
+        assertFalse(uncut.contains(UdpAddress.ofIpv4(1, PORT)));
+        assertTrue(uncut.contains(UdpAddress.ofIpv4(2, PORT)));
         uncut.expire(seconds(90));
         assertTrue(uncut.isEmpty());
     }
@@ -42,11 +42,11 @@ class UncutDestinationsTest {
     void shouldForgetTheOldestWhenThereAreTooMany() {
         UncutDestinations uncut = new UncutDestinations();
         for (int i = 0; i < 100; i++) {
-            uncut.add(i, seconds(1));
+            uncut.add(UdpAddress.ofIpv4(i, PORT), seconds(1));
         }
-        assertFalse(uncut.contains(35));
-        assertTrue(uncut.contains(36));
-        assertTrue(uncut.contains(99));
+        assertFalse(uncut.contains(UdpAddress.ofIpv4(35, PORT)));
+        assertTrue(uncut.contains(UdpAddress.ofIpv4(36, PORT)));
+        assertTrue(uncut.contains(UdpAddress.ofIpv4(99, PORT)));
     }
 
     /**
@@ -63,7 +63,9 @@ class UncutDestinationsTest {
             far.ip("addr add 192.0.2.2/24 dev toHost");
             host.run("ethtool", "-K", "toFar", "tx", "off").orFail();
             host.ip("link set lo mtu 1500");
-            Endpoint remote = far.call(() -> Endpoint.open(FAR, PORT, ONE_QUEUE).getFirst());
+            Endpoint remote =
+                    far.call(() ->
+                            Endpoint.open(UdpAddress.inetOf(FAR), PORT, ONE_QUEUE).getFirst());
             try (remote) {
                 host.call(() -> {
                     sendBothWays(remote);
@@ -76,10 +78,11 @@ class UncutDestinationsTest {
     private static void sendBothWays(Endpoint remote) {
         RecordedRefusals refusals = new RecordedRefusals();
         refusals.expectAny();
-        long near = UdpAddress.pack(LOOPBACK, PORT + 1);
-        long far = UdpAddress.pack(FAR, PORT);
-        try (Endpoint here = Endpoint.open(0, PORT, ONE_QUEUE).getFirst();
-                Endpoint local = Endpoint.open(LOOPBACK, PORT + 1, ONE_QUEUE).getFirst();
+        UdpAddress near = UdpAddress.ofIpv4(LOOPBACK, PORT + 1);
+        UdpAddress far = UdpAddress.ofIpv4(FAR, PORT);
+        try (Endpoint here = Endpoint.open(null, PORT, ONE_QUEUE).getFirst();
+                Endpoint local =
+                        Endpoint.open(UdpAddress.inetOf(LOOPBACK), PORT + 1, ONE_QUEUE).getFirst();
                 DatagramReceiver fromFar = receiver(remote);
                 DatagramReceiver fromNear = receiver(local);
                 DatagramSender sender =
@@ -96,10 +99,11 @@ class UncutDestinationsTest {
         }
     }
 
-    private static void send(DatagramSender sender, long destination) {
+    private static void send(DatagramSender sender, UdpAddress destination) {
         for (int i = 0; i < 2; i++) {
             int offset = sender.claim(300);
-            sender.submit(SendPath.DONT_FRAGMENT, offset, 300, 0, 0, destination, 0, 1, 0);
+            sender.submit(
+                    SendPath.DONT_FRAGMENT, offset, 300, 0, 0, destination, UdpAddress.NONE, 1, 0);
         }
         sender.flush();
     }

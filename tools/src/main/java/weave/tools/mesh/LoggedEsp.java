@@ -24,8 +24,8 @@ public final class LoggedEsp implements EspKernel {
     public int receive(EspPath path, byte[] key) throws EspException {
         int spi = kernel.receive(path, key);
         log.esp(
-                NetUtil.intToIpAddress(path.remoteIp()),
-                NetUtil.intToIpAddress(path.localIp()),
+                NetUtil.toAddressString(path.remoteIp()),
+                NetUtil.toAddressString(path.localIp()),
                 spi,
                 key);
         return spi;
@@ -45,8 +45,8 @@ public final class LoggedEsp implements EspKernel {
     public void send(EspPath path, int spi, byte[] key) throws EspException {
         kernel.send(path, spi, key);
         log.esp(
-                NetUtil.intToIpAddress(path.localIp()),
-                NetUtil.intToIpAddress(path.remoteIp()),
+                NetUtil.toAddressString(path.localIp()),
+                NetUtil.toAddressString(path.remoteIp()),
                 spi,
                 key);
     }

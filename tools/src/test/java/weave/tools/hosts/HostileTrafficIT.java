@@ -116,7 +116,7 @@ class HostileTrafficIT {
     private long droppedAtOne() {
         String port = ":%04X ".formatted(Host.OVERLAY_PORT);
         return one.namespace()
-                .run("cat", "/proc/net/udp")
+                .run("cat", "/proc/net/udp", "/proc/net/udp6")
                 .orFail()
                 .lines()
                 .filter(line -> line.contains(port))

@@ -4,6 +4,8 @@ import static weave.linux.netlink.NetlinkConstants.NETLINK_GENERIC;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +20,7 @@ import weave.core.fastdp.KernelDatapath;
 import weave.core.fastdp.KernelDatapathStatus;
 import weave.core.fastdp.UpcallPort;
 import weave.core.overlay.OverlayTraffic;
+import weave.core.udp.UdpAddress;
 import weave.kernel.link.Links;
 import weave.kernel.netlink.MalformedMessageException;
 import weave.kernel.netlink.NetlinkListener;
@@ -218,7 +221,9 @@ public final class OdpDatapath implements KernelDatapath {
 
     @Override
     public synchronized void neighbour(
-            long peer, int ip, int localIp, int udpPort, boolean encrypted) {
+            long peer, InetAddress remote, InetAddress local, int udpPort, boolean encrypted) {
+        int ip = UdpAddress.ipOf((Inet4Address) remote);
+        int localIp = UdpAddress.ipOf((Inet4Address) local);
         neighbours.put(peer, ip, localIp, udpPort, encrypted ? EspKernel.MARK : 0);
         isWhole &= attempt(() -> devices.requireTunnel(udpPort));
         review();

@@ -13,6 +13,7 @@ import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.FrameCounts;
 import weave.core.fastdp.UnattendedPeer;
 import weave.core.overlay.OverlayTraffic;
+import weave.core.udp.UdpAddress;
 
 /**
  * The maps that tell the programs which peers there are and by which neighbours they are reached.
@@ -304,9 +305,10 @@ final class PeerEntries implements AutoCloseable {
         int index = programmed.nextHop(shortId);
         Optional<NeighbourEntry> hop = neighbourAt(index);
         if (hop.isPresent()) {
-            return new UnattendedPeer(name, hop.get().forgotten ? hop.get().ip : 0, false);
+            return new UnattendedPeer(
+                    name, hop.get().forgotten ? UdpAddress.inetOf(hop.get().ip) : null, false);
         }
-        return new UnattendedPeer(name, addressAt(index), true);
+        return new UnattendedPeer(name, UdpAddress.inetOf(addressAt(index)), true);
     }
 
     private int addressAt(int index) {

@@ -2,6 +2,8 @@ package weave.kernel.vxlan;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +23,7 @@ import weave.core.fastdp.ProbeListener;
 import weave.core.fastdp.UnattendedPeer;
 import weave.core.fastdp.UpcallPort;
 import weave.core.overlay.OverlayTraffic;
+import weave.core.udp.UdpAddress;
 import weave.kernel.link.Link;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
@@ -330,7 +333,10 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     }
 
     @Override
-    public void neighbour(long peer, int ip, int localIp, int udpPort, boolean encrypted) {
+    public void neighbour(
+            long peer, InetAddress remote, InetAddress local, int udpPort, boolean encrypted) {
+        int ip = UdpAddress.ipOf((Inet4Address) remote);
+        int localIp = UdpAddress.ipOf((Inet4Address) local);
         int mark = encrypted ? EspKernel.MARK : 0;
         refusals.attempt(
                 receiving(udpPort),

@@ -2,6 +2,7 @@ package weave.kernel.xfrm;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.Inet4Address;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import weave.core.fastdp.EspException;
 import weave.core.fastdp.EspKernel;
 import weave.core.fastdp.EspPath;
+import weave.core.udp.UdpAddress;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 
@@ -147,7 +149,11 @@ public final class XfrmTunnels implements EspKernel {
         Integer spi = null;
         boolean receives = false;
         try {
-            spi = xfrm.allocateSpi(path.remoteIp(), path.localIp(), requestId);
+            spi =
+                    xfrm.allocateSpi(
+                            UdpAddress.ipOf((Inet4Address) path.remoteIp()),
+                            UdpAddress.ipOf((Inet4Address) path.localIp()),
+                            requestId);
             tunnel.inbound.add(spi);
             xfrm.update(inbound(path, spi), key);
             setRules();
@@ -240,7 +246,11 @@ public final class XfrmTunnels implements EspKernel {
         Set<List<Integer>> seen = new HashSet<>();
         List<EspRules.Flow> flows = new ArrayList<>();
         for (EspPath path : tunnels.keySet()) {
-            if (seen.add(Arrays.asList(path.localIp(), path.remoteIp(), path.udpPort()))) {
+            if (seen.add(
+                    Arrays.asList(
+                            UdpAddress.ipOf((Inet4Address) path.localIp()),
+                            UdpAddress.ipOf((Inet4Address) path.remoteIp()),
+                            path.udpPort()))) {
                 flows.add(flow(path));
             }
         }
@@ -251,13 +261,19 @@ public final class XfrmTunnels implements EspKernel {
     private EspRules.Flow flow(EspPath like) {
         List<Integer> spis = new ArrayList<>();
         tunnels.forEach((path, tunnel) -> {
-            if (path.localIp() == like.localIp()
-                    && path.remoteIp() == like.remoteIp()
+            if (UdpAddress.ipOf((Inet4Address) path.localIp())
+                            == UdpAddress.ipOf((Inet4Address) like.localIp())
+                    && UdpAddress.ipOf((Inet4Address) path.remoteIp())
+                            == UdpAddress.ipOf((Inet4Address) like.remoteIp())
                     && path.udpPort() == like.udpPort()) {
                 spis.addAll(tunnel.inbound);
             }
         });
-        return new EspRules.Flow(like.localIp(), like.remoteIp(), like.udpPort(), spis);
+        return new EspRules.Flow(
+                UdpAddress.ipOf((Inet4Address) like.localIp()),
+                UdpAddress.ipOf((Inet4Address) like.remoteIp()),
+                like.udpPort(),
+                spis);
     }
 
     private void trySetRules() {
@@ -285,15 +301,28 @@ public final class XfrmTunnels implements EspKernel {
     }
 
     private SecurityAssociation inbound(EspPath path, int spi) {
-        return new SecurityAssociation(path.remoteIp(), path.localIp(), spi, requestId);
+        return new SecurityAssociation(
+                UdpAddress.ipOf((Inet4Address) path.remoteIp()),
+                UdpAddress.ipOf((Inet4Address) path.localIp()),
+                spi,
+                requestId);
     }
 
     private SecurityAssociation outbound(EspPath path, int spi) {
-        return new SecurityAssociation(path.localIp(), path.remoteIp(), spi, requestId);
+        return new SecurityAssociation(
+                UdpAddress.ipOf((Inet4Address) path.localIp()),
+                UdpAddress.ipOf((Inet4Address) path.remoteIp()),
+                spi,
+                requestId);
     }
 
     private SecurityPolicy policy(EspPath path, int spi) {
-        return new SecurityPolicy(path.localIp(), path.remoteIp(), EspKernel.MARK, spi, requestId);
+        return new SecurityPolicy(
+                UdpAddress.ipOf((Inet4Address) path.localIp()),
+                UdpAddress.ipOf((Inet4Address) path.remoteIp()),
+                EspKernel.MARK,
+                spi,
+                requestId);
     }
 
     /** Closes the netlink socket. Associations, policies and rules stay in the kernel. */

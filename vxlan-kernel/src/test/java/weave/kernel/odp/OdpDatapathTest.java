@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.overlay.OverlayTraffic;
+import weave.core.udp.UdpAddress;
 import weave.testkit.Await;
 import weave.testkit.InKernelLab;
 
@@ -139,7 +140,13 @@ class OdpDatapathTest {
         left.datapath().routes(new ForwardingSnapshot.Builder(2, left.peer).build());
         ping(5);
         left.datapath().routes(left.routesTo(null, right));
-        left.datapath().neighbour(right.peer, right.ip, 0, OdpHost.UDP_PORT, false);
+        left.datapath()
+                .neighbour(
+                        right.peer,
+                        UdpAddress.inetOf(right.ip),
+                        UdpAddress.inetOf(0),
+                        OdpHost.UDP_PORT,
+                        false);
         ping(5);
         left.datapath().carry(right.peer, true);
         ping(5);

@@ -18,6 +18,7 @@ import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameBatch;
 import weave.core.tuning.Dscp;
+import weave.core.udp.UdpAddress;
 import weave.linux.LinuxException;
 import weave.linux.call.CallState;
 import weave.linux.call.FileDescriptor;
@@ -242,7 +243,12 @@ final class OdpHost implements AutoCloseable {
 
     /** Tells the datapath of a neighbour that carries. */
     void carryTo(OdpHost neighbour) {
-        datapath.neighbour(neighbour.peer, neighbour.ip, 0, UDP_PORT, false);
+        datapath.neighbour(
+                neighbour.peer,
+                UdpAddress.inetOf(neighbour.ip),
+                UdpAddress.inetOf(0),
+                UDP_PORT,
+                false);
         datapath.carry(neighbour.peer, true);
     }
 

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import weave.core.udp.UdpAddress;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
 
@@ -96,7 +97,8 @@ class DirectWayTest extends OnVxlanHost {
     /** All are told to be where the right one is. */
     private void neighbour(long peer, boolean encrypted) throws Exception {
         host.call(() -> {
-            host.datapath.neighbour(peer, RIGHT_IP, 0, PORT, encrypted);
+            host.datapath.neighbour(
+                    peer, UdpAddress.inetOf(RIGHT_IP), UdpAddress.inetOf(0), PORT, encrypted);
             return null;
         });
     }

@@ -18,6 +18,7 @@ import weave.core.fastdp.DirectChannel;
 import weave.core.fastdp.DirectStatus;
 import weave.core.fastdp.FastControl;
 import weave.core.frame.Ethernet;
+import weave.core.udp.UdpAddress;
 import weave.kernel.link.Links;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
@@ -107,7 +108,11 @@ class RoutedReceivingTest {
         host.call(
                 Executors.callable(() ->
                         host.datapath.neighbour(
-                                VxlanHost.LEFT, VxlanHost.LEFT_IP, 0, VxlanHost.PORT, true)));
+                                VxlanHost.LEFT,
+                                UdpAddress.inetOf(VxlanHost.LEFT_IP),
+                                UdpAddress.inetOf(0),
+                                VxlanHost.PORT,
+                                true)));
 
         awaitUnavailable("the connection is encrypted");
     }

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.UnattendedPeer;
 import weave.core.fastdp.VxlanLayout;
+import weave.core.udp.UdpAddress;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
 
@@ -115,7 +116,8 @@ class UnattendedForwardingTest extends OnVxlanHost {
         assertEquals(List.of(), reported);
 
         respondUntilReported();
-        assertEquals(List.of(new UnattendedPeer(LEFT, LEFT_IP, false)), reported);
+        assertEquals(
+                List.of(new UnattendedPeer(LEFT, UdpAddress.inetOf(LEFT_IP), false)), reported);
     }
 
     @Test
@@ -124,7 +126,7 @@ class UnattendedForwardingTest extends OnVxlanHost {
         host.start();
         listen();
         respondUntilReported();
-        assertEquals(List.of(new UnattendedPeer(LEFT, LEFT_IP, true)), reported);
+        assertEquals(List.of(new UnattendedPeer(LEFT, UdpAddress.inetOf(LEFT_IP), true)), reported);
 
         host.call(() -> {
             host.datapath.drop(LEFT);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.FastHeartbeat;
 import weave.core.fastdp.VxlanLayout;
+import weave.core.udp.UdpAddress;
 import weave.linux.LinuxException;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
@@ -193,7 +194,12 @@ class VxlanDatapathTest extends OnVxlanHost {
         assertArrayEquals(frame, Arrays.copyOfRange(relayed, 8, relayed.length));
 
         host.call(() -> {
-            host.datapath.neighbour(RIGHT, VxlanHost.RIGHT_IP, 0, VxlanHost.PORT, true);
+            host.datapath.neighbour(
+                    RIGHT,
+                    UdpAddress.inetOf(VxlanHost.RIGHT_IP),
+                    UdpAddress.inetOf(0),
+                    VxlanHost.PORT,
+                    true);
             return null;
         });
         host.sendFromBox(frame(AT_RIGHT, BOX));
@@ -364,7 +370,8 @@ class VxlanDatapathTest extends OnVxlanHost {
     void shouldTellAllNeighboursOfADeviceThatOneOfThemMadeAnew() throws Exception {
         host.call(() -> {
             host.namespace.ip("link del vxlan-6784");
-            host.datapath.neighbour(LEFT, LEFT_IP, 0, VxlanHost.PORT, false);
+            host.datapath.neighbour(
+                    LEFT, UdpAddress.inetOf(LEFT_IP), UdpAddress.inetOf(0), VxlanHost.PORT, false);
             return null;
         });
         host.awaitLearned(BOX);

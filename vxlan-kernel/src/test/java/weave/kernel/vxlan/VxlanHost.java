@@ -30,6 +30,7 @@ import weave.core.port.FramePort;
 import weave.core.port.TapPort;
 import weave.core.tuning.Dscp;
 import weave.core.tuning.Tuning;
+import weave.core.udp.UdpAddress;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.Tcx;
 import weave.linux.call.CallState;
@@ -167,8 +168,10 @@ final class VxlanHost implements AutoCloseable {
     void connect() throws Exception {
         call(() -> {
             datapath.routes(routes().build());
-            datapath.neighbour(LEFT, LEFT_IP, HOST_IP, PORT, false);
-            datapath.neighbour(RIGHT, RIGHT_IP, HOST_IP, PORT, false);
+            datapath.neighbour(
+                    LEFT, UdpAddress.inetOf(LEFT_IP), UdpAddress.inetOf(HOST_IP), PORT, false);
+            datapath.neighbour(
+                    RIGHT, UdpAddress.inetOf(RIGHT_IP), UdpAddress.inetOf(HOST_IP), PORT, false);
             datapath.carry(LEFT, true);
             datapath.carry(RIGHT, true);
             return null;

@@ -214,7 +214,7 @@ final class FrameSender {
             int length,
             NextHops hops,
             int hop,
-            long destination,
+            UdpAddress destination,
             boolean dontFragment,
             int trafficClass) {
         int frame = payload - OuterHeaders.LENGTH;
@@ -242,7 +242,7 @@ final class FrameSender {
             int length,
             NextHops hops,
             int hop,
-            long destination,
+            UdpAddress destination,
             boolean dontFragment,
             int trafficClass) {
         int count = piecesOf(length);
@@ -275,13 +275,13 @@ final class FrameSender {
             int length,
             NextHops hops,
             int hop,
-            long destination,
+            UdpAddress destination,
             boolean dontFragment,
             int trafficClass) {
         int source = hops.source(hop);
-        int ip = UdpAddress.ip(destination);
+        int ip = destination.ipv4();
         int id = dontFragment ? 0 : identification++ & 0xFFFF;
-        int port = UdpAddress.port(destination);
+        int port = destination.port();
         OuterHeaders.putIp(buffer, frame, source, ip, length, id, dontFragment, trafficClass);
         OuterHeaders.putUdp(buffer, frame, source, sourcePort, ip, port, length);
         if (tag == 0) {

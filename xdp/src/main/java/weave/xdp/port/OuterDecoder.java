@@ -6,6 +6,7 @@ import weave.core.frame.Checksum;
 import weave.core.frame.Ethernet;
 import weave.core.frame.Ipv4;
 import weave.core.frame.Udp;
+import weave.core.udp.SourceAddress;
 import weave.core.udp.UdpAddress;
 
 /**
@@ -28,7 +29,7 @@ final class OuterDecoder {
 
     private int payloadOffset;
     private int payloadLength;
-    private long source;
+    private final SourceAddress source = new SourceAddress();
     private int destinationPort;
     private int trafficClass;
 
@@ -91,7 +92,7 @@ final class OuterDecoder {
         }
         payloadOffset = udp + Udp.HEADER_LENGTH;
         payloadLength = length - Udp.HEADER_LENGTH;
-        source = UdpAddress.pack(Ipv4.source(buffer, ip), word(buffer, udp));
+        source.setIpv4(Ipv4.source(buffer, ip), word(buffer, udp));
         destinationPort = word(buffer, udp + Short.BYTES);
         trafficClass = buffer.getByte(ip + Ipv4.TYPE_OF_SERVICE_OFFSET) & 0xFF;
         return checksum(buffer, ip, udp, length);
@@ -127,7 +128,7 @@ final class OuterDecoder {
     }
 
     /** Returns the sender's address, a packed {@link UdpAddress}. */
-    long source() {
+    SourceAddress source() {
         return source;
     }
 

@@ -7,6 +7,7 @@ import weave.core.frame.Ethernet;
 import weave.core.frame.FrameMemory;
 import weave.core.frame.LeftChecksum;
 import weave.core.udp.DatagramSource;
+import weave.core.udp.SourceAddress;
 import weave.xdp.socket.FillRing;
 import weave.xdp.socket.FramePool;
 import weave.xdp.socket.RxRing;
@@ -50,7 +51,7 @@ public final class XdpSource implements DatagramSource {
 
     private final int[] offsets;
     private final int[] lengths;
-    private final long[] sources;
+    private final SourceAddress[] sources;
     private final int[] destinationPorts;
     private final int[] trafficClasses;
     private int heldCount;
@@ -78,7 +79,8 @@ public final class XdpSource implements DatagramSource {
         held = new int[batch];
         offsets = new int[batch];
         lengths = new int[batch];
-        sources = new long[batch];
+        sources = new SourceAddress[batch];
+        Arrays.setAll(sources, _ -> new SourceAddress());
         destinationPorts = new int[batch];
         trafficClasses = new int[batch];
         reopen(sockets.clone());
@@ -214,7 +216,7 @@ public final class XdpSource implements DatagramSource {
         if (arrival.isGood()) {
             offsets[count] = decoder.payloadOffset();
             lengths[count] = decoder.payloadLength();
-            sources[count] = decoder.source();
+            sources[count].set(decoder.source());
             destinationPorts[count] = decoder.destinationPort();
             trafficClasses[count] = decoder.trafficClass();
             count++;
@@ -251,8 +253,8 @@ public final class XdpSource implements DatagramSource {
     }
 
     @Override
-    public long source(int index) {
-        return sources[index];
+    public void source(int index, SourceAddress into) {
+        into.set(sources[index]);
     }
 
     @Override

@@ -137,14 +137,14 @@ public final class XdpTarget implements DatagramTarget {
             int headLength,
             long tailAddress,
             int tailLength,
-            long destination,
-            int sourceIp,
+            UdpAddress destination,
+            UdpAddress sourceIp,
             int connectionId,
             int trafficClass) {
         NextHops hops = nextHops.currentAcquire();
-        int hop = hops.find(UdpAddress.ip(destination));
+        int hop = destination.isIpv6() ? NextHops.NONE : hops.find(destination.ipv4());
         int length = headLength + tailLength;
-        Departure departure = departure(path, hops, hop, sourceIp, length, offset);
+        Departure departure = departure(path, hops, hop, sourceIp.ipv4(), length, offset);
         departures.increment(departure);
         if (departure == Departure.FRAME) {
             boolean isJumbo = length > payloadMax;
@@ -182,8 +182,8 @@ public final class XdpTarget implements DatagramTarget {
             int headLength,
             long tailAddress,
             int tailLength,
-            long destination,
-            int sourceIp,
+            UdpAddress destination,
+            UdpAddress sourceIp,
             int connectionId,
             int trafficClass) {
         if (isInBlock(offset)) {

@@ -37,7 +37,7 @@ class FrameSenderTest {
         NextHops hops =
                 NextHops.builder().add(new NextHop(OTHER, OWN, OWN_MAC, OTHER_MAC, 1500)).build();
         int hop = hops.find(OTHER);
-        long to = UdpAddress.pack(OTHER, PORT);
+        UdpAddress to = UdpAddress.ofIpv4(OTHER, PORT);
         try (NetworkNamespace host = NetworkNamespace.create("host")) {
             host.ip("link add eth0 type veth peer name eth1");
             host.ip("link set eth0 up");

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import weave.core.udp.DatagramSource;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.SendPath;
+import weave.core.udp.UdpAddress;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.testkit.Seed;
@@ -142,7 +143,7 @@ class FramesReturnTest {
 
     private void send(Uplink from, Uplink to, int mtu, int count) {
         DatagramTarget target = from.target();
-        long destination = to.address();
+        UdpAddress destination = to.address();
         for (int i = 0; i < count; i++) {
             random = random * 6_364_136_223_846_793_005L + 1_442_695_040_888_963_407L;
             int length = 1 + (int) ((random >>> 33) % (mtu - HEADERS));
@@ -151,7 +152,7 @@ class FramesReturnTest {
                 target.flush();
             }
             int offset = target.claim(length);
-            target.submit(path, offset, length, 0, 0, destination, 0, 1, 0);
+            target.submit(path, offset, length, 0, 0, destination, UdpAddress.NONE, 1, 0);
         }
         target.flush();
         sent += count;

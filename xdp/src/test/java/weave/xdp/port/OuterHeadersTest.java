@@ -185,7 +185,7 @@ class OuterHeadersTest {
         int payload = decoder.payloadOffset();
         return new Reading(
                 arrival,
-                decoder.source(),
+                (decoder.source().low() & 0xFFFF_FFFFL) << 16 | decoder.source().port(),
                 decoder.destinationPort(),
                 payload - offset,
                 Arrays.copyOfRange(memory, payload, payload + decoder.payloadLength()));

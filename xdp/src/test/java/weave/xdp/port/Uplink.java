@@ -66,7 +66,7 @@ final class Uplink implements AutoCloseable {
         share = uplink.shares().getFirst();
         uplink.addresses(Set.of(address(ip)));
         Tuning tuning = Tuning.builder().queues(1).build();
-        endpoint = host.call(() -> Endpoint.open(0, PORT, tuning)).getFirst();
+        endpoint = host.call(() -> Endpoint.open(null, PORT, tuning)).getFirst();
         receiver = new DatagramReceiver(new CallState(), endpoint.mainFd(), BATCH, SLOT_LENGTH);
         target =
                 share.target(
@@ -94,8 +94,8 @@ final class Uplink implements AutoCloseable {
     }
 
     /** Of sleeve, packed. */
-    long address() {
-        return UdpAddress.pack(ip, PORT);
+    UdpAddress address() {
+        return UdpAddress.ofIpv4(ip, PORT);
     }
 
     XdpSource source() {

@@ -9,6 +9,7 @@ import weave.core.udp.DatagramSender;
 import weave.core.udp.DatagramSource;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.Endpoint;
+import weave.core.udp.UdpAddress;
 import weave.linux.call.CallState;
 import weave.testkit.CardPair;
 import weave.testkit.NetworkNamespace;
@@ -66,7 +67,8 @@ final class UplinkPair implements DatagramPath {
     }
 
     UplinkPair leftSocket() throws Exception {
-        leftEndpoint = left.call(() -> Endpoint.open(LEFT, PORT, TUNING)).getFirst();
+        leftEndpoint =
+                left.call(() -> Endpoint.open(UdpAddress.inetOf(LEFT), PORT, TUNING)).getFirst();
         sender =
                 new DatagramSender(
                         leftEndpoint,
@@ -79,7 +81,7 @@ final class UplinkPair implements DatagramPath {
     }
 
     UplinkPair rightSocket() throws Exception {
-        rightEndpoint = right.call(() -> Endpoint.open(0, PORT, TUNING)).getFirst();
+        rightEndpoint = right.call(() -> Endpoint.open(null, PORT, TUNING)).getFirst();
         receiver =
                 new DatagramReceiver(new CallState(), rightEndpoint.mainFd(), BATCH, SLOT_LENGTH);
         return this;

@@ -188,7 +188,7 @@ class UplinkTest {
                                         0,
                                         0,
                                         pair.destination(),
-                                        0,
+                                        UdpAddress.NONE,
                                         1,
                                         0);
                                 target.flush();
@@ -216,8 +216,18 @@ class UplinkTest {
     private static void submit(Uplink from, byte[] bytes, SendPath path) {
         int offset = from.target().claim(bytes.length);
         from.target().buffer().putBytes(offset, bytes);
-        long to = UdpAddress.pack(UplinkPair.RIGHT, Uplink.PORT);
-        from.target().submit(path, offset, bytes.length, 0, 0, to, UplinkPair.LEFT, 1, 0);
+        UdpAddress to = UdpAddress.ofIpv4(UplinkPair.RIGHT, Uplink.PORT);
+        from.target()
+                .submit(
+                        path,
+                        offset,
+                        bytes.length,
+                        0,
+                        0,
+                        to,
+                        UdpAddress.ofIpv4(UplinkPair.LEFT, 0),
+                        1,
+                        0);
     }
 
     private static void send(Uplink from, byte[] bytes, SendPath path) {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import weave.core.udp.DatagramSource;
 import weave.core.udp.SendPath;
+import weave.core.udp.UdpAddress;
 import weave.testkit.Await;
 import weave.testkit.InNewerKernelLab;
 import weave.testkit.Seed;
@@ -95,7 +96,7 @@ class XdpCardsTest {
                         0,
                         0,
                         pair.destination(),
-                        0,
+                        UdpAddress.NONE,
                         1,
                         0);
         return bytes;

@@ -197,8 +197,8 @@ class XdpUplinkNicsTest {
                 100,
                 0,
                 0,
-                UdpAddress.pack(RIGHT, PORT),
-                0,
+                UdpAddress.ofIpv4(RIGHT, PORT),
+                UdpAddress.NONE,
                 1,
                 0);
         target.flush();
@@ -212,7 +212,7 @@ class XdpUplinkNicsTest {
                         .build());
         sender = open(left, config(left, QUEUES, vlan), hops);
         Tuning tuning = Tuning.builder().queues(1).build();
-        Endpoint endpoint = left.call(() -> Endpoint.open(0, PORT, tuning)).getFirst();
+        Endpoint endpoint = left.call(() -> Endpoint.open(null, PORT, tuning)).getFirst();
         opened.push(endpoint);
         target =
                 sender.shares()

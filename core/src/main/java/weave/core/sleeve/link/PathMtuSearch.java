@@ -34,7 +34,11 @@ final class PathMtuSearch {
     private static final long FIRST_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final SleeveLinkActions actions;
+    private final int udpOverhead;
+
+    /** Bytes of a UDP payload beside its one inner packet. */
     private final int overhead;
+
     private final Deadline timer = new Deadline();
 
     private int candidate;
@@ -45,9 +49,10 @@ final class PathMtuSearch {
     private int innerMtu = SleeveLayout.MTU_INITIAL;
     private int maxPayload = SleeveLayout.PAYLOAD_MAX;
 
-    PathMtuSearch(SleeveLinkActions actions, int tagLength) {
+    PathMtuSearch(SleeveLinkActions actions, int tagLength, boolean isIpv6) {
         this.actions = actions;
-        overhead = SleeveLayout.totalOverhead(tagLength);
+        overhead = SleeveLayout.totalOverhead(tagLength) - SleeveLayout.UDP_OVERHEAD;
+        udpOverhead = SleeveLayout.udpOverhead(isIpv6);
     }
 
     /**
@@ -118,7 +123,7 @@ final class PathMtuSearch {
     private void publish(int mtu) {
         changed |= innerMtu != SleeveLayout.MTU_INITIAL && innerMtu != mtu;
         innerMtu = mtu;
-        maxPayload = Math.min(mtu + overhead - SleeveLayout.UDP_OVERHEAD, SleeveLayout.PAYLOAD_MAX);
+        maxPayload = Math.min(mtu + overhead, SleeveLayout.PAYLOAD_MAX);
         actions.mtuChanged(innerMtu, maxPayload);
     }
 
@@ -138,7 +143,7 @@ final class PathMtuSearch {
 
     /** The inner MTU on a path that carries packets of this length, IP header included. */
     int innerMtuOf(int pathMtu) {
-        return pathMtu - overhead;
+        return pathMtu - udpOverhead - overhead;
     }
 
     private static int probeLength(int mtu) {

@@ -2,6 +2,7 @@ package weave.core.sleeve.link;
 
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import weave.core.sleeve.SleeveLayout;
 import weave.core.sleeve.SpecialFrame;
 
 /**
@@ -33,6 +34,7 @@ public final class SleeveLink {
 
     private final SleeveLinkActions actions;
     private final long connectionUid;
+    private final boolean isIpv6;
     private final int timeScale;
     private final PathMtuSearch search;
     private final PathWatch watch;
@@ -55,6 +57,7 @@ public final class SleeveLink {
     /**
      * @param connectionUid the number that this connection's heartbeats carry
      * @param remoteAddress where the neighbour listens, or {@code null} until its heartbeat tells
+     * @param isIpv6 whether the underlay is IPv6
      * @param tagLength of the connection's cipher in bytes; 0 if it is unencrypted
      * @param timeScale divides all timers but those of probes: 1, or more in tests
      */
@@ -62,13 +65,15 @@ public final class SleeveLink {
             SleeveLinkActions actions,
             long connectionUid,
             InetSocketAddress remoteAddress,
+            boolean isIpv6,
             int tagLength,
             int timeScale) {
         this.actions = actions;
         this.connectionUid = connectionUid;
         this.remoteAddress = remoteAddress;
+        this.isIpv6 = isIpv6;
         this.timeScale = timeScale;
-        search = new PathMtuSearch(actions, tagLength);
+        search = new PathMtuSearch(actions, tagLength, isIpv6);
         watch = new PathWatch(actions, search);
     }
 
@@ -164,7 +169,13 @@ public final class SleeveLink {
      */
     public void pathMtu(int pathMtu, long nowNanos) {
         if (!stopped && !watch.takes(search.innerMtuOf(pathMtu), nowNanos)) {
+            boolean isFirst = search.innerMtu() == SleeveLayout.MTU_INITIAL;
             search.refused(pathMtu, nowNanos);
+            if (isIpv6 && isFirst && established && !fragmentationWorks) {
+                // IPv6 routers do not fragment: the first test may only have taught the kernel the
+                // path MTU.
+                testFragmentation(nowNanos);
+            }
         }
     }
 

@@ -20,7 +20,7 @@ final class PathWatchTest {
 
     private final Path path = new Path();
     private final SleeveLink link =
-            new SleeveLink(path, 1, new InetSocketAddress("192.0.2.1", 6783), 0, 1);
+            new SleeveLink(path, 1, new InetSocketAddress("192.0.2.1", 6783), false, 0, 1);
     private long nowNanos;
 
     /** The kernel knows the MTU of our link only; what is behind it answers after a round trip. */

@@ -185,7 +185,7 @@ final class SleeveLinkTest {
 
     @Test
     void shouldDivideTheTimersByTheScale() {
-        SleeveLink link = new SleeveLink(actions, UID, A, 0, 10);
+        SleeveLink link = new SleeveLink(actions, UID, A, false, 0, 10);
         link.confirm(0);
         assertEquals(millis(50), link.nextDeadlineNanos());
         link.control(1, NOTHING, 0);
@@ -225,7 +225,7 @@ final class SleeveLinkTest {
     }
 
     private SleeveLink link(InetSocketAddress remote) {
-        return new SleeveLink(actions, UID, remote, 0, 1);
+        return new SleeveLink(actions, UID, remote, false, 0, 1);
     }
 
     private void assertDone(String... lines) {

@@ -20,7 +20,8 @@ final class SleevePmtuVectorsTest {
     void shouldTakeTheSameSteps(JsonNode vector) {
         RecordingActions actions = new RecordingActions();
         boolean sealed = vector.get("Encrypted").asBoolean();
-        PathMtuSearch search = new PathMtuSearch(actions, sealed ? SleeveLayout.TAG_LENGTH : 0);
+        PathMtuSearch search =
+                new PathMtuSearch(actions, sealed ? SleeveLayout.TAG_LENGTH : 0, false);
         long now = 1_000;
         for (JsonNode step : vector.get("Steps")) {
             switch (step.get("Event").asText()) {
