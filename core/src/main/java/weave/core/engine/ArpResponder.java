@@ -3,21 +3,23 @@ package weave.core.engine;
 import org.agrona.MutableDirectBuffer;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.forward.ArpTables;
+import weave.core.forward.Ipv6Neighbours;
 import weave.core.forward.MacTables;
 import weave.core.forward.RecentQuestions;
 import weave.core.frame.Arp;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameMemory;
 import weave.core.frame.GatherBatch;
+import weave.core.frame.NeighbourDiscovery;
 import weave.core.frame.VnetHeader;
 import weave.core.port.FramePort;
 import weave.linux.call.CallState;
 
 /**
- * Answers ARP requests of our containers when the answer is known for certain, so that they need
- * not be flooded. Part of egress.
+ * Answers ARP requests and IPv6 neighbour solicitations of our containers when the answer is known
+ * for certain, so that they need not be flooded. Part of egress.
  *
- * <p>An answer is certain if the MAC with the address said so itself by ARP within {@link
+ * <p>An answer is certain if the MAC with the address said so itself within {@link
  * Limits#ARP_AGE_NANOS_MAX}, has sent something within {@link Limits#ARP_ALIVE_NANOS_MAX}, and its
  * peer can be reached. A container that asks again soon gets no answer: if the first one was wrong
  * after all, the second question reaches everybody. Announcements and probes of addresses are
@@ -46,8 +48,19 @@ final class ArpResponder {
         counters = parts.counters();
     }
 
-    /** Learns from an ARP frame that came from our bridge. */
-    void learn(MutableDirectBuffer buffer, int offset, long nowNanos) {
+    /** Learns from any frame that came from our bridge. */
+    void learn(MutableDirectBuffer buffer, int offset, int length, long nowNanos) {
+        if (Arp.isArp(buffer, offset, length)) {
+            learnArp(buffer, offset, nowNanos);
+        } else if (NeighbourDiscovery.isMessage(buffer, offset, length)) {
+            arps.learnLocal(
+                    Ipv6Neighbours.claimedKey(buffer, offset),
+                    Ethernet.source(buffer, offset),
+                    nowNanos);
+        }
+    }
+
+    private void learnArp(MutableDirectBuffer buffer, int offset, long nowNanos) {
         long ip = Arp.senderIp(buffer, offset);
         long mac = Arp.senderMac(buffer, offset);
         if (ip != 0 && mac == Ethernet.source(buffer, offset)) {
@@ -56,11 +69,51 @@ final class ArpResponder {
     }
 
     /**
-     * Decides whether an ARP frame that would be flooded need not be.
+     * Decides whether a frame that would be flooded need not be.
      *
      * @return true if the frame was answered, or will be answered on our bridge
      */
     boolean settles(
+            ForwardingSnapshot snapshot,
+            MutableDirectBuffer buffer,
+            int offset,
+            int length,
+            long nowNanos) {
+        if (Arp.isArp(buffer, offset, length)) {
+            return settlesArp(snapshot, buffer, offset, nowNanos);
+        }
+        return NeighbourDiscovery.isMessage(buffer, offset, length)
+                && NeighbourDiscovery.isSolicitation(buffer, offset)
+                && Ethernet.isGroup(Ethernet.destination(buffer, offset))
+                && settlesSolicitation(snapshot, buffer, offset, nowNanos);
+    }
+
+    private boolean settlesSolicitation(
+            ForwardingSnapshot snapshot, MutableDirectBuffer buffer, int offset, long nowNanos) {
+        long sender = Ipv6Neighbours.claimedKey(buffer, offset);
+        long target = Ipv6Neighbours.key(buffer, offset + NeighbourDiscovery.TARGET_OFFSET);
+        long owner = answers && sender != target ? arps.macOf(target, nowNanos) : ArpTables.UNKNOWN;
+        long mac = Ipv6Neighbours.mac(owner);
+        boolean isKnown =
+                owner == ArpTables.LOCAL
+                        || (Ipv6Neighbours.isAdvertised(owner) && isAlive(snapshot, mac, nowNanos));
+        if (questions.isRepeated(sender, target, nowNanos) || !isKnown) {
+            counters.increment(DataplaneCounter.SOLICITATIONS_FLOODED);
+            return false;
+        }
+        if (owner == ArpTables.LOCAL) {
+            counters.increment(DataplaneCounter.SOLICITATIONS_KEPT);
+            return true;
+        }
+        boolean isRouter = Ipv6Neighbours.isRouter(owner);
+        reply(
+                NeighbourDiscovery.writeReply(
+                        buffer, offset, mac, isRouter, memory.buffer(), REPLY_OFFSET),
+                DataplaneCounter.SOLICITATIONS_ANSWERED);
+        return true;
+    }
+
+    private boolean settlesArp(
             ForwardingSnapshot snapshot, MutableDirectBuffer buffer, int offset, long nowNanos) {
         if (!isQuestion(buffer, offset)) {
             return false;
@@ -78,7 +131,9 @@ final class ArpResponder {
             counters.increment(DataplaneCounter.ARP_REQUESTS_KEPT);
             return true;
         }
-        reply(buffer, offset, mac);
+        reply(
+                Arp.writeReply(buffer, offset, mac, memory.buffer(), REPLY_OFFSET),
+                DataplaneCounter.ARP_REQUESTS_ANSWERED);
         return true;
     }
 
@@ -102,14 +157,13 @@ final class ArpResponder {
                 && snapshot.nextHop(home) != ForwardingSnapshot.NONE;
     }
 
-    private void reply(MutableDirectBuffer request, int offset, long mac) {
-        int length = Arp.writeReply(request, offset, mac, memory.buffer(), REPLY_OFFSET);
+    private void reply(int length, DataplaneCounter answered) {
         VnetHeader.clear(memory.buffer(), REPLY_OFFSET);
         single.clear();
         single.append(REPLY_OFFSET, length);
         counters.increment(
                 port.transmit(state, memory, single) == 1
-                        ? DataplaneCounter.ARP_REQUESTS_ANSWERED
+                        ? answered
                         : DataplaneCounter.ARP_ANSWERS_REFUSED);
     }
 

@@ -5,12 +5,14 @@ import org.agrona.MutableDirectBuffer;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.forward.ArpTables;
 import weave.core.forward.Forwarder;
+import weave.core.forward.Ipv6Neighbours;
 import weave.core.forward.MacTables;
 import weave.core.forward.RecentNews;
 import weave.core.forward.Verdict;
 import weave.core.frame.Arp;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameMemory;
+import weave.core.frame.NeighbourDiscovery;
 import weave.linux.call.CallState;
 
 /**
@@ -132,8 +134,8 @@ final class Arrivals {
     }
 
     /**
-     * Learns where the source MAC lives, and by ARP its IPv4 address. ARP that names another MAC
-     * than the frame's own teaches nothing.
+     * Learns where the source MAC lives, and by ARP or neighbour discovery its address. ARP that
+     * names another MAC than the frame's own teaches nothing.
      *
      * @param tells whether to report the MAC even if it is known here, because the kernel datapath
      *     may not know it
@@ -149,6 +151,10 @@ final class Arrivals {
             if (ip != 0) {
                 arps.learnRemote(ip, mac, nowNanos);
             }
+        } else if (NeighbourDiscovery.isMessage(buffer, offset, length)) {
+            long key = Ipv6Neighbours.claimedKey(buffer, offset);
+            arps.learnRemote(
+                    key, Ipv6Neighbours.value(buffer, offset, arps.macOf(key, nowNanos)), nowNanos);
         }
     }
 

@@ -9,7 +9,6 @@ import weave.core.forward.ArpTables;
 import weave.core.forward.Forwarder;
 import weave.core.forward.MacTables;
 import weave.core.forward.Verdict;
-import weave.core.frame.Arp;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameBatch;
 import weave.core.frame.FrameMemory;
@@ -121,9 +120,7 @@ public final class EgressAgent implements Agent {
         long sourceHome = macs.activeHomeOf(sourceMac, nowNanos);
         if (sourceHome == ForwardingSnapshot.NONE) {
             macs.learnLocal(sourceMac, nowNanos);
-            if (Arp.isArp(memory.buffer(), offset, length)) {
-                arpResponder.learn(memory.buffer(), offset, nowNanos);
-            }
+            arpResponder.learn(memory.buffer(), offset, length, nowNanos);
         }
         long verdict =
                 Forwarder.decideCaptured(
@@ -139,7 +136,7 @@ public final class EgressAgent implements Agent {
         switch (Verdict.kind(verdict)) {
             case Verdict.UNICAST -> unicast(Verdict.peer(verdict), offset, length);
             case Verdict.FLOOD -> {
-                if (!isSettled(offset, length)) {
+                if (!arpResponder.settles(snapshot, memory.buffer(), offset, length, nowNanos)) {
                     flood(offset, length);
                 }
             }
@@ -151,12 +148,6 @@ public final class EgressAgent implements Agent {
                 // LOCAL: the bridge has delivered the frame already.
             }
         }
-    }
-
-    /** Whether a frame need not be flooded, because it is an ARP request with a known answer. */
-    private boolean isSettled(int offset, int length) {
-        return Arp.isArp(memory.buffer(), offset, length)
-                && arpResponder.settles(snapshot, memory.buffer(), offset, nowNanos);
     }
 
     private void unicast(long peer, int offset, int length) {

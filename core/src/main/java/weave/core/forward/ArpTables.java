@@ -3,7 +3,8 @@ package weave.core.forward;
 /**
  * Which MAC has which IPv4 address, as one queue has heard from ARP lately. There are a local and a
  * remote half as in {@link MacTables}, with the same writers. An address known in both halves,
- * because it moved, is where ARP told of it last.
+ * because it moved, is where ARP told of it last. IPv6 addresses are stored as {@link
+ * Ipv6Neighbours} defines.
  */
 public final class ArpTables {
     /** Says that nobody is known for certain to have an address. */

@@ -29,6 +29,9 @@ public final class MacTable {
     private static final long NOBODY = 0;
     private static final long MULTICAST = 1L << 40;
 
+    /** The bits that a key other than a MAC may use. */
+    static final long KEY_BITS = ~(TAKEN | MULTICAST);
+
     private final int sizeMax;
     private final int mask;
     private final SparseLongs macs;

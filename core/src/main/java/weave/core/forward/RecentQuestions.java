@@ -20,9 +20,9 @@ public final class RecentQuestions {
         this.ageNanosMax = ageNanosMax;
     }
 
-    /** Remembers a question, by IPv4 addresses as numbers; returns whether it was asked before. */
+    /** Remembers a question, by the keys of two addresses; returns whether it was asked before. */
     public boolean isRepeated(long askerIp, long targetIp, long nowNanos) {
-        long question = askerIp << Integer.SIZE | targetIp;
+        long question = Long.rotateLeft(askerIp, Integer.SIZE) ^ targetIp;
         int slot = (int) (question * ODD >>> 32) & SLOTS - 1;
         boolean isRepeated =
                 questions[slot] == question && nowNanos - askedNanos[slot] <= ageNanosMax;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.control.ForwardingSnapshot;
 import weave.testkit.Allocation;
@@ -32,6 +33,10 @@ class ArpAnswersTest {
     private static final int IP_B = 0x0A200003;
     private static final int REQUEST = 1;
     private static final int REPLY = 2;
+    private static final long ALL_NODES = 0x3333_0000_0001L;
+    private static final int ROUTER = 0x80;
+    private static final int SOLICITED = 0x40;
+    private static final int OVERRIDE = 0x20;
 
     private final EngineHost a;
     private final EngineHost b;
@@ -126,6 +131,74 @@ class ArpAnswersTest {
         announce(MAC_B1);
         a.repeat(request(MAC_A1, IP_A1, IP_B));
         assertEquals(0, Allocation.bytes(5_000, a::work));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, ROUTER})
+    void shouldAnswerASolicitationOnceWhenTheOwnerHasAdvertised(int role) {
+        assertFlooded(solicitation(MAC_A2, IP_A2, IP_B));
+        advertise(role | OVERRIDE);
+        a.port.put(solicitation(MAC_A1, IP_A1, IP_B));
+        assertArrayEquals(
+                discovery(MAC_A1, MAC_B1, IP_B, IP_A1, role | SOLICITED, IP_B),
+                arriving(a, 1).getFirst());
+        assertNothingHappens();
+        assertFlooded(solicitation(MAC_A1, IP_A1, IP_B));
+    }
+
+    @Test
+    void shouldFloodASolicitationWhenTheOwnerIsUncertain() {
+        advertise(ROUTER);
+        assertFlooded(solicitation(MAC_A1, IP_A1, IP_B));
+        advertise(OVERRIDE);
+        b.port.put(solicitation(MAC_B2, IP_B, IP_A1));
+        b.port.put(solicitation(MAC_B2, IP_B, IP_A2));
+        arriving(a, 2);
+        assertFlooded(solicitation(MAC_A2, IP_A2, IP_B));
+    }
+
+    @Test
+    void shouldFloodASolicitationWhenItIsAProbeOrDamaged() {
+        advertise(OVERRIDE);
+        assertFlooded(solicitation(MAC_A1, 0, IP_B));
+        for (int offset = 18; offset < 86; offset++) {
+            byte[] damaged = solicitation(MAC_A1, IP_A1, IP_B);
+            damaged[offset] ^= 1;
+            assertFlooded(damaged);
+        }
+    }
+
+    @Test
+    void shouldAllocateNothingWhenSolicitationsArrive() {
+        advertise(OVERRIDE);
+        a.repeat(solicitation(MAC_A1, IP_A1, IP_B));
+        assertEquals(0, Allocation.bytes(5_000, a::work));
+    }
+
+    private void advertise(int flags) {
+        b.port.put(discovery(ALL_NODES, MAC_B1, IP_B, 1, flags, IP_B));
+        arriving(a, 1);
+    }
+
+    private static byte[] solicitation(long mac, int ip, int targetIp) {
+        return discovery(ALL_NODES, mac, ip, 1, 0, targetIp);
+    }
+
+    /** An advertisement if it has flags. Addresses are their last 32 bits. */
+    private static byte[] discovery(long toMac, long mac, int from, int to, int flags, int target) {
+        ByteBuffer frame = ByteBuffer.allocate(86);
+        put(frame, toMac);
+        put(frame, mac);
+        frame.putShort((short) 0x86DD).putLong(0x6000_0000_0020_3AFFL);
+        frame.putLong(0).putLong(from).putLong(0).putLong(to);
+        frame.putInt((flags == 0 ? 135 : 136) << 24).putInt(flags << 24).putLong(0).putLong(target);
+        frame.putShort((short) (flags == 0 ? 0x0101 : 0x0201));
+        put(frame, mac);
+        int sum = 32 + 58;
+        for (int i = 22; i < frame.capacity(); i += 2) {
+            sum += frame.getChar(i);
+        }
+        return frame.putShort(56, (short) ~(sum % 0xFFFF)).array();
     }
 
     private void route(boolean reachable) {

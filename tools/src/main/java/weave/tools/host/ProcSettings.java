@@ -11,14 +11,14 @@ import java.nio.file.Path;
 import weave.tools.support.FileTrouble;
 
 /** Kernel settings below {@code /proc/sys}, which belong to the process's network namespace. */
-final class ProcSettings {
+public final class ProcSettings {
     private static final Logger LOG = System.getLogger("weaved.host");
     private static final String ROOT = "/proc/sys/";
 
     private ProcSettings() {}
 
     /** False also if the setting does not exist. */
-    static boolean has(String name, String value) {
+    public static boolean has(String name, String value) {
         try (BufferedReader setting = Files.newBufferedReader(Path.of(ROOT + name))) {
             return value.equals(setting.readLine());
         } catch (IOException absent) {
@@ -27,7 +27,7 @@ final class ProcSettings {
     }
 
     /** Sets one where it exists and may be written; in a container it often may not. */
-    static void set(String name, String value) {
+    public static void set(String name, String value) {
         String file = ROOT + name;
         try (FileOutputStream setting = new FileOutputStream(file)) {
             setting.write(value.getBytes(StandardCharsets.US_ASCII));

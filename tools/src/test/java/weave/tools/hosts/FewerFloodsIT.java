@@ -60,6 +60,32 @@ class FewerFloodsIT {
         }
     }
 
+    @Test
+    void shouldAnswerSolicitationsLocallyWhenTheOwnerHasAdvertised() {
+        one = lab.host("one");
+        two = lab.host("two");
+        lab.cable(one, two);
+        two.start();
+        one.start(two.address());
+        one.awaitConnectedTo(two);
+        addIpv6(lab.container(two), "fd12::100");
+        for (int i = 1; i <= ASKERS; i++) {
+            askers.add(lab.container(one));
+            addIpv6(askers.getLast(), "fd12::" + i);
+        }
+
+        askers.forEach(asker -> Box.awaitReaches(asker.namespace(), "fd12::100", Host.SOON));
+
+        long flooded = one.counter("SolicitationsFlooded");
+        assertTrue(flooded <= SLACK, flooded + " solicitations flooded");
+        assertTrue(one.counter("SolicitationsAnswered") >= ASKERS - SLACK);
+    }
+
+    private static void addIpv6(Container container, String address) {
+        container.namespace().run("sysctl", "-w", "net.ipv6.conf.eth0.disable_ipv6=0").orFail();
+        container.namespace().ip("addr add " + address + "/64 dev eth0 nodad");
+    }
+
     /** Requests that left the first host meanwhile. */
     private long floodedWhileAllAskFor(Container asked) {
         long before = one.counter("ArpRequestsFlooded");

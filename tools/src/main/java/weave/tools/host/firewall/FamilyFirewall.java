@@ -179,9 +179,7 @@ final class FamilyFirewall {
             written = backend.establish(rules::nftTable, iptables -> restore(iptables, rules));
         } finally {
             if (isFirst && family == IpFamily.IPV4) {
-                LOG.log(
-                        Level.INFO,
-                        "FamilyFirewall rules are managed with " + backend.description());
+                LOG.log(Level.INFO, "Firewall rules are managed with " + backend.description());
                 backend.iptables().ifPresent(this::removeLeftovers);
             }
         }

@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import weave.tools.host.Ipv6Forwarding;
 
 /**
  * Maintains the host's rules: always those for IPv4, and those for IPv6 once containers use it.

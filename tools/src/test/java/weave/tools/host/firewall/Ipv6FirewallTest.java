@@ -15,6 +15,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.kernel.link.Namespace;
+import weave.kernel.link.RawFrames;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
@@ -113,21 +115,23 @@ class Ipv6FirewallTest {
 
     @Test
     void shouldKeepTheAdvertisedDefaultRouteWhenForwardingIsEnabled() throws Exception {
-        String advertise =
-                """
-                import socket
-                s = socket.socket(socket.AF_INET6, socket.SOCK_RAW, socket.IPPROTO_ICMPV6)
-                s.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_HOPS, 255)
-                to = ("ff02::1", 0, 0, socket.if_nametoindex("eth0"))
-                s.sendto(bytes.fromhex("8600000040000708") + bytes(8), to)
-                """;
+        // From fe80::1 to all nodes, with a lifetime of 1800 s.
+        byte[] advertisement =
+                HexFormat.of()
+                        .parseHex(
+                                "33330000000102000000000186dd6000000000103aff"
+                                        + "fe800000000000000000000000000001"
+                                        + "ff020000000000000000000000000001"
+                                        + "86003527400007080000000000000000");
+        router.awaitUp("eth0");
+        host.awaitUp("eth0");
+        int link = Integer.parseInt(shell(router, "cat /sys/class/net/eth0/ifindex").strip());
+        router.call(
+                Executors.callable(() -> RawFrames.send("advertise", link, 0x86DD, advertisement)));
         Await.until(
                 "a route from the router",
                 Duration.ofMillis(TIMEOUT_MILLIS),
-                () -> {
-                    router.run("python3", "-c", advertise);
-                    return host.ip("-6 route show default").contains("proto ra");
-                });
+                () -> host.ip("-6 route show default").contains("proto ra"));
 
         exposed(Iptables::ofHost);
 

@@ -1,9 +1,9 @@
-package weave.tools.host;
+package weave.tools.host.firewall;
 
 import java.util.List;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
-import weave.tools.host.firewall.ContainerBridges;
+import weave.tools.host.ProcSettings;
 
 /**
  * Enables IPv6 forwarding in the calling thread's network namespace. The kernel then deletes the
