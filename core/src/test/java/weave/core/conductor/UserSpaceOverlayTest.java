@@ -22,11 +22,10 @@ import weave.core.overlay.OverlayRequest;
 import weave.core.peer.PeerName;
 import weave.core.tuning.Tuning;
 import weave.core.udp.Endpoint;
-import weave.core.udp.UdpAddress;
 
 /** With whom the fast datapath in user space connects. */
 class UserSpaceOverlayTest {
-    private static final int LOOPBACK = 0x7F000001;
+
     private static final int PORT = 6783;
     private static final String FEATURE = "WeavedFastdp";
 
@@ -35,7 +34,7 @@ class UserSpaceOverlayTest {
                     new UnsafeBuffer(ByteBuffer.allocateDirect(256 * 1024)),
                     new UnsafeBuffer(ByteBuffer.allocateDirect(64 * 1024)));
     private final Tuning tuning = Tuning.builder().queues(1).build();
-    private final List<Endpoint> endpoints = Endpoint.open(UdpAddress.inetOf(LOOPBACK), 0, tuning);
+    private final List<Endpoint> endpoints = Endpoint.open(null, 0, tuning);
     private final Engine engine =
             new Engine(
                     1,
@@ -60,6 +59,9 @@ class UserSpaceOverlayTest {
                     counters,
                     Runnable::run);
 
+    private String localIp = "127.0.0.1";
+    private String remoteIp = "127.0.0.2";
+
     @AfterEach
     void close() {
         engine.close();
@@ -75,8 +77,8 @@ class UserSpaceOverlayTest {
                         "peer",
                         77,
                         outbound,
-                        new InetSocketAddress("127.0.0.1", PORT),
-                        new InetSocketAddress("127.0.0.2", remotePort),
+                        new InetSocketAddress(localIp, PORT),
+                        new InetSocketAddress(remoteIp, remotePort),
                         sessionKey,
                         extensions.isEmpty() ? Map.of() : Map.of(FEATURE, extensions)),
                 new Nobody());
@@ -116,6 +118,20 @@ class UserSpaceOverlayTest {
                 PORT,
                 null,
                 "quick-heartbeats quiet-heartbeats user-space");
+    }
+
+    @Test
+    void shouldUseIpv6OnlyWhenBothEndsCanCarryIt() throws Exception {
+        remoteIp = "fd00::2";
+        assertDeclined("no local IPv6 socket", true, PORT, null, "ipv6");
+        localIp = "fd00::1";
+        assertEquals(
+                "[fd00::2]:6784",
+                prepare(true, PORT, null, "ipv6").status().details().get("vxlan"));
+        assertDeclined("the peer's fast datapath does not support", true, PORT, null, "");
+        assertDeclined("encryption over IPv6", true, PORT, new byte[32], "ipv6 ipv6-esp");
+        remoteIp = "fe80::2";
+        assertDeclined("link-local", true, PORT, null, "ipv6");
     }
 
     @Test

@@ -28,9 +28,6 @@ import weave.testkit.Seed;
 public abstract class DatagramContract {
     private static final Duration LONG = Duration.ofSeconds(20);
 
-    /** An Ethernet's MTU without the headers of IP and UDP. */
-    private static final int LENGTH_MAX = 1472;
-
     private static final SendPath[] PATHS = SendPath.values();
     private static final int ROUNDS = 40;
     private static final int BATCH_MAX = 48;
@@ -74,10 +71,10 @@ public abstract class DatagramContract {
             SendPath way = PATHS[random.nextInt(PATHS.length)];
             List<byte[]> sent = new ArrayList<>();
             int count = 1 + random.nextInt(BATCH_MAX);
-            int length = 1 + random.nextInt(LENGTH_MAX);
+            int length = 1 + random.nextInt(lengthMax());
             for (int i = 0; i < count; i++) {
                 // Many of one length in a row are what sockets send and receive as one message.
-                length = random.nextInt(4) == 0 ? 1 + random.nextInt(LENGTH_MAX) : length;
+                length = random.nextInt(4) == 0 ? 1 + random.nextInt(lengthMax()) : length;
                 sent.add(submit(way, length));
             }
             path.target().flush();
@@ -108,7 +105,7 @@ public abstract class DatagramContract {
 
     @Test
     void shouldSendWhatOnlyTheKernelMaySend() {
-        byte[] only = submit(SendPath.MARKED, LENGTH_MAX);
+        byte[] only = submit(SendPath.MARKED, lengthMax());
         path.target().flush();
         assertArrived(List.of(only));
         assertEquals(1, path.target().datagramsSent());
@@ -118,10 +115,10 @@ public abstract class DatagramContract {
     void shouldSendNothingOfWhatWasReleased() {
         DatagramTarget target = path.target();
         for (int i = 0; i < 4 * ROUNDS; i++) {
-            target.release(target.claim(LENGTH_MAX));
+            target.release(target.claim(lengthMax()));
         }
         byte[] only = submit(SendPath.DONT_FRAGMENT, 100);
-        int last = target.claim(LENGTH_MAX);
+        int last = target.claim(lengthMax());
         target.release(last);
         target.flush();
 
@@ -133,10 +130,10 @@ public abstract class DatagramContract {
     void shouldHaveTheSameRoomAfterEveryFlush() {
         DatagramTarget target = path.target();
         for (int round = 0; round < ROUNDS; round++) {
-            assertTrue(target.hasRoom(BATCH_MAX * LENGTH_MAX, BATCH_MAX));
+            assertTrue(target.hasRoom(BATCH_MAX * lengthMax(), BATCH_MAX));
             List<byte[]> sent = new ArrayList<>();
             for (int i = 0; i < BATCH_MAX; i++) {
-                sent.add(submit(SendPath.DONT_FRAGMENT, LENGTH_MAX));
+                sent.add(submit(SendPath.DONT_FRAGMENT, lengthMax()));
             }
             target.flush();
             assertArrived(sent);
@@ -161,18 +158,18 @@ public abstract class DatagramContract {
     @Test
     void shouldTellOfOneLongerThanThePath() {
         byte[] before = submit(SendPath.DONT_FRAGMENT, 300);
-        submit(SendPath.DONT_FRAGMENT, LENGTH_MAX + 1);
-        byte[] after = submit(SendPath.DONT_FRAGMENT, LENGTH_MAX);
+        submit(SendPath.DONT_FRAGMENT, lengthMax() + 1);
+        byte[] after = submit(SendPath.DONT_FRAGMENT, lengthMax());
         path.target().flush();
 
-        assertEquals(List.of(LENGTH_MAX + 1), path.refusals().tooBig());
+        assertEquals(List.of(lengthMax() + 1), path.refusals().tooBig());
         assertArrived(List.of(before, after));
         assertEquals(2, path.target().datagramsSent());
     }
 
     @Test
     void shouldSendOneLongerThanThePathWhenItMayBeFragmented() {
-        for (int length : new int[] {LENGTH_MAX + 1, 4_000, 65_507}) {
+        for (int length : new int[] {lengthMax() + 1, 4_000, 65_507}) {
             byte[] sent = submit(SendPath.FRAGMENTABLE, length);
             path.target().flush();
             assertArrived(List.of(sent));
@@ -243,5 +240,10 @@ public abstract class DatagramContract {
                 arrivedClasses.add(source.trafficClass(i));
             }
         }
+    }
+
+    /** An Ethernet's MTU without the headers of IP and UDP. */
+    private int lengthMax() {
+        return path.destination().isIpv6() ? 1452 : 1472;
     }
 }

@@ -44,6 +44,7 @@ public final class SleevePair {
     private static final long CONNECTION_UID = 0x1122_3344_5566_7788L;
 
     private final ExecutorService control = Executors.newSingleThreadExecutor();
+    private final String network;
     private final Path folder;
     private final Tuning tuning;
     private final Side left;
@@ -99,11 +100,11 @@ public final class SleevePair {
         }
 
         private InetSocketAddress address() throws Exception {
-            return new InetSocketAddress(InetAddress.getByName("10.99.0." + number), PORT);
+            return new InetSocketAddress(InetAddress.getByName(network + number), PORT);
         }
 
-        boolean hasFoundPathMtu() {
-            return established && connection.status().mtu() == PATH_MTU;
+        boolean hasFoundPathMtu(int mtu) {
+            return established && connection.status().mtu() == mtu;
         }
 
         @Override
@@ -151,6 +152,20 @@ public final class SleevePair {
             List<? extends Uplink> leftUplinks,
             List<? extends Uplink> rightUplinks)
             throws Exception {
+        this("10.99.0.", leftHost, rightHost, folder, tuning, leftUplinks, rightUplinks);
+    }
+
+    /** The same for hosts whose addresses are {@code network} followed by 1 and 2. */
+    public SleevePair(
+            String network,
+            NetworkNamespace leftHost,
+            NetworkNamespace rightHost,
+            Path folder,
+            Tuning tuning,
+            List<? extends Uplink> leftUplinks,
+            List<? extends Uplink> rightUplinks)
+            throws Exception {
+        this.network = network;
         this.folder = folder;
         this.tuning = tuning;
         left = new Side(leftHost, 1, leftUplinks);
@@ -168,10 +183,15 @@ public final class SleevePair {
 
     /** Waits until both have found what the path carries. */
     public void awaitPathMtu() {
+        awaitPathMtu(PATH_MTU);
+    }
+
+    /** Waits until both have this inner MTU. */
+    public void awaitPathMtu(int mtu) {
         Await.until(
                 "path MTU found on both sides",
                 LONG,
-                () -> left.hasFoundPathMtu() && right.hasFoundPathMtu());
+                () -> left.hasFoundPathMtu(mtu) && right.hasFoundPathMtu(mtu));
     }
 
     public Dataplane left() {

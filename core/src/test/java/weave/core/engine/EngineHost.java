@@ -3,6 +3,7 @@ package weave.core.engine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,9 @@ final class EngineHost implements AutoCloseable {
     /** What connections made from now on have agreed on. */
     boolean leavesChecksums;
 
+    /** The source address of connections made from now on. */
+    UdpAddress local = UdpAddress.NONE;
+
     EngineHost(long name, int queues) {
         this(name, queues, (VxlanIntake) null);
     }
@@ -58,17 +62,17 @@ final class EngineHost implements AutoCloseable {
      * @param vxlan {@code null} without a fast datapath
      */
     EngineHost(long name, int queues, VxlanIntake vxlan) {
-        this(name, queues, vxlan, List.of());
+        this(name, queues, vxlan, List.of(), UdpAddress.inetOf(LOOPBACK));
     }
 
     /**
      * @param uplinks of the queues
      */
     EngineHost(long name, int queues, List<Uplink> uplinks) {
-        this(name, queues, null, uplinks);
+        this(name, queues, null, uplinks, UdpAddress.inetOf(LOOPBACK));
     }
 
-    private EngineHost(long name, int queues, VxlanIntake vxlan, List<Uplink> uplinks) {
+    EngineHost(long name, int queues, VxlanIntake vxlan, List<Uplink> uplinks, InetAddress bound) {
         this.name = name;
         for (int i = 0; i < queues; i++) {
             ports.add(new MemoryPort());
@@ -76,7 +80,7 @@ final class EngineHost implements AutoCloseable {
         port = ports.get((int) (name % queues));
         routes = new ForwardingTable(ForwardingSnapshot.alone(name));
         Tuning tuning = Tuning.builder().queues(queues).build();
-        endpoints = Endpoint.open(UdpAddress.inetOf(LOOPBACK), udpPort, tuning);
+        endpoints = Endpoint.open(bound, udpPort, tuning);
         engine =
                 new Engine(
                         name, ports, vxlan, LOCAL_MTU, tuning, endpoints, uplinks, routes,
@@ -89,7 +93,7 @@ final class EngineHost implements AutoCloseable {
     }
 
     UdpAddress address() {
-        return UdpAddress.ofIpv4(LOOPBACK, udpPort);
+        return local.isNone() ? UdpAddress.ofIpv4(LOOPBACK, udpPort) : local.withPort(udpPort);
     }
 
     SleeveConnection connect(EngineHost to, int mtu) {
@@ -103,7 +107,7 @@ final class EngineHost implements AutoCloseable {
                         ++lastId,
                         name,
                         to.name,
-                        UdpAddress.NONE,
+                        local,
                         queue.sender(),
                         queue.sealer(sealer),
                         queue.opener(opener),
@@ -125,7 +129,7 @@ final class EngineHost implements AutoCloseable {
                 new FastPath(
                         ++lastId,
                         to.name,
-                        UdpAddress.NONE,
+                        local,
                         frameLengthMax,
                         encrypted,
                         new ConnectionCounters(counters, to.name, "VXLAN "));

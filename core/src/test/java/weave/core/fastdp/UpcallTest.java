@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import weave.core.udp.SourceAddress;
 
 class UpcallTest {
     private static final int OFFSET = 3;
@@ -25,6 +26,21 @@ class UpcallTest {
         assertEquals(0xFED_CBA, Upcall.tunnelId(buffer, OFFSET));
         assertEquals(0xC000_0201, Upcall.address(buffer, OFFSET));
         assertEquals(6784, Upcall.port(buffer, OFFSET));
+    }
+
+    @Test
+    void shouldRestoreSenderAndTagWhenTheSenderIsIpv6() {
+        String head = "02776436" + "00000001" + "00000000";
+        String rest = "00001a80" + "fd000000000000000000000000000009" + "0a".repeat(12);
+        UnsafeBuffer upcall =
+                new UnsafeBuffer(HexFormat.of().parseHex(head + "81000005" + rest + "0800"));
+        SourceAddress sender = new SourceAddress();
+
+        assertFalse(Upcall.isWhole(upcall, 0, Upcall.IPV6_HEADER_LENGTH - 1));
+        assertTrue(Upcall.restoreTag(upcall, 0, upcall.capacity()));
+        Upcall.sender(upcall, 0, sender);
+        assertEquals("[fd00::9]:0", sender.copy().toString());
+        assertEquals(head + rest + "810000050800", HexFormat.of().formatHex(upcall.byteArray()));
     }
 
     @Test
