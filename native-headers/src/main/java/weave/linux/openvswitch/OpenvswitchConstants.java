@@ -44,6 +44,7 @@ public final class OpenvswitchConstants {
     public static final int OVS_FLOW_ATTR_MASK = 7;
     public static final int OVS_FLOW_ATTR_UFID = 9;
 
+    public static final int OVS_KEY_ATTR_PRIORITY = 2;
     public static final int OVS_KEY_ATTR_IN_PORT = 3;
     public static final int OVS_KEY_ATTR_ETHERNET = 4;
     public static final int OVS_KEY_ATTR_SKB_MARK = 15;

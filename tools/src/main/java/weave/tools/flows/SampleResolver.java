@@ -25,7 +25,7 @@ record SampleResolver(EndTracker ends, EndDirectory directory) {
         }
         EndRef peer =
                 sample.peer()
-                        .map(address -> peer(sample.client(), address))
+                        .map(sample.client() == Client.HOST ? ends::ownHost : ends::atAddress)
                         .orElse(EndRef.OVERFLOW);
         boolean isOutbound = sample.client() == Client.CONTAINER;
         if (sample.target().isEmpty()) {
@@ -76,13 +76,6 @@ record SampleResolver(EndTracker ends, EndDirectory directory) {
                 && own.addresses().stream()
                         .map(AddressPrefix::parse)
                         .noneMatch(Optional.of(target.frontend())::equals);
-    }
-
-    /** A frame that Open vSwitch has passed through user space arrives like the host's own. */
-    private EndRef peer(Client client, AddressPrefix address) {
-        return client == Client.HOST && !ends.isWorkload(address)
-                ? ends.ownHost(address)
-                : ends.atAddress(address);
     }
 
     private Optional<FlowKey> outbound(FlowSample sample, Target target, EndRef own, EndRef peer) {

@@ -15,6 +15,7 @@ import static weave.linux.openvswitch.OpenvswitchConstants.OVS_FLOW_CMD_GET;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_FLOW_CMD_NEW;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_FLOW_VERSION;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_IN_PORT;
+import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_PRIORITY;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_PACKET_ATTR_ACTIONS;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_PACKET_ATTR_KEY;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_PACKET_ATTR_PACKET;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import weave.kernel.generic.GenericFamily;
 import weave.kernel.netlink.RequestWriter;
+import weave.kernel.policy.PortHandover;
 import weave.linux.openvswitch.OvsHeader;
 
 /**
@@ -147,7 +149,11 @@ record OpenvswitchRequests(
                         OVS_PACKET_CMD_EXECUTE, OVS_PACKET_VERSION, 0, PACKET_REQUEST_LENGTH_MAX);
         return begin(request, datapath)
                 .putBytes(OVS_PACKET_ATTR_PACKET, frame)
-                .putNested(OVS_PACKET_ATTR_KEY, key -> key.putInt(OVS_KEY_ATTR_IN_PORT, inPort))
+                .putNested(
+                        OVS_PACKET_ATTR_KEY,
+                        key ->
+                                key.putInt(OVS_KEY_ATTR_IN_PORT, inPort)
+                                        .putInt(OVS_KEY_ATTR_PRIORITY, PortHandover.REINJECTED))
                 .putNested(
                         OVS_PACKET_ATTR_ACTIONS,
                         list -> actions.forEach(action -> action.write(list)));

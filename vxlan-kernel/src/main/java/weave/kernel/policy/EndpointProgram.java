@@ -105,6 +105,11 @@ final class EndpointProgram {
         pipeline.copy(pipeline.bridgeEntry, ProgramWriter.context(PortHandover.BRIDGE_ENTRY));
         asm.jump(forwarded).label(bridged);
         pipeline.jumpIf(ProgramWriter.context(arrivalOffset), NOT_EQUAL, 0, forwarded);
+        pipeline.jumpIf(
+                ProgramWriter.context(SkBuff.PRIORITY_OFFSET),
+                EQUAL,
+                PortHandover.REINJECTED,
+                forwarded);
         asm.store(pipeline.opener, Connection.OPENED_BY_HOST).label(forwarded);
     }
 

@@ -35,5 +35,12 @@ public final class PortHandover {
     /** The {@code tc_index} of a frame that an endpoint program has returned to the bridge. */
     public static final int RETURNED = 0x5757;
 
+    /**
+     * The {@code priority} of a frame that Open vSwitch gets back after an upcall. It has lost its
+     * ingress interface, and would pass for the host's own. The low bits, which select a qdisc's
+     * band, are 0.
+     */
+    public static final int REINJECTED = 0x5756_0000;
+
     private PortHandover() {}
 }
