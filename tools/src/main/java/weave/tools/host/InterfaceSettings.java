@@ -26,6 +26,8 @@ public final class InterfaceSettings {
     /** Addresses of IPv6 can be had, though the rest of the namespace may do without. */
     public static void withIpv6(String link) {
         ProcSettings.set("net/ipv6/conf/" + link + "/disable_ipv6", "0");
+        NEIGHBOURS.forEach(
+                (name, value) -> ProcSettings.set("net/ipv6/neigh/" + link + "/" + name, value));
     }
 
     /** An address that is taken away does not take those with it that came later. */
