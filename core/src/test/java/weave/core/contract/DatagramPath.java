@@ -16,6 +16,9 @@ public interface DatagramPath extends AutoCloseable {
     /** The port of both. */
     int PORT = 6783;
 
+    /** A constant, because tests of allocation send to it. */
+    UdpAddress DESTINATION = UdpAddress.ofIpv4(RIGHT, PORT);
+
     /** What is sent through it goes to the other host. */
     DatagramTarget target();
 
@@ -24,7 +27,7 @@ public interface DatagramPath extends AutoCloseable {
 
     /** The other host's {@link UdpAddress}. */
     default UdpAddress destination() {
-        return UdpAddress.ofIpv4(RIGHT, PORT);
+        return DESTINATION;
     }
 
     /** Where the other host sees datagrams come from. */
