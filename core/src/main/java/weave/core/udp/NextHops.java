@@ -11,9 +11,6 @@ import java.util.List;
  * <p>Open addressing: an empty slot ends every chain of probes, and there always is one.
  */
 public final class NextHops {
-    /** Says that a destination is not in the table. */
-    public static final int NONE = -1;
-
     /** A table without destinations. */
     public static final NextHops EMPTY = builder().build();
 
@@ -26,29 +23,37 @@ public final class NextHops {
     private final int mask;
     private final int size;
 
-    /** The destination in each slot. An empty slot has 0, which nothing is sent to. */
-    private final int[] destinations;
-
-    private final int[] sources;
-    private final long[] sourceMacs;
-    private final long[] destinationMacs;
-    private final int[] mtus;
+    /** An empty slot is {@code null}. */
+    private final NextHop[] slots;
 
     /**
-     * The next hop of one destination.
+     * The next hop of one destination. The ports of the addresses are ignored.
      *
-     * @param destination IPv4 address as a number, not 0
-     * @param source our IPv4 address as a number
+     * @param source our address, of the destination's family
      * @param sourceMac our link's MAC address, 48 bits
      * @param destinationMac that of the next router or of the destination itself, 48 bits
      * @param mtu bytes of the longest IP packet that gets there whole
      */
     public record NextHop(
-            int destination, int source, long sourceMac, long destinationMac, int mtu) {
+            UdpAddress destination,
+            UdpAddress source,
+            long sourceMac,
+            long destinationMac,
+            int mtu) {
         public NextHop {
-            if (destination == 0) {
+            if (destination.hasIpOf(UdpAddress.NONE)) {
                 throw new IllegalArgumentException("0.0.0.0 is no destination");
             }
+        }
+
+        /** For IPv4 addresses that are given as numbers. */
+        public NextHop(int destination, int source, long sourceMac, long destinationMac, int mtu) {
+            this(
+                    UdpAddress.ofIpv4(destination, 0),
+                    UdpAddress.ofIpv4(source, 0),
+                    sourceMac,
+                    destinationMac,
+                    mtu);
         }
     }
 
@@ -76,69 +81,33 @@ public final class NextHops {
 
     private NextHops(List<NextHop> hops) {
         size = hops.size();
-        int slots = Integer.highestOneBit(Math.max(SLOTS_MIN, 2 * size) * 2 - 1);
-        mask = slots - 1;
-        shift = Integer.SIZE - Integer.numberOfTrailingZeros(slots);
-        destinations = new int[slots];
-        sources = new int[slots];
-        sourceMacs = new long[slots];
-        destinationMacs = new long[slots];
-        mtus = new int[slots];
+        slots = new NextHop[Integer.highestOneBit(Math.max(SLOTS_MIN, 2 * size) * 2 - 1)];
+        mask = slots.length - 1;
+        shift = Integer.SIZE - Integer.numberOfTrailingZeros(slots.length);
         hops.forEach(this::put);
     }
 
     private void put(NextHop hop) {
         int slot = slot(hop.destination);
-        if (destinations[slot] != 0) {
+        if (slots[slot] != null) {
             throw new IllegalArgumentException("twice: " + hop);
         }
-        destinations[slot] = hop.destination;
-        sources[slot] = hop.source;
-        sourceMacs[slot] = hop.sourceMac;
-        destinationMacs[slot] = hop.destinationMac;
-        mtus[slot] = hop.mtu;
+        slots[slot] = hop;
     }
 
     /** The slot in which a destination is, or would be. */
-    private int slot(int destination) {
-        int slot = destination * MULTIPLIER >>> shift;
-        while (destinations[slot] != 0 && destinations[slot] != destination) {
+    private int slot(UdpAddress destination) {
+        int slot =
+                Long.hashCode(31 * destination.high() + destination.low()) * MULTIPLIER >>> shift;
+        while (slots[slot] != null && !slots[slot].destination.hasIpOf(destination)) {
             slot = slot + 1 & mask;
         }
         return slot;
     }
 
-    /**
-     * The entry of a destination; {@link #NONE} if it has none.
-     *
-     * @param destination IPv4 address as a number
-     */
-    public int find(int destination) {
-        if (destination == 0) {
-            return NONE;
-        }
-        int slot = slot(destination);
-        return destinations[slot] == 0 ? NONE : slot;
-    }
-
-    /** Our address for an entry. */
-    public int source(int entry) {
-        return sources[entry];
-    }
-
-    /** Our link's MAC address for an entry. */
-    public long sourceMac(int entry) {
-        return sourceMacs[entry];
-    }
-
-    /** The MAC address that an entry's frames go to. */
-    public long destinationMac(int entry) {
-        return destinationMacs[entry];
-    }
-
-    /** Bytes of the longest IP packet for an entry. */
-    public int mtu(int entry) {
-        return mtus[entry];
+    /** The next hop of a destination, whatever its port; {@code null} if it has none. */
+    public NextHop find(UdpAddress destination) {
+        return slots[slot(destination)];
     }
 
     /** How many destinations there are. */

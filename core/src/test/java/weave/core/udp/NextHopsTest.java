@@ -1,6 +1,7 @@
 package weave.core.udp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -24,21 +25,22 @@ class NextHopsTest {
     void shouldAnswerAsAMapDoes() {
         for (int round = 0; round < ROUNDS; round++) {
             boolean dense = random.nextBoolean();
-            Map<Integer, NextHop> model = model(dense);
+            Map<UdpAddress, NextHop> model = model(dense);
             NextHops hops = hops(model);
             assertEquals(model.size(), hops.size());
-            model.values().forEach(hop -> assertEquals(hop, of(hops, hop.destination())));
+            model.values()
+                    .forEach(hop -> assertEquals(hop, hops.find(hop.destination().withPort(6783))));
             for (int i = 0; i < QUESTIONS; i++) {
-                int destination = destination(dense);
-                assertEquals(model.get(destination), of(hops, destination));
+                UdpAddress destination = destination(dense);
+                assertEquals(model.get(destination), hops.find(destination));
             }
         }
     }
 
     @Test
     void shouldHaveNothingForNoAddress() {
-        assertEquals(NextHops.NONE, NextHops.EMPTY.find(0));
-        assertEquals(NextHops.NONE, hops(model(true)).find(0));
+        assertNull(NextHops.EMPTY.find(UdpAddress.NONE));
+        assertNull(hops(model(true)).find(UdpAddress.NONE));
         assertThrows(IllegalArgumentException.class, () -> new NextHop(0, 1, 1, 1, 1500));
     }
 
@@ -52,11 +54,8 @@ class NextHopsTest {
     @Test
     void shouldAllocateNothingWhenAsked() {
         NextHops hops = hops(model(false));
-        int[] found = {0};
-        long bytes =
-                Allocation.bytes(
-                        QUESTIONS,
-                        () -> found[0] += hops.find(found[0] * 7) + hops.find(destination(true)));
+        UdpAddress destination = destination(true);
+        long bytes = Allocation.bytes(QUESTIONS, () -> hops.find(destination));
         assertEquals(0, bytes);
     }
 
@@ -69,16 +68,16 @@ class NextHopsTest {
         assertSame(next, table.currentAcquire());
     }
 
-    private Map<Integer, NextHop> model(boolean dense) {
-        Map<Integer, NextHop> model = new HashMap<>();
+    private Map<UdpAddress, NextHop> model(boolean dense) {
+        Map<UdpAddress, NextHop> model = new HashMap<>();
         int size = random.nextInt(SIZE_MAX);
         for (int i = 0; i < size; i++) {
-            int destination = destination(dense);
+            UdpAddress destination = destination(dense);
             model.put(
                     destination,
                     new NextHop(
                             destination,
-                            random.nextInt(),
+                            destination(false),
                             random.nextLong() & MAC,
                             random.nextLong() & MAC,
                             random.nextInt()));
@@ -86,25 +85,15 @@ class NextHopsTest {
         return model;
     }
 
-    private int destination(boolean dense) {
-        return dense ? 0x0A00_0001 + random.nextInt(1 << 10) : random.nextInt() | 1;
+    private UdpAddress destination(boolean dense) {
+        int ip = dense ? 0x0A00_0001 + random.nextInt(1 << 10) : random.nextInt() | 1;
+        // IPv4, or IPv6 that differs from it only in the upper half.
+        return new UdpAddress(random.nextInt(3), UdpAddress.ofIpv4(ip, 0).low(), 0);
     }
 
-    private static NextHops hops(Map<Integer, NextHop> model) {
+    private static NextHops hops(Map<UdpAddress, NextHop> model) {
         NextHops.Builder builder = NextHops.builder();
         model.values().forEach(builder::add);
         return builder.build();
-    }
-
-    private static NextHop of(NextHops hops, int destination) {
-        int entry = hops.find(destination);
-        return entry == NextHops.NONE
-                ? null
-                : new NextHop(
-                        destination,
-                        hops.source(entry),
-                        hops.sourceMac(entry),
-                        hops.destinationMac(entry),
-                        hops.mtu(entry));
     }
 }

@@ -30,7 +30,7 @@ import weave.linux.LinuxException;
  */
 public final class NextHopSearch implements AutoCloseable {
     private final int linkIndex;
-    private final Inet4Address onlySource;
+    private final InetAddress onlySource;
     private final Links links = new Links();
     private final Routes routes = new Routes();
     private final Neighbours neighbours = new Neighbours();
@@ -40,7 +40,7 @@ public final class NextHopSearch implements AutoCloseable {
      * @param linkIndex the index of an Ethernet link
      * @param onlySource the only one of our addresses that may be sent from; {@code null} for any
      */
-    public NextHopSearch(int linkIndex, Inet4Address onlySource) {
+    public NextHopSearch(int linkIndex, InetAddress onlySource) {
         this.linkIndex = linkIndex;
         this.onlySource = onlySource;
     }
@@ -49,7 +49,7 @@ public final class NextHopSearch implements AutoCloseable {
      * Returns the next hops of those destinations of which everything is known. Returns none while
      * the link is down or gone.
      */
-    public List<NextHop> find(Collection<Inet4Address> destinations) {
+    public List<NextHop> find(Collection<InetAddress> destinations) {
         Optional<Link> found = usableLink();
         if (found.isEmpty()) {
             return List.of();
@@ -62,7 +62,7 @@ public final class NextHopSearch implements AutoCloseable {
             }
         }
         List<NextHop> hops = new ArrayList<>();
-        for (Inet4Address destination : destinations) {
+        for (InetAddress destination : destinations) {
             routeTo(destination)
                     .flatMap(route -> hop(link, route, destination, macs))
                     .ifPresent(hops::add);
@@ -77,13 +77,13 @@ public final class NextHopSearch implements AutoCloseable {
      * @throws LinuxException if it refuses some of them, for example because its table is full; the
      *     others are checked nevertheless
      */
-    public void use(Collection<Inet4Address> destinations) {
+    public void use(Collection<InetAddress> destinations) {
         Optional<Link> link = usableLink();
         if (link.isEmpty()) {
             return;
         }
         Set<InetAddress> nextHops = new LinkedHashSet<>();
-        for (Inet4Address destination : destinations) {
+        for (InetAddress destination : destinations) {
             routeTo(destination).map(route -> route.nextHop(destination)).ifPresent(nextHops::add);
         }
         LinuxException refused = null;
@@ -99,11 +99,12 @@ public final class NextHopSearch implements AutoCloseable {
         }
     }
 
-    /** Lists our own addresses on the link. */
+    /** Lists our own addresses on the link, except IPv6 link-local ones, which no overlay uses. */
     public List<InetAddress> ownAddresses() {
         return links.byIndex(linkIndex).stream()
                 .flatMap(link -> addresses.of(link).stream())
                 .map(LinkAddress::address)
+                .filter(ip -> ip instanceof Inet4Address || !ip.isLinkLocalAddress())
                 .toList();
     }
 
@@ -112,7 +113,7 @@ public final class NextHopSearch implements AutoCloseable {
                 .filter(link -> link.isUp() && link.hasCarrier() && link.mac() != 0);
     }
 
-    private Optional<Route> routeTo(Inet4Address destination) {
+    private Optional<Route> routeTo(InetAddress destination) {
         try {
             return routes.to(destination)
                     .filter(route -> route.isPlain() && route.linkIndex() == linkIndex);
@@ -124,9 +125,10 @@ public final class NextHopSearch implements AutoCloseable {
     }
 
     private Optional<NextHop> hop(
-            Link link, Route route, Inet4Address destination, Map<InetAddress, Long> macs) {
+            Link link, Route route, InetAddress destination, Map<InetAddress, Long> macs) {
         Long mac = macs.get(route.nextHop(destination));
-        if (mac == null || !(route.source() instanceof Inet4Address source)) {
+        InetAddress source = route.source();
+        if (mac == null || source == null) {
             return Optional.empty();
         }
         if (onlySource != null && !onlySource.equals(source)) {
@@ -134,8 +136,8 @@ public final class NextHopSearch implements AutoCloseable {
         }
         return Optional.of(
                 new NextHop(
-                        UdpAddress.ipOf(destination),
-                        UdpAddress.ipOf(source),
+                        UdpAddress.of(destination, 0),
+                        UdpAddress.of(source, 0),
                         link.mac(),
                         mac,
                         route.mtuBy(link)));

@@ -6,6 +6,8 @@ import static weave.linux.netlink.RtnetlinkConstants.RTM_NEWLINK;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_NEWNEIGH;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV4_IFADDR;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV4_ROUTE;
+import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV6_IFADDR;
+import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV6_ROUTE;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_LINK;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_NEIGH;
 
@@ -13,7 +15,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
@@ -77,12 +78,12 @@ public final class UplinkFollower implements AutoCloseable {
     private final NetlinkListener events = new NetlinkListener(NETLINK_ROUTE);
     private final NextHopSearch search;
     private final Thread thread;
-    private volatile Set<Inet4Address> destinations = Set.of();
+    private volatile Set<InetAddress> destinations = Set.of();
     private volatile Set<Integer> watched = Set.of();
     private volatile boolean stopped;
 
     // Used on the follower's thread only.
-    private Set<Inet4Address> destinationsSeen = Set.of();
+    private Set<InetAddress> destinationsSeen = Set.of();
     private List<NextHop> hops = List.of();
     private Set<InetAddress> addresses = Set.of();
     private long lookedNanos;
@@ -97,7 +98,7 @@ public final class UplinkFollower implements AutoCloseable {
      * @param linkIndex the index of an Ethernet link
      * @param source the only one of our addresses that may be sent from; {@code null} for any
      */
-    public UplinkFollower(int linkIndex, Inet4Address source, Listener listener) {
+    public UplinkFollower(int linkIndex, InetAddress source, Listener listener) {
         this.linkIndex = linkIndex;
         this.listener = listener;
         search = new NextHopSearch(linkIndex, source);
@@ -105,6 +106,8 @@ public final class UplinkFollower implements AutoCloseable {
         events.join(RTNLGRP_NEIGH);
         events.join(RTNLGRP_IPV4_IFADDR);
         events.join(RTNLGRP_IPV4_ROUTE);
+        events.join(RTNLGRP_IPV6_IFADDR);
+        events.join(RTNLGRP_IPV6_ROUTE);
         thread = Thread.ofPlatform().daemon().name("weave-uplink-follower").unstarted(this::run);
     }
 
@@ -115,7 +118,7 @@ public final class UplinkFollower implements AutoCloseable {
     /**
      * Sets the destinations whose next hops are looked up from now on. May be called on any thread.
      */
-    public void destinations(Set<Inet4Address> wanted) {
+    public void destinations(Set<InetAddress> wanted) {
         destinations = Set.copyOf(wanted);
     }
 
@@ -208,7 +211,7 @@ public final class UplinkFollower implements AutoCloseable {
     }
 
     private void look() {
-        Set<Inet4Address> wanted = destinations;
+        Set<InetAddress> wanted = destinations;
         boolean isOther = wanted != destinationsSeen;
         destinationsSeen = wanted;
         lookedNanos = System.nanoTime();
@@ -234,7 +237,7 @@ public final class UplinkFollower implements AutoCloseable {
      * Has the kernel check the next hops. Those that it refuses stay unknown, so that packets to
      * them go by the kernel.
      */
-    private void use(Set<Inet4Address> wanted) {
+    private void use(Set<InetAddress> wanted) {
         try {
             search.use(wanted);
         } catch (LinuxException refused) {

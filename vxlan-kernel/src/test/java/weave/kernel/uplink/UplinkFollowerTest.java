@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -31,9 +31,9 @@ import weave.testkit.Privileged;
 @Timeout(120)
 class UplinkFollowerTest {
     private static final Duration LONG = Duration.ofSeconds(30);
-    private static final Inet4Address NEIGHBOUR = address("10.9.0.2");
-    private static final Inet4Address BEHIND = address("10.77.0.1");
-    private static final Inet4Address ABSENT = address("10.9.0.99");
+    private static final InetAddress NEIGHBOUR = address("10.9.0.2");
+    private static final InetAddress BEHIND = address("10.77.0.1");
+    private static final InetAddress ABSENT = address("10.9.0.99");
     private static final Path TABLE_LENGTH_MAX =
             Path.of("/proc/sys/net/ipv4/neigh/default/gc_thresh3");
     private static final Path TABLE_COUNTS = Path.of("/proc/net/stat/arp_cache");
@@ -82,13 +82,35 @@ class UplinkFollowerTest {
 
     @Test
     void shouldFindWhatTheKernelWouldSendBy() {
-        int source = UdpAddress.ipOf(address("10.9.0.1"));
-        for (Inet4Address destination : new Inet4Address[] {NEIGHBOUR, BEHIND}) {
-            int ip = UdpAddress.ipOf(destination);
+        UdpAddress source = UdpAddress.of(address("10.9.0.1"), 0);
+        for (InetAddress destination : new InetAddress[] {NEIGHBOUR, BEHIND}) {
+            UdpAddress ip = UdpAddress.of(destination, 0);
             assertEquals(new NextHop(ip, source, mac(host), mac(router), 1500), to(destination));
         }
         assertEquals(NOWHERE, to(ABSENT));
         assertEquals(Set.of(address("10.9.0.1")), addresses);
+    }
+
+    @Test
+    void shouldFindTheNextHopWhenAnIpv6RouterIsLinkLocal() {
+        host.run("sysctl", "-qw", "net.ipv6.conf.eth0.disable_ipv6=0").orFail();
+        router.run("sysctl", "-qw", "net.ipv6.conf.eth0.disable_ipv6=0").orFail();
+        host.ip("addr add fd09::1/64 dev eth0 nodad");
+        host.ip("addr add fe80::1/64 dev eth0 nodad");
+        router.ip("addr add fe80::2/64 dev eth0 nodad");
+        host.ip("route add default via fe80::2 dev eth0 mtu 1300");
+        InetAddress own = address("fd09::1");
+        InetAddress far = address("fd77::1");
+        follower.destinations(Set.of(NEIGHBOUR, far));
+
+        NextHop expected =
+                new NextHop(
+                        UdpAddress.of(far, 0), UdpAddress.of(own, 0), mac(host), mac(router), 1300);
+        await(() -> to(far).equals(expected) && hops.size() == 2);
+        assertEquals(Set.of(address("10.9.0.1"), own), addresses);
+
+        host.ip("route add prohibit fd77::/64");
+        await(() -> to(far).equals(NOWHERE) && hops.size() == 1);
     }
 
     @Test
@@ -131,8 +153,8 @@ class UplinkFollowerTest {
         host.ip("addr add 10.9.0.7/24 dev eth0");
         await(() -> addresses.contains(address("10.9.0.7")));
         host.ip("route replace 10.77.0.0/16 via 10.9.0.2 src 10.9.0.7");
-        int source = UdpAddress.ipOf(address("10.9.0.7"));
-        await(() -> to(BEHIND).source() == source);
+        UdpAddress source = UdpAddress.of(address("10.9.0.7"), 0);
+        await(() -> to(BEHIND).source().equals(source));
         host.ip("addr flush dev eth0");
         await(() -> hops.size() == 0 && addresses.isEmpty());
     }
@@ -165,7 +187,7 @@ class UplinkFollowerTest {
     @InKernelLab
     @Test
     void shouldGoOnWhenTheKernelsTableIsFullNoMore() throws Exception {
-        Set<Inet4Address> all = new HashSet<>(Set.of(NEIGHBOUR, BEHIND));
+        Set<InetAddress> all = new HashSet<>(Set.of(NEIGHBOUR, BEHIND));
         for (int last = 3; last <= 12; last++) {
             router.ip("addr add 10.9.0." + last + "/24 dev eth0");
             all.add(address("10.9.0." + last));
@@ -197,18 +219,8 @@ class UplinkFollowerTest {
         }
     }
 
-    private NextHop to(Inet4Address destination) {
-        NextHops now = hops;
-        int ip = UdpAddress.ipOf(destination);
-        int entry = now.find(ip);
-        return entry == NextHops.NONE
-                ? NOWHERE
-                : new NextHop(
-                        ip,
-                        now.source(entry),
-                        now.sourceMac(entry),
-                        now.destinationMac(entry),
-                        now.mtu(entry));
+    private NextHop to(InetAddress destination) {
+        return Objects.requireNonNullElse(hops.find(UdpAddress.of(destination, 0)), NOWHERE);
     }
 
     private void await(BooleanSupplier condition) {
@@ -220,7 +232,7 @@ class UplinkFollowerTest {
         return Long.parseLong(text.replace(":", ""), 16);
     }
 
-    private static Inet4Address address(String text) {
-        return (Inet4Address) InetAddress.ofLiteral(text);
+    private static InetAddress address(String text) {
+        return InetAddress.ofLiteral(text);
     }
 }

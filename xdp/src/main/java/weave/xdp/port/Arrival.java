@@ -15,18 +15,21 @@ public enum Arrival {
     CUT_OFF,
 
     /**
-     * The frame was not IPv4, not UDP, or a fragment. The XDP program gives no such frame to the
+     * The frame was not IP, not UDP, or a fragment. The XDP program gives no such frame to the
      * socket.
      */
     NOT_UDP,
 
-    /** The lengths in the IPv4 and UDP headers contradict each other, or the version is not 4. */
+    /**
+     * The lengths in the IP and UDP headers contradict each other, the version is wrong, or an IPv6
+     * source is IPv4-mapped.
+     */
     MALFORMED,
 
     /** The frame's IPv4 header was damaged on the way. */
     WRONG_IP_CHECKSUM,
 
-    /** The frame's UDP datagram was damaged on the way. */
+    /** The frame's UDP datagram was damaged on the way, or came over IPv6 without a checksum. */
     WRONG_UDP_CHECKSUM,
 
     /** The frame came in several pieces and was longer than there is room for. */

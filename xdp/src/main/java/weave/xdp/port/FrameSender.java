@@ -6,8 +6,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import weave.core.frame.Checksum;
 import weave.core.frame.Ethernet;
 import weave.core.frame.Udp;
-import weave.core.udp.NextHops;
-import weave.core.udp.UdpAddress;
+import weave.core.udp.NextHops.NextHop;
 import weave.linux.Errno;
 import weave.xdp.program.VlanTag;
 import weave.xdp.socket.CompletionRing;
@@ -26,8 +25,9 @@ import weave.xdp.socket.XdpSocket;
  *              0      40         64                    106                  frame size
  * </pre>
  *
- * A VLAN tag moves the Ethernet header four bytes to the left. A payload that is longer than one
- * frame continues at the beginning of further ones, if the socket is multi-buffer.
+ * A VLAN tag moves the Ethernet header four bytes to the left, and IPv6 another 20. A payload that
+ * is longer than one frame continues at the beginning of further ones, if the socket is
+ * multi-buffer.
  */
 final class FrameSender {
     /**
@@ -36,7 +36,7 @@ final class FrameSender {
      */
     private static final int FRAME_OFFSET = 64;
 
-    private static final int PAYLOAD_OFFSET = FRAME_OFFSET + OuterHeaders.LENGTH;
+    private static final int PAYLOAD_OFFSET = FRAME_OFFSET + OuterHeaders.IPV4_LENGTH;
 
     /**
      * How often in a row we call the kernel without it taking a frame, before we give up until the
@@ -58,9 +58,6 @@ final class FrameSender {
     /** The slots of the TX ring beyond {@link #WAITING_MAX}. */
     private int unusedSlots;
 
-    /** The VLAN tag with its TPID; 0 for none. */
-    private int tag;
-
     /** {@code null} while there is no socket to send by. */
     private XdpSocket socket;
 
@@ -69,10 +66,9 @@ final class FrameSender {
     private final Umem umem;
     private final UnsafeBuffer buffer;
     private final FramePool pool;
-    private final int sourcePort;
+    private final OuterHeaders headers;
     private int vainCallsMax;
     private final boolean checksumsLeft;
-    private int identification;
     private boolean isUnsent;
     private long framesSent;
     private long bytesSent;
@@ -85,8 +81,8 @@ final class FrameSender {
     FrameSender(XdpSocket socket, Umem umem, FramePool pool, int sourcePort) {
         this.umem = umem;
         this.pool = pool;
-        this.sourcePort = sourcePort;
         buffer = umem.memory().buffer();
+        headers = new OuterHeaders(buffer, sourcePort);
         checksumsLeft = umem.hasMetadata();
         reopen(socket);
     }
@@ -142,11 +138,7 @@ final class FrameSender {
     /** Sets the VLAN of the frames: no tag or one. To be called while egress stands still. */
     void vlan(List<VlanTag> tags) {
         assert tags.isEmpty() || tags.size() == 1 && !checksumsLeft : tags;
-        tag = 0;
-        for (VlanTag one : tags) {
-            int type = one.isService() ? Ethernet.TYPE_VLAN_SERVICE : Ethernet.TYPE_VLAN;
-            tag = type << Short.SIZE | one.id();
-        }
+        headers.vlan(tags);
     }
 
     /** The greatest length in bytes of a payload in one frame. */
@@ -208,23 +200,23 @@ final class FrameSender {
      *
      * @param payload where the payload begins, as {@link #take} returned it
      * @param length the length of the payload in bytes
+     * @param port the destination's UDP port
      */
     void send(
             int payload,
             int length,
-            NextHops hops,
-            int hop,
-            UdpAddress destination,
+            NextHop hop,
+            int port,
             boolean dontFragment,
             int trafficClass) {
-        int frame = payload - OuterHeaders.LENGTH;
-        int begin = putHeaders(frame, length, hops, hop, destination, dontFragment, trafficClass);
+        int begin = headers.put(payload, length, hop, port, dontFragment, trafficClass);
         int frameLength = payload + length - begin;
-        if (checksumsLeft) {
-            umem.checksum(frame, OuterHeaders.UDP_OFFSET, Udp.CHECKSUM_OFFSET);
+        // Metadata must be aligned, which it is not before the longer headers of IPv6.
+        if (checksumsLeft && begin % Long.BYTES == 0) {
+            umem.checksum(begin, payload - Udp.HEADER_LENGTH - begin, Udp.CHECKSUM_OFFSET);
             tx.appendWithMetadata(begin, Ethernet.pad(buffer, begin, frameLength));
         } else {
-            OuterHeaders.completeChecksum(buffer, frame, length);
+            headers.completeChecksum(payload, length, 0);
             tx.append(begin, Ethernet.pad(buffer, begin, frameLength));
         }
         framesSent++;
@@ -238,22 +230,15 @@ final class FrameSender {
      * @param offset where the payload begins; it is not in a frame of the pool
      */
     void sendInPieces(
-            int offset,
-            int length,
-            NextHops hops,
-            int hop,
-            UdpAddress destination,
-            boolean dontFragment,
-            int trafficClass) {
+            int offset, int length, NextHop hop, int port, boolean dontFragment, int trafficClass) {
         int count = piecesOf(length);
         int first = payloadMax();
         int frameSize = umem.memory().frameSize();
         int payload = take();
         buffer.putBytes(payload, buffer, offset, first);
-        int frame = payload - OuterHeaders.LENGTH;
-        int begin = putHeaders(frame, length, hops, hop, destination, dontFragment, trafficClass);
-        OuterHeaders.completeChecksum(
-                buffer, frame, first, Checksum.sum(buffer, offset + first, length - first));
+        int begin = headers.put(payload, length, hop, port, dontFragment, trafficClass);
+        headers.completeChecksum(
+                payload, first, Checksum.sum(buffer, offset + first, length - first));
         tx.appendContinued(begin, payload + first - begin);
         for (int i = 1, done = first; i < count; i++, done += frameSize) {
             int piece = pool.take();
@@ -267,30 +252,6 @@ final class FrameSender {
         }
         framesSent++;
         bytesSent += length;
-    }
-
-    /** Returns where the frame begins: at {@code frame}, or a VLAN tag's length before it. */
-    private int putHeaders(
-            int frame,
-            int length,
-            NextHops hops,
-            int hop,
-            UdpAddress destination,
-            boolean dontFragment,
-            int trafficClass) {
-        int source = hops.source(hop);
-        int ip = destination.ipv4();
-        int id = dontFragment ? 0 : identification++ & 0xFFFF;
-        int port = destination.port();
-        OuterHeaders.putIp(buffer, frame, source, ip, length, id, dontFragment, trafficClass);
-        OuterHeaders.putUdp(buffer, frame, source, sourcePort, ip, port, length);
-        if (tag == 0) {
-            OuterHeaders.putEthernet(buffer, frame, hops.sourceMac(hop), hops.destinationMac(hop));
-            return frame;
-        }
-        OuterHeaders.putTaggedEthernet(
-                buffer, frame, hops.sourceMac(hop), hops.destinationMac(hop), tag);
-        return frame - Ethernet.VLAN_TAG_LENGTH;
     }
 
     /**

@@ -7,7 +7,7 @@ import weave.core.frame.FrameMemory;
 import weave.core.udp.DatagramSender;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.NextHopTable;
-import weave.core.udp.NextHops;
+import weave.core.udp.NextHops.NextHop;
 import weave.core.udp.SendBlock;
 import weave.core.udp.SendPath;
 import weave.core.udp.UdpAddress;
@@ -141,10 +141,9 @@ public final class XdpTarget implements DatagramTarget {
             UdpAddress sourceIp,
             int connectionId,
             int trafficClass) {
-        NextHops hops = nextHops.currentAcquire();
-        int hop = destination.isIpv6() ? NextHops.NONE : hops.find(destination.ipv4());
+        NextHop hop = nextHops.currentAcquire().find(destination);
         int length = headLength + tailLength;
-        Departure departure = departure(path, hops, hop, sourceIp.ipv4(), length, offset);
+        Departure departure = departure(path, hop, sourceIp, length, offset);
         departures.increment(departure);
         if (departure == Departure.FRAME) {
             boolean isJumbo = length > payloadMax;
@@ -156,10 +155,10 @@ public final class XdpTarget implements DatagramTarget {
             boolean dontFragment = path != SendPath.FRAGMENTABLE;
             if (isJumbo) {
                 frames.sendInPieces(
-                        payload, length, hops, hop, destination, dontFragment, trafficClass);
+                        payload, length, hop, destination.port(), dontFragment, trafficClass);
                 block.release(offset);
             } else {
-                frames.send(payload, length, hops, hop, destination, dontFragment, trafficClass);
+                frames.send(payload, length, hop, destination.port(), dontFragment, trafficClass);
             }
         } else {
             append(
@@ -204,18 +203,18 @@ public final class XdpTarget implements DatagramTarget {
     }
 
     private Departure departure(
-            SendPath path, NextHops hops, int hop, int sourceIp, int length, int offset) {
+            SendPath path, NextHop hop, UdpAddress sourceIp, int length, int offset) {
         if (path == SendPath.MARKED) {
             return Departure.FOR_KERNEL;
         }
-        if (hop == NextHops.NONE) {
+        if (hop == null) {
             return Departure.WITHOUT_NEXT_HOP;
         }
-        if (sourceIp != 0 && sourceIp != hops.source(hop)) {
+        if (!sourceIp.hasIpOf(hop.source()) && !sourceIp.hasIpOf(UdpAddress.NONE)) {
             return Departure.FROM_OTHER_ADDRESS;
         }
         int pieces = frames.piecesOf(length);
-        if (pieces == 0 || length > hops.mtu(hop) - OuterHeaders.IP_OVERHEAD) {
+        if (pieces == 0 || length > OuterHeaders.payloadMax(hop)) {
             return Departure.TOO_LONG;
         }
         if (!frames.hasRoom(pieces) || isInBlock(offset) && !frames.hasFrames(pieces)) {

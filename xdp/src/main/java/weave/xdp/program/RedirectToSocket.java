@@ -20,6 +20,7 @@ import static weave.linux.bpf.Register.R9;
 
 import java.util.Map;
 import weave.core.frame.Ipv4;
+import weave.core.frame.Ipv6;
 import weave.core.frame.Udp;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
@@ -65,7 +66,7 @@ import weave.linux.bpf.XdpMd;
  * if (8 bytes are not there)                      CUT_OFF
  * if (port is neither)                            TO_OTHER_PORT
  * if (UDP length < 8 or beyond that of IP)        MALFORMED
- * if (IP has more than payloadMax behind its header
+ * if (IP without options is longer than the MTU
  *     or checksum is the pseudo-header's sum)     INCOMPLETE      // if onlyWhole
  * if (addresses has not {destination, vlan})      TO_OTHER_ADDRESS
  * if (length of IP beyond the packet's)           packet < 1024 bytes ? MALFORMED : TRUNCATED
@@ -100,10 +101,10 @@ public final class RedirectToSocket extends XdpProgram implements AutoCloseable 
     private final boolean withVxlan;
 
     /**
-     * The greatest length that a single datagram can have behind its IP header; {@link #ANY} for no
+     * The greatest length that a single datagram can have with its IP header; {@link #ANY} for no
      * limit.
      */
-    private final int payloadMax;
+    private final int mtu;
 
     /**
      * Makes a program that has no addresses yet.
@@ -124,13 +125,13 @@ public final class RedirectToSocket extends XdpProgram implements AutoCloseable 
      * @throws weave.linux.LinuxException if the kernel refuses the maps
      */
     public static RedirectToSocket onlyWhole(int controlPort, boolean withVxlan, int mtu) {
-        return new RedirectToSocket(controlPort, withVxlan, mtu - Ipv4.HEADER_LENGTH_MIN);
+        return new RedirectToSocket(controlPort, withVxlan, mtu);
     }
 
-    private RedirectToSocket(int controlPort, boolean withVxlan, int payloadMax) {
+    private RedirectToSocket(int controlPort, boolean withVxlan, int mtu) {
         this.controlPort = controlPort;
         this.withVxlan = withVxlan;
-        this.payloadMax = payloadMax;
+        this.mtu = mtu;
         try {
             outcomes = new OutcomeCounters();
         } catch (RuntimeException refused) {
@@ -185,7 +186,7 @@ public final class RedirectToSocket extends XdpProgram implements AutoCloseable 
     private boolean isJumpedTo(PacketOutcome outcome) {
         return switch (outcome) {
             case REDIRECTED, WITHOUT_SOCKET, TRUNCATED -> false;
-            case INCOMPLETE -> payloadMax != ANY;
+            case INCOMPLETE -> mtu != ANY;
             default -> true;
         };
     }
@@ -203,8 +204,13 @@ public final class RedirectToSocket extends XdpProgram implements AutoCloseable 
                 .bigEndian16(R1)
                 .jumpIf(R1, LESS, Udp.HEADER_LENGTH, PacketOutcome.MALFORMED.name())
                 .jumpIf(R1, GREATER, R9, PacketOutcome.MALFORMED.name());
-        if (payloadMax != ANY) {
-            asm.jumpIf(R9, GREATER, payloadMax, PacketOutcome.INCOMPLETE.name());
+        if (mtu != ANY) {
+            asm.load32(R1, R10, HeaderParser.KEY + OwnAddresses.VERSION_OFFSET)
+                    .mov(R2, mtu - Ipv4.HEADER_LENGTH_MIN)
+                    .jumpIf(R1, EQUAL, 4, "limit")
+                    .mov(R2, mtu - Ipv6.HEADER_LENGTH)
+                    .label("limit")
+                    .jumpIf(R9, GREATER, R2, PacketOutcome.INCOMPLETE.name());
             complete(asm);
         }
     }

@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import weave.core.udp.NextHops;
 import weave.core.udp.NextHops.NextHop;
-import weave.core.udp.UdpAddress;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
@@ -34,10 +32,7 @@ class FrameSenderTest {
 
     @Test
     void shouldGoOnWhenCompletionsHaveFilledTheirRing() throws Exception {
-        NextHops hops =
-                NextHops.builder().add(new NextHop(OTHER, OWN, OWN_MAC, OTHER_MAC, 1500)).build();
-        int hop = hops.find(OTHER);
-        UdpAddress to = UdpAddress.ofIpv4(OTHER, PORT);
+        NextHop hop = new NextHop(OTHER, OWN, OWN_MAC, OTHER_MAC, 1500);
         try (NetworkNamespace host = NetworkNamespace.create("host")) {
             host.ip("link add eth0 type veth peer name eth1");
             host.ip("link set eth0 up");
@@ -51,7 +46,7 @@ class FrameSenderTest {
             for (int round = 1; round <= 10; round++) {
                 while (sender.hasRoom()) {
                     assertTrue(sender.hasFrame());
-                    sender.send(sender.take(), LENGTH, hops, hop, to, true, 0);
+                    sender.send(sender.take(), LENGTH, hop, PORT, true, 0);
                 }
                 // What the other end has taken in is given back as soon as its processor is idle.
                 Await.until(

@@ -2,6 +2,7 @@ package weave.xdp.port;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import weave.core.udp.UdpAddress;
 
 /**
  * A frame with a datagram in it, written and read in the most straightforward way.
@@ -19,9 +20,9 @@ record OuterModel(
         int options,
         int identification,
         int fragmentField,
-        int source,
+        UdpAddress source,
         int sourcePort,
-        int destination,
+        UdpAddress destination,
         int destinationPort,
         byte[] payload,
         Sum checksum,
@@ -36,16 +37,20 @@ record OuterModel(
 
     /** What a frame is, and if it is good, what is in it. */
     record Reading(
-            Arrival arrival, long source, int destinationPort, int payloadOffset, byte[] payload) {
+            Arrival arrival,
+            UdpAddress source,
+            int destinationPort,
+            int payloadOffset,
+            byte[] payload) {
         private static Reading bad(Arrival arrival) {
-            return new Reading(arrival, 0, 0, 0, null);
+            return new Reading(arrival, UdpAddress.NONE, 0, 0, null);
         }
 
         @Override
         public boolean equals(Object other) {
             return other instanceof Reading(var a, var s, var port, var offset, var bytes)
                     && a == arrival
-                    && s == source
+                    && s.equals(source)
                     && port == destinationPort
                     && offset == payloadOffset
                     && Arrays.equals(bytes, payload);
@@ -64,19 +69,13 @@ record OuterModel(
         for (int tag : tags) {
             out.putInt(tag);
         }
-        out.putShort((short) 0x0800);
+        out.putShort((short) (source.isIpv6() ? 0x86DD : 0x0800));
         int ip = out.position();
-        int headerLength = 20 + options;
-        out.put((byte) (4 << 4 | headerLength / 4)).put((byte) 0);
-        out.putShort((short) (headerLength + 8 + payload.length));
-        out.putShort((short) identification).putShort((short) fragmentField);
-        out.put((byte) 64).put((byte) 17).putShort((short) 0);
-        out.putInt(source).putInt(destination);
-        for (int i = 0; i < options; i++) {
-            out.put((byte) 1);
+        if (source.isIpv6()) {
+            putIpv6(out);
+        } else {
+            putIpv4(out, ip);
         }
-        int ipSum = naiveSum(out.array(), ip, headerLength);
-        out.putShort(ip + 10, (short) ~ipSum);
         int udp = out.position();
         int length = 8 + payload.length;
         out.putShort((short) sourcePort).putShort((short) destinationPort);
@@ -89,6 +88,25 @@ record OuterModel(
             case NONE -> {}
         }
         return Arrays.copyOf(out.array(), out.position() + padding);
+    }
+
+    private void putIpv4(ByteBuffer out, int ip) {
+        int headerLength = 20 + options;
+        out.put((byte) (4 << 4 | headerLength / 4)).put((byte) 0);
+        out.putShort((short) (headerLength + 8 + payload.length));
+        out.putShort((short) identification).putShort((short) fragmentField);
+        out.put((byte) 64).put((byte) 17).putShort((short) 0);
+        out.putInt(source.ipv4()).putInt(destination.ipv4());
+        for (int i = 0; i < options; i++) {
+            out.put((byte) 1);
+        }
+        int ipSum = naiveSum(out.array(), ip, headerLength);
+        out.putShort(ip + 10, (short) ~ipSum);
+    }
+
+    private void putIpv6(ByteBuffer out) {
+        out.putInt(6 << 28).putShort((short) (8 + payload.length)).put((byte) 17).put((byte) 64);
+        out.put(source.inet().getAddress()).put(destination.inet().getAddress());
     }
 
     /** Reads any bytes. */
@@ -107,10 +125,31 @@ record OuterModel(
                 }
             }
         }
-        return word(in, at) == 0x0800 ? readIp(frame, at + 2) : Reading.bad(Arrival.NOT_UDP);
+        return switch (word(in, at)) {
+            case 0x0800 -> readIpv4(frame, at + 2);
+            case 0x86DD -> readIpv6(frame, at + 2);
+            default -> Reading.bad(Arrival.NOT_UDP);
+        };
     }
 
-    private static Reading readIp(byte[] frame, int ip) {
+    private static Reading readIpv6(byte[] frame, int ip) {
+        ByteBuffer in = ByteBuffer.wrap(frame);
+        if (ip + 40 > frame.length) {
+            return Reading.bad(Arrival.CUT_OFF);
+        }
+        if (frame[ip] >> 4 != 6) {
+            return Reading.bad(Arrival.MALFORMED);
+        }
+        if (ip + 40 + word(in, ip + 4) > frame.length) {
+            return Reading.bad(Arrival.CUT_OFF);
+        }
+        UdpAddress source = new UdpAddress(in.getLong(ip + 8), in.getLong(ip + 16), 0);
+        return frame[ip + 6] == 17
+                ? readUdp(frame, source, ip, ip + 40, word(in, ip + 4))
+                : Reading.bad(Arrival.NOT_UDP);
+    }
+
+    private static Reading readIpv4(byte[] frame, int ip) {
         ByteBuffer in = ByteBuffer.wrap(frame);
         int left = frame.length - ip;
         if (left < 20) {
@@ -131,16 +170,16 @@ record OuterModel(
         if (in.get(ip + 9) != 17 || (fragment & 0x2000) != 0 || (fragment & 0x1FFF) != 0) {
             return Reading.bad(Arrival.NOT_UDP);
         }
-        int udp = ip + headerLength;
-        int most = total - headerLength;
+        UdpAddress source = UdpAddress.ofIpv4(in.getInt(ip + 12), 0);
+        return readUdp(frame, source, ip, ip + headerLength, total - headerLength);
+    }
+
+    private static Reading readUdp(byte[] frame, UdpAddress source, int ip, int udp, int most) {
+        ByteBuffer in = ByteBuffer.wrap(frame);
         if (most < 8 || word(in, udp + 4) < 8 || word(in, udp + 4) > most) {
             return Reading.bad(Arrival.MALFORMED);
         }
-        return readUdp(frame, ip, udp, word(in, udp + 4));
-    }
-
-    private static Reading readUdp(byte[] frame, int ip, int udp, int length) {
-        ByteBuffer in = ByteBuffer.wrap(frame);
+        int length = word(in, udp + 4);
         int stated = word(in, udp + 6);
         int pseudo = pseudoHeader(frame, ip, length);
         boolean isRight = naiveAdd(pseudo, naiveSum(frame, udp, length)) == 0xFFFF;
@@ -150,12 +189,12 @@ record OuterModel(
                         : stated == pseudo
                                 ? Arrival.DATAGRAM_WITHOUT_CHECKSUM
                                 : Arrival.WRONG_UDP_CHECKSUM;
-        if (arrival == Arrival.WRONG_UDP_CHECKSUM) {
-            return Reading.bad(arrival);
+        if (arrival == Arrival.WRONG_UDP_CHECKSUM || (stated == 0 && source.isIpv6())) {
+            return Reading.bad(Arrival.WRONG_UDP_CHECKSUM);
         }
-        long source = (in.getInt(ip + 12) & 0xFFFF_FFFFL) << 16 | word(in, udp);
         byte[] payload = Arrays.copyOfRange(frame, udp + 8, udp + length);
-        return new Reading(arrival, source, word(in, udp + 2), udp + 8, payload);
+        return new Reading(
+                arrival, source.withPort(word(in, udp)), word(in, udp + 2), udp + 8, payload);
     }
 
     private static void putMac(ByteBuffer out, long mac) {
@@ -169,7 +208,9 @@ record OuterModel(
     }
 
     private static int pseudoHeader(byte[] bytes, int ip, int length) {
-        return naiveAdd(naiveAdd(naiveSum(bytes, ip + 12, 8), 17), length);
+        int addresses =
+                bytes[ip] >> 4 == 6 ? naiveSum(bytes, ip + 8, 32) : naiveSum(bytes, ip + 12, 8);
+        return naiveAdd(naiveAdd(addresses, 17), length);
     }
 
     private static int naiveSum(byte[] bytes, int from, int length) {

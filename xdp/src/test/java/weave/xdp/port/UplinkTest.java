@@ -176,6 +176,7 @@ class UplinkTest {
                         .rightXdp(1, MTU, XdpMode.DRIVER)) {
             XdpTarget target = pair.leftUplink().target();
             XdpSource source = pair.rightUplink().source();
+            UdpAddress destination = pair.destination();
             long bytes =
                     Allocation.bytes(
                             2_000,
@@ -187,7 +188,7 @@ class UplinkTest {
                                         100,
                                         0,
                                         0,
-                                        pair.destination(),
+                                        destination,
                                         UdpAddress.NONE,
                                         1,
                                         0);

@@ -140,7 +140,7 @@ final class RedirectModel {
                 return PacketOutcome.MALFORMED;
             }
             if (onlyWhole
-                    && (length - header > OuterPacket.MTU - 20
+                    && (length - header > OuterPacket.MTU - (source.length == 4 ? 20 : 40)
                             || bits(6, 16)
                                     == OuterPacket.pseudoHeaderSum(source, target, bits(4, 16)))) {
                 return PacketOutcome.INCOMPLETE;

@@ -1,6 +1,6 @@
 package weave.tools.datapath.uplink;
 
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,12 +18,12 @@ import weave.core.overlay.OverlayStatus;
 /** Tells to which hosts an overlay sends, for those who look for the way there. */
 final class Destinations implements Overlay {
     private final Overlay overlay;
-    private final Consumer<Set<Inet4Address>> listener;
+    private final Consumer<Set<InetAddress>> listener;
 
     /** How many connections each has; there is one more at a time while one takes over. */
-    private final Map<Inet4Address, Integer> connections = new HashMap<>();
+    private final Map<InetAddress, Integer> connections = new HashMap<>();
 
-    Destinations(Overlay overlay, Consumer<Set<Inet4Address>> listener) {
+    Destinations(Overlay overlay, Consumer<Set<InetAddress>> listener) {
         this.overlay = overlay;
         this.listener = listener;
     }
@@ -42,12 +42,11 @@ final class Destinations implements Overlay {
     public OverlayConnection prepare(OverlayRequest request, OverlayListener events)
             throws OverlayException {
         OverlayConnection connection = overlay.prepare(request, events);
-        return request.remote().getAddress() instanceof Inet4Address destination
-                ? new Counted(connection, destination)
-                : connection;
+        InetAddress destination = request.remote().getAddress();
+        return destination == null ? connection : new Counted(connection, destination);
     }
 
-    private void change(Inet4Address destination, int by) {
+    private void change(InetAddress destination, int by) {
         connections.merge(destination, by, Integer::sum);
         connections.remove(destination, 0);
         listener.accept(Set.copyOf(connections.keySet()));
@@ -55,10 +54,10 @@ final class Destinations implements Overlay {
 
     private final class Counted implements OverlayConnection {
         private final OverlayConnection connection;
-        private final Inet4Address destination;
+        private final InetAddress destination;
         private boolean isStopped;
 
-        Counted(OverlayConnection connection, Inet4Address destination) {
+        Counted(OverlayConnection connection, InetAddress destination) {
             this.connection = connection;
             this.destination = destination;
             change(destination, 1);

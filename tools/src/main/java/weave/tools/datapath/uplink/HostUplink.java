@@ -1,8 +1,8 @@
 package weave.tools.datapath.uplink;
 
+import io.netty.util.NetUtil;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -52,7 +52,7 @@ public final class HostUplink implements AutoCloseable {
     /** What was refused is tried again after so many looks. */
     private static final int LOOKS_UNTIL_RETRY = 10;
 
-    private final Inet4Address host;
+    private final InetAddress host;
     private final UplinkSettings settings;
     private final int queuesWanted;
     private final NextHopTable nextHops = new NextHopTable();
@@ -77,7 +77,7 @@ public final class HostUplink implements AutoCloseable {
     private Function<String, Optional<UplinkDevice>> finder;
     private ControlLoop control;
     private UplinkFollower follower;
-    private Set<Inet4Address> destinations = Set.of();
+    private Set<InetAddress> destinations = Set.of();
     private boolean hasAddress;
 
     private int looksUntilRetry;
@@ -85,13 +85,13 @@ public final class HostUplink implements AutoCloseable {
     private HostUplink(
             UplinkDevice device,
             UplinkSettings settings,
-            Inet4Address host,
+            InetAddress host,
             int port,
             boolean withVxlan,
             Tuning tuning) {
         this.device = device;
         this.settings = settings;
-        this.host = host;
+        this.host = host == null || host.isAnyLocalAddress() ? null : host;
         latest = device;
         health = new UplinkHealth(device.name());
         queuesWanted = tuning.queues();
@@ -106,7 +106,7 @@ public final class HostUplink implements AutoCloseable {
      * Attaches the program and opens a socket for each queue; nothing goes that way before {@link
      * #follow}.
      *
-     * @param host the address that the daemon is bound to; {@code null} for all
+     * @param host the address that the daemon is bound to; {@code null} or a wildcard for all
      * @param port sleeve's
      * @param withVxlan whether VXLAN is received, too, at the port above
      * @throws HostException if it cannot be had
@@ -114,7 +114,7 @@ public final class HostUplink implements AutoCloseable {
     public static HostUplink open(
             UplinkDevice device,
             UplinkSettings settings,
-            Inet4Address host,
+            InetAddress host,
             int port,
             boolean withVxlan,
             Tuning tuning) {
@@ -186,7 +186,7 @@ public final class HostUplink implements AutoCloseable {
         follower.start();
     }
 
-    private void destinations(Set<Inet4Address> wanted) {
+    private void destinations(Set<InetAddress> wanted) {
         destinations = wanted;
         if (follower != null) {
             follower.destinations(wanted);
@@ -204,7 +204,6 @@ public final class HostUplink implements AutoCloseable {
         public void addressesChanged(Set<InetAddress> addresses) {
             Set<InetAddress> ours =
                     addresses.stream()
-                            .filter(Inet4Address.class::isInstance)
                             .filter(address -> host == null || host.equals(address))
                             .collect(Collectors.toUnmodifiableSet());
             control.execute(() -> changed(ours));
@@ -219,7 +218,7 @@ public final class HostUplink implements AutoCloseable {
     private void changed(Set<InetAddress> addresses) {
         String all =
                 addresses.stream()
-                        .map(InetAddress::getHostAddress)
+                        .map(NetUtil::toAddressString)
                         .sorted()
                         .collect(Collectors.joining(", "));
         LOG.log(

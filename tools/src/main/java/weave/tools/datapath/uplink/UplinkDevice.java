@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.kernel.link.Link;
 import weave.kernel.link.LinkDetails;
 import weave.kernel.link.Links;
@@ -19,6 +20,7 @@ import weave.xdp.port.XdpNic;
 public final class UplinkDevice {
     private static final String ETHERNET = "1";
     private static final String LOOPBACK = "772";
+    private static final int LOOPBACK_INDEX = 1;
 
     /** Behind these there is a program of this host, or another tunnel. */
     private static final Set<String> VIRTUAL = Set.of("tun", "vxlan");
@@ -84,12 +86,15 @@ public final class UplinkDevice {
                 .collect(Collectors.joining(", "));
     }
 
+    /** IPv4's default route takes precedence over IPv6's. */
     private static Link ofDefaultRoute(Links links) {
         try (Routes routes = new Routes()) {
-            return routes.all().stream()
+            return Stream.concat(routes.all().stream(), routes.allOfIpv6().stream())
                     .filter(route -> route.prefixLength() == 0)
                     .map(Route::linkIndex)
                     .flatMap(index -> links.byIndex(index).stream())
+                    // The kernel lists an unreachable IPv6 route on the loopback interface.
+                    .filter(link -> link.index() != LOOPBACK_INDEX)
                     .findFirst()
                     .orElseThrow(() ->
                             new HostException(
