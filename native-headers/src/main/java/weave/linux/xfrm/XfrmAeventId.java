@@ -33,14 +33,16 @@ public final class XfrmAeventId {
     /** Where the name of the association lies: an {@link XfrmUsersaId}. */
     public static final long SA_ID_OFFSET = Layouts.offset(LAYOUT, "sa_id");
 
-    private static final long SADDR = Layouts.offset(LAYOUT, "saddr");
+    /** Where the source address lies, of either family. */
+    public static final long SADDR_OFFSET = Layouts.offset(LAYOUT, "saddr");
+
     private static final long FLAGS = Layouts.offset(LAYOUT, "flags");
 
     private XfrmAeventId() {}
 
     /** Sets the source, an IPv4 address: the first four bytes of the field. */
     public static void saddr(MemorySegment memory, long base, int value) {
-        memory.set(NETWORK_INT, base + SADDR, value);
+        memory.set(NETWORK_INT, base + SADDR_OFFSET, value);
     }
 
     /** Sets flags, such as {@code XFRM_AE_RVAL}. */

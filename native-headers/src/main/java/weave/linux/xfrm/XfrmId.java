@@ -29,7 +29,9 @@ public final class XfrmId {
 
     public static final long SIZE = LAYOUT.byteSize();
 
-    private static final long DADDR = Layouts.offset(LAYOUT, "daddr");
+    /** Where the destination address lies, of either family. */
+    public static final long DADDR_OFFSET = Layouts.offset(LAYOUT, "daddr");
+
     private static final long SPI = Layouts.offset(LAYOUT, "spi");
     private static final long PROTO = Layouts.offset(LAYOUT, "proto");
 
@@ -37,11 +39,11 @@ public final class XfrmId {
 
     /** The destination, an IPv4 address: the first four bytes of the field. */
     public static int daddr(MemorySegment memory, long base) {
-        return memory.get(NETWORK_INT, base + DADDR);
+        return memory.get(NETWORK_INT, base + DADDR_OFFSET);
     }
 
     public static void daddr(MemorySegment memory, long base, int value) {
-        memory.set(NETWORK_INT, base + DADDR, value);
+        memory.set(NETWORK_INT, base + DADDR_OFFSET, value);
     }
 
     /** The SPI, which each packet carries. */

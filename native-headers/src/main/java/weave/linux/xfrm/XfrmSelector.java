@@ -45,8 +45,12 @@ public final class XfrmSelector {
 
     public static final long SIZE = LAYOUT.byteSize();
 
-    private static final long DADDR = Layouts.offset(LAYOUT, "daddr");
-    private static final long SADDR = Layouts.offset(LAYOUT, "saddr");
+    /** Where the destination address lies, of either family. */
+    public static final long DADDR_OFFSET = Layouts.offset(LAYOUT, "daddr");
+
+    /** Where the source address lies, of either family. */
+    public static final long SADDR_OFFSET = Layouts.offset(LAYOUT, "saddr");
+
     private static final long FAMILY = Layouts.offset(LAYOUT, "family");
     private static final long PREFIXLEN_D = Layouts.offset(LAYOUT, "prefixlen_d");
     private static final long PREFIXLEN_S = Layouts.offset(LAYOUT, "prefixlen_s");
@@ -56,20 +60,20 @@ public final class XfrmSelector {
 
     /** The destination, an IPv4 address: the first four bytes of the field. */
     public static int daddr(MemorySegment memory, long base) {
-        return memory.get(NETWORK_INT, base + DADDR);
+        return memory.get(NETWORK_INT, base + DADDR_OFFSET);
     }
 
     public static void daddr(MemorySegment memory, long base, int value) {
-        memory.set(NETWORK_INT, base + DADDR, value);
+        memory.set(NETWORK_INT, base + DADDR_OFFSET, value);
     }
 
     /** The source, an IPv4 address: the first four bytes of the field. */
     public static int saddr(MemorySegment memory, long base) {
-        return memory.get(NETWORK_INT, base + SADDR);
+        return memory.get(NETWORK_INT, base + SADDR_OFFSET);
     }
 
     public static void saddr(MemorySegment memory, long base, int value) {
-        memory.set(NETWORK_INT, base + SADDR, value);
+        memory.set(NETWORK_INT, base + SADDR_OFFSET, value);
     }
 
     public static int family(MemorySegment memory, long base) {

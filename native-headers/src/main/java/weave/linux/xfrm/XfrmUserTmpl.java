@@ -43,8 +43,10 @@ public final class XfrmUserTmpl {
     /** Where the name of the association lies: an {@link XfrmId}. */
     public static final long ID_OFFSET = Layouts.offset(LAYOUT, "id");
 
+    /** Where the source address lies, of either family. */
+    public static final long SADDR_OFFSET = Layouts.offset(LAYOUT, "saddr");
+
     private static final long FAMILY = Layouts.offset(LAYOUT, "family");
-    private static final long SADDR = Layouts.offset(LAYOUT, "saddr");
     private static final long REQID = Layouts.offset(LAYOUT, "reqid");
     private static final long MODE = Layouts.offset(LAYOUT, "mode");
     private static final long AALGOS = Layouts.offset(LAYOUT, "aalgos");
@@ -59,11 +61,11 @@ public final class XfrmUserTmpl {
 
     /** The source, an IPv4 address: the first four bytes of the field. */
     public static int saddr(MemorySegment memory, long base) {
-        return memory.get(NETWORK_INT, base + SADDR);
+        return memory.get(NETWORK_INT, base + SADDR_OFFSET);
     }
 
     public static void saddr(MemorySegment memory, long base, int value) {
-        memory.set(NETWORK_INT, base + SADDR, value);
+        memory.set(NETWORK_INT, base + SADDR_OFFSET, value);
     }
 
     /** The request id of the association. */

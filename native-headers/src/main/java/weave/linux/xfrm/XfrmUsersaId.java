@@ -31,7 +31,9 @@ public final class XfrmUsersaId {
 
     public static final long SIZE = LAYOUT.byteSize();
 
-    private static final long DADDR = Layouts.offset(LAYOUT, "daddr");
+    /** Where the destination address lies, of either family. */
+    public static final long DADDR_OFFSET = Layouts.offset(LAYOUT, "daddr");
+
     private static final long SPI = Layouts.offset(LAYOUT, "spi");
     private static final long FAMILY = Layouts.offset(LAYOUT, "family");
     private static final long PROTO = Layouts.offset(LAYOUT, "proto");
@@ -40,7 +42,7 @@ public final class XfrmUsersaId {
 
     /** Sets the destination, an IPv4 address: the first four bytes of the field. */
     public static void daddr(MemorySegment memory, long base, int value) {
-        memory.set(NETWORK_INT, base + DADDR, value);
+        memory.set(NETWORK_INT, base + DADDR_OFFSET, value);
     }
 
     public static void spi(MemorySegment memory, long base, int value) {

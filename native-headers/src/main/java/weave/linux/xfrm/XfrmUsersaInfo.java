@@ -53,7 +53,9 @@ public final class XfrmUsersaInfo {
     /** Where the {@link XfrmLifetimeCfg} lies, which says how long the association may live. */
     public static final long LFT_OFFSET = Layouts.offset(LAYOUT, "lft");
 
-    private static final long SADDR = Layouts.offset(LAYOUT, "saddr");
+    /** Where the source address lies, of either family. */
+    public static final long SADDR_OFFSET = Layouts.offset(LAYOUT, "saddr");
+
     private static final long REQID = Layouts.offset(LAYOUT, "reqid");
     private static final long FAMILY = Layouts.offset(LAYOUT, "family");
     private static final long MODE = Layouts.offset(LAYOUT, "mode");
@@ -63,11 +65,11 @@ public final class XfrmUsersaInfo {
 
     /** The source, an IPv4 address: the first four bytes of the field. */
     public static int saddr(MemorySegment memory, long base) {
-        return memory.get(NETWORK_INT, base + SADDR);
+        return memory.get(NETWORK_INT, base + SADDR_OFFSET);
     }
 
     public static void saddr(MemorySegment memory, long base, int value) {
-        memory.set(NETWORK_INT, base + SADDR, value);
+        memory.set(NETWORK_INT, base + SADDR_OFFSET, value);
     }
 
     /** The request id, which whoever makes the association chooses; the policy has the same. */
@@ -77,6 +79,10 @@ public final class XfrmUsersaInfo {
 
     public static void reqid(MemorySegment memory, long base, int value) {
         memory.set(JAVA_INT, base + REQID, value);
+    }
+
+    public static int family(MemorySegment memory, long base) {
+        return Short.toUnsignedInt(memory.get(JAVA_SHORT, base + FAMILY));
     }
 
     public static void family(MemorySegment memory, long base, int value) {

@@ -1,5 +1,7 @@
 package weave.kernel.xfrm;
 
+import java.net.InetAddress;
+import java.net.ProtocolFamily;
 import java.util.Collection;
 import java.util.List;
 import weave.core.fastdp.EspException;
@@ -13,19 +15,21 @@ public interface EspRules {
     /**
      * Two sockets between which nothing may go in clear.
      *
-     * @param localIp IPv4, host order
-     * @param remoteIp IPv4, host order
+     * @param localIp IPv4 or IPv6
+     * @param remoteIp of the same family
      * @param udpPort the UDP port of VXLAN
      * @param inboundSpis the SPIs of the security associations by which the other side may send
      */
-    record Flow(int localIp, int remoteIp, int udpPort, List<Integer> inboundSpis) {}
+    record Flow(
+            InetAddress localIp, InetAddress remoteIp, int udpPort, List<Integer> inboundSpis) {}
 
     /**
-     * Makes the rules for these flows. Rules of predecessors stay.
+     * Makes the rules for these flows, which are all of one family. Rules of the other family and
+     * of predecessors stay.
      *
      * @throws EspException if they cannot be made
      */
-    void set(Collection<Flow> flows) throws EspException;
+    void set(ProtocolFamily family, Collection<Flow> flows) throws EspException;
 
     /** Removes the rules that predecessors have left, except those that the flows need. */
     void dropPredecessors();

@@ -1,7 +1,6 @@
 package weave.kernel.xfrm;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static weave.linux.socket.SocketConstants.AF_INET;
 import static weave.linux.socket.SocketConstants.IPPROTO_ESP;
 import static weave.linux.socket.SocketConstants.IPPROTO_UDP;
 import static weave.linux.xfrm.XfrmConstants.XFRMA_ALG_AEAD;
@@ -25,9 +24,9 @@ import static weave.linux.xfrm.XfrmConstants.XFRM_POLICY_OUT;
 import static weave.linux.xfrm.XfrmConstants.XFRM_STATE_ESN;
 
 import java.lang.foreign.MemorySegment;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import weave.kernel.netlink.RequestWriter;
-import weave.linux.Layouts;
 import weave.linux.xfrm.XfrmAeventId;
 import weave.linux.xfrm.XfrmAlgoAead;
 import weave.linux.xfrm.XfrmId;
@@ -51,8 +50,6 @@ final class Requests {
     private static final int TAG_BITS = 128;
     private static final int REPLAY_WINDOW = 256;
     private static final int SPI_MIN = 0x100;
-    private static final int HOST_BITS = 32;
-    private static final int ADDRESS_LENGTH = 16;
     private static final long NO_LIMIT = -1;
 
     /** Allows every algorithm: the association determines it anyway. */
@@ -60,7 +57,7 @@ final class Requests {
 
     private Requests() {}
 
-    static RequestWriter allocateSpi(int source, int destination, int requestId) {
+    static RequestWriter allocateSpi(InetAddress source, InetAddress destination, int requestId) {
         RequestWriter request = new RequestWriter(XFRM_MSG_ALLOCSPI, 0);
         MemorySegment memory = request.memory();
         long body = request.body(XfrmUserspiInfo.SIZE);
@@ -98,9 +95,9 @@ final class Requests {
         RequestWriter request = new RequestWriter(XFRM_MSG_DELSA, 0);
         MemorySegment memory = request.memory();
         name(memory, request.body(XfrmUsersaId.SIZE), association);
-        memory.set(
-                Layouts.NETWORK_INT,
-                request.putStructure(XFRMA_SRCADDR, ADDRESS_LENGTH),
+        XfrmAddress.put(
+                memory,
+                request.putStructure(XFRMA_SRCADDR, XfrmAddress.SIZE),
                 association.source());
         return request;
     }
@@ -115,7 +112,7 @@ final class Requests {
         MemorySegment memory = request.memory();
         long body = request.body(XfrmAeventId.SIZE);
         name(memory, body + XfrmAeventId.SA_ID_OFFSET, association);
-        XfrmAeventId.saddr(memory, body, association.source());
+        XfrmAddress.put(memory, body + XfrmAeventId.SADDR_OFFSET, association.source());
         XfrmAeventId.flags(memory, body, XFRM_AE_RVAL);
         return request;
     }
@@ -131,11 +128,11 @@ final class Requests {
         XfrmUserpolicyInfo.action(memory, info, XFRM_POLICY_ALLOW);
         long template = request.putStructure(XFRMA_TMPL, XfrmUserTmpl.SIZE);
         long id = template + XfrmUserTmpl.ID_OFFSET;
-        XfrmId.daddr(memory, id, policy.destination());
+        XfrmAddress.put(memory, id + XfrmId.DADDR_OFFSET, policy.destination());
         XfrmId.spi(memory, id, policy.spi());
         XfrmId.proto(memory, id, IPPROTO_ESP);
-        XfrmUserTmpl.family(memory, template, AF_INET);
-        XfrmUserTmpl.saddr(memory, template, policy.source());
+        XfrmUserTmpl.family(memory, template, XfrmAddress.family(policy.destination()));
+        XfrmAddress.put(memory, template + XfrmUserTmpl.SADDR_OFFSET, policy.source());
         XfrmUserTmpl.reqid(memory, template, policy.requestId());
         XfrmUserTmpl.mode(memory, template, XFRM_MODE_TRANSPORT);
         XfrmUserTmpl.aalgos(memory, template, ALL);
@@ -170,28 +167,29 @@ final class Requests {
 
     private static void describe(MemorySegment memory, long info, SecurityAssociation association) {
         long id = info + XfrmUsersaInfo.ID_OFFSET;
-        XfrmId.daddr(memory, id, association.destination());
+        XfrmAddress.put(memory, id + XfrmId.DADDR_OFFSET, association.destination());
         XfrmId.spi(memory, id, association.spi());
         XfrmId.proto(memory, id, IPPROTO_ESP);
-        XfrmUsersaInfo.saddr(memory, info, association.source());
+        XfrmAddress.put(memory, info + XfrmUsersaInfo.SADDR_OFFSET, association.source());
         XfrmUsersaInfo.reqid(memory, info, association.requestId());
-        XfrmUsersaInfo.family(memory, info, AF_INET);
+        XfrmUsersaInfo.family(memory, info, XfrmAddress.family(association.destination()));
         XfrmUsersaInfo.mode(memory, info, XFRM_MODE_TRANSPORT);
     }
 
     private static void name(MemorySegment memory, long id, SecurityAssociation association) {
-        XfrmUsersaId.daddr(memory, id, association.destination());
+        XfrmAddress.put(memory, id + XfrmUsersaId.DADDR_OFFSET, association.destination());
         XfrmUsersaId.spi(memory, id, association.spi());
-        XfrmUsersaId.family(memory, id, AF_INET);
+        XfrmUsersaId.family(memory, id, XfrmAddress.family(association.destination()));
         XfrmUsersaId.proto(memory, id, IPPROTO_ESP);
     }
 
     private static void select(MemorySegment memory, long selector, SecurityPolicy policy) {
-        XfrmSelector.daddr(memory, selector, policy.destination());
-        XfrmSelector.saddr(memory, selector, policy.source());
-        XfrmSelector.family(memory, selector, AF_INET);
-        XfrmSelector.prefixlen_d(memory, selector, HOST_BITS);
-        XfrmSelector.prefixlen_s(memory, selector, HOST_BITS);
+        XfrmAddress.put(memory, selector + XfrmSelector.DADDR_OFFSET, policy.destination());
+        XfrmAddress.put(memory, selector + XfrmSelector.SADDR_OFFSET, policy.source());
+        XfrmSelector.family(memory, selector, XfrmAddress.family(policy.destination()));
+        int hostBits = policy.destination().getAddress().length * Byte.SIZE;
+        XfrmSelector.prefixlen_d(memory, selector, hostBits);
+        XfrmSelector.prefixlen_s(memory, selector, hostBits);
         XfrmSelector.proto(memory, selector, IPPROTO_UDP);
     }
 

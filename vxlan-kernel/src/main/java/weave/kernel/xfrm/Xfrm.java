@@ -8,6 +8,7 @@ import static weave.linux.xfrm.XfrmConstants.XFRMA_TMPL;
 import static weave.linux.xfrm.XfrmConstants.XFRM_POLICY_OUT;
 
 import java.lang.foreign.MemorySegment;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,7 +49,7 @@ public final class Xfrm implements AutoCloseable {
      * Has the kernel choose the SPI for packets from {@code source}. It stays reserved for half a
      * minute; {@link #update} makes an association of it.
      */
-    public int allocateSpi(int source, int destination, int requestId) {
+    public int allocateSpi(InetAddress source, InetAddress destination, int requestId) {
         RequestWriter request = Requests.allocateSpi(source, destination, requestId);
         for (NetlinkMessage answer : socket.request("allocate an SPI", request)) {
             long info = answer.body(XfrmUsersaInfo.SIZE);
@@ -186,9 +187,10 @@ public final class Xfrm implements AutoCloseable {
         if (XfrmId.proto(memory, id) != IPPROTO_ESP) {
             return null;
         }
+        int family = XfrmUsersaInfo.family(memory, info);
         return new SecurityAssociation(
-                XfrmUsersaInfo.saddr(memory, info),
-                XfrmId.daddr(memory, id),
+                XfrmAddress.get(memory, info + XfrmUsersaInfo.SADDR_OFFSET, family),
+                XfrmAddress.get(memory, id + XfrmId.DADDR_OFFSET, family),
                 XfrmId.spi(memory, id),
                 XfrmUsersaInfo.reqid(memory, info));
     }
@@ -216,9 +218,10 @@ public final class Xfrm implements AutoCloseable {
             return null;
         }
         long selector = info + XfrmUserpolicyInfo.SEL_OFFSET;
+        int family = XfrmSelector.family(memory, selector);
         return new SecurityPolicy(
-                XfrmSelector.saddr(memory, selector),
-                XfrmSelector.daddr(memory, selector),
+                XfrmAddress.get(memory, selector + XfrmSelector.SADDR_OFFSET, family),
+                XfrmAddress.get(memory, selector + XfrmSelector.DADDR_OFFSET, family),
                 mark,
                 spi,
                 requestId);

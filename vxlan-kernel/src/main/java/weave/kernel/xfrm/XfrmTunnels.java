@@ -1,11 +1,14 @@
 package weave.kernel.xfrm;
 
+import static java.net.StandardProtocolFamily.INET;
+import static java.net.StandardProtocolFamily.INET6;
+
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.ProtocolFamily;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,7 +18,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import weave.core.fastdp.EspException;
 import weave.core.fastdp.EspKernel;
 import weave.core.fastdp.EspPath;
-import weave.core.udp.UdpAddress;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 
@@ -27,7 +29,6 @@ import weave.linux.LinuxException;
  */
 public final class XfrmTunnels implements EspKernel {
     private static final Logger LOG = System.getLogger("weaved.fastdp");
-    private static final int LOOPBACK = 0x7F000001;
 
     /** The SPIs of the associations that are in the kernel for one connection. */
     private static final class Tunnel {
@@ -45,6 +46,8 @@ public final class XfrmTunnels implements EspKernel {
     private List<SecurityAssociation> leftAssociations = List.of();
 
     private List<SecurityPolicy> leftPolicies = List.of();
+
+    private volatile boolean carriesIpv6;
 
     private XfrmTunnels(Xfrm xfrm, EspRules rules, int requestId, String trouble) {
         this.xfrm = xfrm;
@@ -67,11 +70,12 @@ public final class XfrmTunnels implements EspKernel {
             return new XfrmTunnels(null, rules, requestId, lacking("IPsec", refused));
         }
         try {
-            probe(xfrm, requestId);
+            probe(xfrm, requestId, InetAddress.ofLiteral("127.0.0.1"));
             XfrmTunnels opened = new XfrmTunnels(xfrm, rules, requestId, "");
             opened.leftAssociations = xfrm.associations(requestId);
             opened.leftPolicies = xfrm.policies(requestId);
-            rules.set(List.of());
+            rules.set(INET, List.of());
+            opened.enableIpv6();
             return opened;
         } catch (LinuxException refused) {
             xfrm.close();
@@ -79,6 +83,17 @@ public final class XfrmTunnels implements EspKernel {
         } catch (EspException refused) {
             xfrm.close();
             return new XfrmTunnels(null, rules, requestId, refused.getMessage());
+        }
+    }
+
+    /** IPv6 needs further kernel modules and programs, which IPv4 must not depend on. */
+    private void enableIpv6() {
+        try {
+            probe(xfrm, requestId, InetAddress.ofLiteral("::1"));
+            rules.set(INET6, List.of());
+            carriesIpv6 = true;
+        } catch (LinuxException | EspException refused) {
+            LOG.log(Level.INFO, "encryption: no ESP over IPv6: " + refused.getMessage());
         }
     }
 
@@ -94,9 +109,9 @@ public final class XfrmTunnels implements EspKernel {
     }
 
     /** Tries to make an association. It is one with ourselves, with a key that nobody uses. */
-    private static void probe(Xfrm xfrm, int requestId) {
+    private static void probe(Xfrm xfrm, int requestId, InetAddress loopback) {
         int spi = ThreadLocalRandom.current().nextInt(1 << 16, Integer.MAX_VALUE);
-        SecurityAssociation probe = new SecurityAssociation(LOOPBACK, LOOPBACK, spi, requestId);
+        SecurityAssociation probe = new SecurityAssociation(loopback, loopback, spi, requestId);
         xfrm.add(probe, new byte[SecurityAssociation.KEY_LENGTH]);
         xfrm.delete(probe);
     }
@@ -144,19 +159,20 @@ public final class XfrmTunnels implements EspKernel {
     }
 
     @Override
+    public boolean carriesIpv6() {
+        return carriesIpv6;
+    }
+
+    @Override
     public int receive(EspPath path, byte[] key) throws EspException {
         Tunnel tunnel = tunnels.computeIfAbsent(path, _ -> new Tunnel());
         Integer spi = null;
         boolean receives = false;
         try {
-            spi =
-                    xfrm.allocateSpi(
-                            UdpAddress.ipOf((Inet4Address) path.remoteIp()),
-                            UdpAddress.ipOf((Inet4Address) path.localIp()),
-                            requestId);
+            spi = xfrm.allocateSpi(path.remoteIp(), path.localIp(), requestId);
             tunnel.inbound.add(spi);
             xfrm.update(inbound(path, spi), key);
-            setRules();
+            setRules(family(path));
             receives = true;
             return spi;
         } catch (LinuxException refused) {
@@ -184,13 +200,17 @@ public final class XfrmTunnels implements EspKernel {
         Tunnel tunnel = tunnels.get(path);
         if (tunnel != null && tunnel.inbound.remove(spi)) {
             delete(inbound(path, spi));
-            trySetRules();
+            trySetRules(family(path));
         }
     }
 
     @Override
     public void send(EspPath path, int spi, byte[] key) throws EspException {
         Tunnel tunnel = tunnels.computeIfAbsent(path, _ -> new Tunnel());
+        if (family(path) == INET6 && tunnel.inbound.isEmpty()) {
+            // These rules were not tried at the start, and the tunnel must not open without them.
+            setRules(INET6);
+        }
         boolean sends = false;
         try {
             xfrm.add(outbound(path, spi), key);
@@ -225,7 +245,7 @@ public final class XfrmTunnels implements EspKernel {
             delete(outbound(path, spi));
         }
         tunnel.inbound.forEach(spi -> delete(inbound(path, spi)));
-        trySetRules();
+        trySetRules(family(path));
     }
 
     @Override
@@ -242,43 +262,36 @@ public final class XfrmTunnels implements EspKernel {
         rules.look();
     }
 
-    private void setRules() throws EspException {
-        Set<List<Integer>> seen = new HashSet<>();
-        List<EspRules.Flow> flows = new ArrayList<>();
-        for (EspPath path : tunnels.keySet()) {
-            if (seen.add(
-                    Arrays.asList(
-                            UdpAddress.ipOf((Inet4Address) path.localIp()),
-                            UdpAddress.ipOf((Inet4Address) path.remoteIp()),
-                            path.udpPort()))) {
-                flows.add(flow(path));
-            }
-        }
-        rules.set(flows);
+    private void setRules(ProtocolFamily family) throws EspException {
+        rules.set(
+                family,
+                tunnels.keySet().stream()
+                        .filter(path -> family(path) == family)
+                        .map(this::flow)
+                        .distinct()
+                        .toList());
+    }
+
+    private static ProtocolFamily family(EspPath path) {
+        return path.remoteIp() instanceof Inet4Address ? INET : INET6;
     }
 
     /** Returns the flow of all connections between the same two sockets. */
     private EspRules.Flow flow(EspPath like) {
         List<Integer> spis = new ArrayList<>();
         tunnels.forEach((path, tunnel) -> {
-            if (UdpAddress.ipOf((Inet4Address) path.localIp())
-                            == UdpAddress.ipOf((Inet4Address) like.localIp())
-                    && UdpAddress.ipOf((Inet4Address) path.remoteIp())
-                            == UdpAddress.ipOf((Inet4Address) like.remoteIp())
+            if (path.localIp().equals(like.localIp())
+                    && path.remoteIp().equals(like.remoteIp())
                     && path.udpPort() == like.udpPort()) {
                 spis.addAll(tunnel.inbound);
             }
         });
-        return new EspRules.Flow(
-                UdpAddress.ipOf((Inet4Address) like.localIp()),
-                UdpAddress.ipOf((Inet4Address) like.remoteIp()),
-                like.udpPort(),
-                spis);
+        return new EspRules.Flow(like.localIp(), like.remoteIp(), like.udpPort(), spis);
     }
 
-    private void trySetRules() {
+    private void trySetRules(ProtocolFamily family) {
         try {
-            setRules();
+            setRules(family);
         } catch (EspException refused) {
             LOG.log(Level.WARNING, "encryption: cannot remove the rules: " + refused.getMessage());
         }
@@ -301,28 +314,15 @@ public final class XfrmTunnels implements EspKernel {
     }
 
     private SecurityAssociation inbound(EspPath path, int spi) {
-        return new SecurityAssociation(
-                UdpAddress.ipOf((Inet4Address) path.remoteIp()),
-                UdpAddress.ipOf((Inet4Address) path.localIp()),
-                spi,
-                requestId);
+        return new SecurityAssociation(path.remoteIp(), path.localIp(), spi, requestId);
     }
 
     private SecurityAssociation outbound(EspPath path, int spi) {
-        return new SecurityAssociation(
-                UdpAddress.ipOf((Inet4Address) path.localIp()),
-                UdpAddress.ipOf((Inet4Address) path.remoteIp()),
-                spi,
-                requestId);
+        return new SecurityAssociation(path.localIp(), path.remoteIp(), spi, requestId);
     }
 
     private SecurityPolicy policy(EspPath path, int spi) {
-        return new SecurityPolicy(
-                UdpAddress.ipOf((Inet4Address) path.localIp()),
-                UdpAddress.ipOf((Inet4Address) path.remoteIp()),
-                EspKernel.MARK,
-                spi,
-                requestId);
+        return new SecurityPolicy(path.localIp(), path.remoteIp(), EspKernel.MARK, spi, requestId);
     }
 
     /** Closes the netlink socket. Associations, policies and rules stay in the kernel. */

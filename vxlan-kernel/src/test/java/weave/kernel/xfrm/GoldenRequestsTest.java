@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -19,8 +20,8 @@ class GoldenRequestsTest {
     private static final Path GOLDEN = Path.of("src/test/resources/xfrm/golden.txt");
     private static final int FLAGS_START = 12;
     private static final int SEQUENCE_END = 24;
-    private static final int FROM = 0x0A4D0001;
-    private static final int TO = 0x0A4D0002;
+    private static final InetAddress FROM = InetAddress.ofLiteral("10.77.0.1");
+    private static final InetAddress TO = InetAddress.ofLiteral("10.77.0.2");
     private static final int REQUEST_ID = 7;
     private static final SecurityAssociation ASSOCIATION =
             new SecurityAssociation(FROM, TO, 0xc5f26bb7, REQUEST_ID);

@@ -1,8 +1,8 @@
 package weave.tools.host.firewall;
 
 import static weave.core.fastdp.EspKernel.MARK;
+import static weave.tools.host.firewall.IpFamily.hostPrefix;
 
-import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 import weave.kernel.xfrm.EspRules.Flow;
 
 /**
- * The rules about encrypted VXLAN, the same as Weave Net's, in the same chains.
+ * The rules about encrypted VXLAN, the same as Weave Net's, in the same chains. They serve
+ * ip6tables too.
  *
  * <pre>
  *   mangle  OUTPUT  WEAVE-IPSEC-OUT       marks VXLAN for those with whom it is encrypted
@@ -76,7 +77,7 @@ record EspRuleSet(String bridge, Collection<Flow> flows, Map<String, List<String
                 in.add(rule(esp, IN_MARK));
             }
             // From whichever of our addresses: from another than the policy's it is dropped.
-            out.add(rule("-d " + text(flow.remoteIp()) + "/32 " + vxlan(flow), OUT_MARK));
+            out.add(rule("-d " + hostPrefix(flow.remoteIp()) + " " + vxlan(flow), OUT_MARK));
         }
         chains.put(IN, withLeft("mangle " + IN, in));
         chains.put(OUT, withLeft("mangle " + OUT, out));
@@ -89,8 +90,8 @@ record EspRuleSet(String bridge, Collection<Flow> flows, Map<String, List<String
     private WantedTable filter() {
         List<String> in = new ArrayList<>();
         for (Flow flow : flows) {
-            String vxlan = "-s " + text(flow.remoteIp()) + "/32 " + vxlan(flow);
-            in.add(rule(vxlan + " -m mark ! --mark " + MASKED, "DROP"));
+            String vxlan = "-s " + hostPrefix(flow.remoteIp()) + " " + vxlan(flow);
+            in.add(rule(vxlan + " -m mark ! --mark " + MASKED + reassembled(flow), "DROP"));
         }
         String inClear = "! -p esp -m policy --dir out --pol none -m mark --mark " + MASKED;
         Map<String, List<String>> first = new LinkedHashMap<>();
@@ -117,15 +118,21 @@ record EspRuleSet(String bridge, Collection<Flow> flows, Map<String, List<String
     }
 
     private static String from(Flow flow) {
-        return "-s " + text(flow.remoteIp()) + "/32 -d " + text(flow.localIp()) + "/32 ";
+        return "-s " + hostPrefix(flow.remoteIp()) + " -d " + hostPrefix(flow.localIp()) + " ";
     }
 
     private static String vxlan(Flow flow) {
         return "-p udp -m udp --dport " + flow.udpPort();
     }
 
-    static String text(int ip) {
-        return NetUtil.intToIpAddress(ip);
+    /**
+     * The input hook sees IPv6 fragments, whose UDP header a sender can hide in a later one. Any
+     * use of conntrack makes the kernel reassemble them first; this match is true for every packet.
+     */
+    private static String reassembled(Flow flow) {
+        return IpFamily.of(flow.remoteIp()) == IpFamily.IPV6
+                ? " -m conntrack --ctstate INVALID,NEW,RELATED,ESTABLISHED,UNTRACKED"
+                : "";
     }
 
     private Sharing sharing() {

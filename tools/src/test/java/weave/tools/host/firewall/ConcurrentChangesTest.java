@@ -1,5 +1,6 @@
 package weave.tools.host.firewall;
 
+import static java.net.StandardProtocolFamily.INET;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -45,10 +46,9 @@ class ConcurrentChangesTest {
     void shouldMakeTheRulesOfEspAllTheSame(String used) throws Exception {
         begin(used);
         EspFirewall esp = new EspFirewall("weave");
-        whileFlushed(
-                spi -> esp.set(List.of(new Flow(1, 2, 6784, List.of(spi)))), "mangle", "filter");
+        whileFlushed(spi -> esp.set(INET, List.of(RulesHost.flow(6784, spi))), "mangle", "filter");
 
-        run(() -> esp.set(List.of(new Flow(1, 2, 6784, List.of(77)))));
+        run(() -> esp.set(INET, List.of(RulesHost.flow(6784, 77))));
 
         for (int i = 0; i < LOOKS; i++) {
             host.run(program, "-t", "mangle", "-F").orFail();
@@ -64,11 +64,11 @@ class ConcurrentChangesTest {
         begin(used);
         EspFirewall esp = new EspFirewall("weave");
         // No such port exists, so iptables refuses the rule at every attempt.
-        List<Flow> refused = List.of(new Flow(1, 2, 99_999, List.of(77)));
-        run(() -> assertThrows(EspException.class, () -> esp.set(refused)));
+        List<Flow> refused = List.of(RulesHost.flow(99_999, 77));
+        run(() -> assertThrows(EspException.class, () -> esp.set(INET, refused)));
         run(esp::look);
         assertTrue(esp.trouble().isPresent());
-        run(() -> esp.set(List.of()));
+        run(() -> esp.set(INET, List.of()));
         assertTrue(esp.trouble().isEmpty());
     }
 

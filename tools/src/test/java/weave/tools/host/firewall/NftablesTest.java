@@ -1,5 +1,6 @@
 package weave.tools.host.firewall;
 
+import static java.net.StandardProtocolFamily.INET;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -25,7 +26,7 @@ import weave.testkit.Privileged;
 /** The rules of a host that has nft and no iptables. */
 @Privileged
 class NftablesTest {
-    private static final Flow FLOW = new Flow(0xc000020b, 0xc000020c, 6784, List.of(-2));
+    private static final Flow FLOW = RulesHost.flow(6784, -2);
 
     private final RulesHost host = new RulesHost();
     private final Firewall firewall = new Firewall("weave", 6784, "docker0", 6783, Optional::empty);
@@ -182,7 +183,7 @@ class NftablesTest {
 
     private void set(EspFirewall rules, Flow flow) throws Exception {
         host.namespace.call(() -> {
-            rules.set(List.of(flow));
+            rules.set(INET, List.of(flow));
             return null;
         });
     }

@@ -1,12 +1,12 @@
 package weave.tools.host.firewall;
 
+import static java.net.StandardProtocolFamily.INET;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import weave.kernel.xfrm.EspRules;
 import weave.testkit.Privileged;
 
 /** What counts as something that VXLAN meets on its way out, by the programs that make it. */
@@ -59,7 +59,7 @@ class OutputFiltersTest extends FiltersOnHost<OutputFilters> {
             EspFirewall esp = new EspFirewall(bridge);
             host.call(() -> {
                 firewall.restore();
-                esp.set(List.of(new EspRules.Flow(1, 2, 6784, List.of(3))));
+                esp.set(INET, List.of(RulesHost.flow(6784, 3)));
                 return null;
             });
             assertEquals("", reason());

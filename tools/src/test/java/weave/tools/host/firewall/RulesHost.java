@@ -2,10 +2,12 @@ package weave.tools.host.firewall;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import weave.gossip.ipam.Cidr;
+import weave.kernel.xfrm.EspRules.Flow;
 import weave.testkit.NetworkNamespace;
 
 /** A network namespace with the bridges and the address that the recorded rule sets refer to. */
@@ -33,6 +35,15 @@ final class RulesHost implements AutoCloseable {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .replaceAll(" -m nfacct --nfacct-name +\\S+", "");
         }
+    }
+
+    /** An encrypted flow between this host and 192.0.2.12. */
+    static Flow flow(int port, int spi) {
+        return new Flow(
+                InetAddress.ofLiteral("192.0.2.11"),
+                InetAddress.ofLiteral("192.0.2.12"),
+                port,
+                List.of(spi));
     }
 
     void run(String script) {
