@@ -1,18 +1,18 @@
 package weave.gossip.mesh;
 
+import io.netty.util.NetUtil;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 
 /** Reads and writes addresses in the mesh's form: {@code 10.0.0.2:6783}, {@code [fd00::2]:6783}. */
-final class AddressText {
+public final class AddressText {
     private static final int PORT_MAX = 65_535;
 
     private AddressText() {}
 
     /** An address without a name look-up; {@code null} if the text is not a literal one. */
-    static InetAddress literal(String text) {
+    public static InetAddress literal(String text) {
         boolean digitsOrColons =
                 text.matches("[0-9.]+") || text.matches("[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
         if (!digitsOrColons) {
@@ -29,7 +29,7 @@ final class AddressText {
     }
 
     /** {@code ip:port} of a literal address; {@code null} if it is anything else. */
-    static InetSocketAddress parse(String text) {
+    public static InetSocketAddress parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon <= 0) {
             return null;
@@ -46,7 +46,7 @@ final class AddressText {
     }
 
     /** The host of {@code ip:port}; the text itself if it is anything else. */
-    static String hostOf(String text) {
+    public static String hostOf(String text) {
         InetSocketAddress parsed = parse(text);
         return parsed == null ? text : of(parsed.getAddress());
     }
@@ -60,24 +60,25 @@ final class AddressText {
         return port > PORT_MAX ? -1 : port;
     }
 
-    static String of(InetSocketAddress address) {
+    public static String of(InetSocketAddress address) {
         return of(address.getAddress(), address.getPort());
     }
 
-    static String of(InetAddress address, int port) {
+    public static String of(InetAddress address, int port) {
         String host = of(address);
         return address instanceof Inet6Address ? "[" + host + "]:" + port : host + ":" + port;
     }
 
-    static String of(InetAddress address) {
-        return address.getHostAddress();
+    public static String of(InetAddress address) {
+        return NetUtil.toAddressString(address);
     }
 
     static String of(byte[] address) {
-        try {
-            return InetAddress.getByAddress(address).getHostAddress();
-        } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("no address has " + address.length + " bytes", e);
-        }
+        return NetUtil.bytesToIpAddress(address);
+    }
+
+    /** Whether {@code ip:port} has an IPv6 address. */
+    static boolean isIpv6(String text) {
+        return text.startsWith("[");
     }
 }

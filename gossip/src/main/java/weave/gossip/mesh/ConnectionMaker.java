@@ -1,5 +1,6 @@
 package weave.gossip.mesh;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,13 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.agrona.collections.LongHashSet;
 import weave.core.peer.PeerName;
-import weave.gossip.topology.Connections;
-import weave.gossip.topology.Ipv4Text;
-import weave.gossip.topology.Peer;
 import weave.gossip.topology.Peers;
 
 /**
@@ -58,9 +57,11 @@ final class ConnectionMaker {
 
     private BiConsumer<PeerName, Boolean> expectation = (name, isBack) -> {};
     private Supplier<List<String>> callers = List::of;
+    private Predicate<InetAddress> hasRoute = _ -> true;
     private Runnable changeListener = () -> {};
     private final Delayed soon;
     private final Delayed aWhile;
+    private final Delayed routeCheck;
     private Cancellable retry = () -> {};
     private int port;
     private long terminationCount;
@@ -93,6 +94,7 @@ final class ConnectionMaker {
         this.refusedCallers = new RefusedCallers(2 * times.retryMax());
         this.soon = new Delayed(loop, 0, this::evaluate);
         this.aWhile = new Delayed(loop, times.targetsDelay(), this::evaluate);
+        this.routeCheck = new Delayed(loop, times.gossipInterval(), this::evaluate);
     }
 
     /** Sets the port of peers that were given without one. */
@@ -160,6 +162,11 @@ final class ConnectionMaker {
     /** Sets the hosts that count as connected to us while their handshake is in progress. */
     void awaitCallers(Supplier<List<String>> hosts) {
         callers = hosts;
+    }
+
+    /** Sets how to find out whether an address of a family that is not in use can be dialled. */
+    void checkRoutesBy(Predicate<InetAddress> check) {
+        hasRoute = check;
     }
 
     /** Sets who hears whether a neighbour may come back when its connection ends. */
@@ -280,6 +287,7 @@ final class ConnectionMaker {
         Target target = targets.get(link.remoteAddress());
         if (link.isToTarget() && target != null) {
             target.closed(error, cause, loop.nanoTime(), random);
+            target.lastPeer(link.announcedName());
         }
         if (wasAdded && cause == CloseCause.ORDINARY) {
             disconnected(link);
@@ -355,6 +363,7 @@ final class ConnectionMaker {
     void stop() {
         soon.cancel();
         aWhile.cancel();
+        routeCheck.cancel();
         retry.cancel();
         targets.clear();
         directPeers.list(List.of());
@@ -381,7 +390,7 @@ final class ConnectionMaker {
                     peer.port() == 0
                             && peer.address() != null
                             && inboundHosts.contains(AddressText.of(peer.address()));
-            if (!comesToUs) {
+            if (!comesToUs && !isConnectedInOtherFamily(address)) {
                 valid.add(address);
             }
         }
@@ -400,30 +409,31 @@ final class ConnectionMaker {
         LongHashSet known = new LongHashSet();
         known.add(peers.self().name().value());
         connectedPeers.forEach(name -> known.add(name.value()));
-        LongHashSet found = new LongHashSet();
-        for (Peer peer : peers.all()) {
-            if (peer == peers.self()) {
-                continue;
-            }
-            Connections connections = peer.connections();
-            for (int i = 0; i < connections.size(); i++) {
-                // The mesh runs over IPv4.
-                if (connections.isIpv4(i) && !known.contains(connections.remote(i))) {
-                    long address = DirectPeers.listeningAddress(connections, i, port);
-                    addTarget(address, connections.remote(i), found, valid);
-                }
-            }
-        }
+        ListeningAddresses.of(peers, port, name -> !known.contains(name))
+                .forEach((address, peer) -> {
+                    if (valid.size() < TARGETS_MAX && hasFamilyOf(address) && valid.add(address)) {
+                        discovered.put(address, peer);
+                    }
+                });
     }
 
-    private void addTarget(long address, long peer, LongHashSet found, Set<String> valid) {
-        boolean hasPort = (address & 0xFFFF) != 0;
-        if (hasPort && valid.size() < TARGETS_MAX && found.add(address)) {
-            String text = Ipv4Text.format(address);
-            if (valid.add(text)) {
-                discovered.put(text, new PeerName(peer));
-            }
+    /** A missing route is a failure only in a family that this host uses. */
+    private boolean hasFamilyOf(String address) {
+        if (links.stream().anyMatch(link -> link.hasFamilyOf(address))
+                || hasRoute.test(AddressText.parse(address).getAddress())) {
+            return true;
         }
+        routeCheck.request();
+        return false;
+    }
+
+    private boolean isConnectedInOtherFamily(String address) {
+        Target target = targets.get(address);
+        return target != null
+                && links.stream()
+                        .anyMatch(link ->
+                                link.remoteName().equals(target.lastPeer())
+                                        && !link.hasFamilyOf(address));
     }
 
     /**

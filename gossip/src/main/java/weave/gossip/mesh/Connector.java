@@ -151,7 +151,8 @@ public final class Connector {
 
                     @Override
                     public void failed(String reason) {
-                        attemptFailed(target, "dial tcp4 " + target + ": " + reason);
+                        String network = AddressText.isIpv6(target) ? "tcp6" : "tcp4";
+                        attemptFailed(target, "dial " + network + " " + target + ": " + reason);
                     }
                 };
         if (isPrompt) {

@@ -11,11 +11,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.agrona.collections.LongHashSet;
 import weave.core.peer.PeerName;
-import weave.gossip.topology.Connections;
-import weave.gossip.topology.Ipv4Text;
-import weave.gossip.topology.Peer;
 import weave.gossip.topology.Peers;
 
 /**
@@ -130,34 +126,11 @@ final class DirectPeers {
         if (unconnected.isEmpty()) {
             return List.of();
         }
-        Set<String> reached = addressesIn(mesh);
+        Set<String> reached = ListeningAddresses.of(mesh, port, _ -> true).keySet();
         return unconnected.stream()
                 .filter(peer -> !reached.contains(target(peer)))
                 .map(DirectPeer::given)
                 .toList();
-    }
-
-    /** The addresses at which the mesh's peers listen, by the connections of other peers. */
-    private Set<String> addressesIn(Peers mesh) {
-        LongHashSet found = new LongHashSet();
-        for (Peer peer : mesh.all()) {
-            Connections connections = peer.connections();
-            for (int i = 0; i < connections.size(); i++) {
-                if (connections.isIpv4(i)) {
-                    found.add(listeningAddress(connections, i, port));
-                }
-            }
-        }
-        return found.stream().map(Ipv4Text::format).collect(Collectors.toSet());
-    }
-
-    /**
-     * The address at which the peer at the other end of a connection listens. An inbound connection
-     * comes from an ephemeral port; then it is the port of the mesh.
-     */
-    static long listeningAddress(Connections connections, int index, int meshPort) {
-        long address = connections.ipv4AndPort(index);
-        return connections.outbound(index) ? address : address & ~0xFFFFL | meshPort;
     }
 
     String target(DirectPeer peer) {

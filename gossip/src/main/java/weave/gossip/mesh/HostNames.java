@@ -1,6 +1,5 @@
 package weave.gossip.mesh;
 
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -15,24 +14,23 @@ interface HostNames {
     void lookUp(String host, Consumer<Answer> answer);
 
     /** Asks as every program of this host does, each time on a thread of its own. */
-    static HostNames ofSystem(ControlLoop loop) {
+    static HostNames ofSystem(ControlLoop loop, InetAddress source) {
         return (host, answer) ->
                 Thread.ofVirtual()
                         .name("mesh-resolver")
                         .start(() -> {
-                            Answer found = ask(host);
+                            Answer found = ask(host, source);
                             loop.execute(() -> answer.accept(found));
                         });
     }
 
     /** Looks a name up, which may take long. */
-    static Answer ask(String host) {
+    static Answer ask(String host, InetAddress source) {
         try {
             List<InetAddress> all = List.of(InetAddress.getAllByName(host));
-            // The mesh runs over IPv4.
-            List<InetAddress> usable = all.stream().filter(Inet4Address.class::isInstance).toList();
+            List<InetAddress> usable = UnderlayRoutes.preferred(source, all);
             return usable.isEmpty()
-                    ? new Answer(List.of(), "it has an IPv6 address only: want IPv4")
+                    ? new Answer(List.of(), "it has only a link-local IPv6 address")
                     : new Answer(usable, "");
         } catch (UnknownHostException e) {
             String message = String.valueOf(e.getMessage());

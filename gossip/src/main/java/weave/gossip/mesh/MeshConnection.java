@@ -116,6 +116,11 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
     }
 
     @Override
+    public PeerName announcedName() {
+        return introduction == null ? PeerName.NONE : introduction.remote().name();
+    }
+
+    @Override
     public boolean takesDeltas(String channel) {
         return deltaChannels.contains(channel);
     }
@@ -271,6 +276,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
         if (arrangement != null && !arrangement.peer().equals(done.remote().name())) {
             throw new MeshException("expected " + arrangement.peer() + " on this connection");
         }
+        UnderlayFeature.require(wire.remoteAddress().getAddress(), done.remote());
         authentication = introducer.authentication(done);
         if (!outbound) {
             parts.connectionMaker().authenticated(remoteHost());

@@ -21,4 +21,14 @@ interface MeshLink {
 
     /** The name of the other end; {@link PeerName#NONE} before the introduction. */
     PeerName remoteName();
+
+    /** The name that the other end has announced, even if it was refused. */
+    default PeerName announcedName() {
+        return remoteName();
+    }
+
+    /** Whether the connection has the address family of {@code ip:port}. */
+    default boolean hasFamilyOf(String address) {
+        return AddressText.isIpv6(address) == AddressText.isIpv6(remoteAddress());
+    }
 }

@@ -69,7 +69,14 @@ public final class MeshRouter implements Mesh {
             List<Overlay> overlays,
             ForwardingTable table,
             RandomGenerator random) {
-        this(config, loop, transport, overlays, table, random, HostNames.ofSystem(loop));
+        this(
+                config,
+                loop,
+                transport,
+                overlays,
+                table,
+                random,
+                HostNames.ofSystem(loop, config.host()));
     }
 
     MeshRouter(
@@ -131,6 +138,7 @@ public final class MeshRouter implements Mesh {
                         new SecureRandom(),
                         random);
         this.connector = new Connector(parts, transport, neighbours);
+        connectionMaker.checkRoutesBy(address -> transport.hasRoute(config.host(), address));
         connectionMaker.awaitCallers(() -> parts.handovers().redialling(connector.acceptor()));
     }
 

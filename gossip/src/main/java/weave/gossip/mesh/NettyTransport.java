@@ -16,13 +16,16 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -38,6 +41,10 @@ public final class NettyTransport implements Transport {
             new IntegerUnixChannelOption("IP_TTL", 0, 2);
     private static final ChannelOption<Integer> IP_MINTTL =
             new IntegerUnixChannelOption("IP_MINTTL", 0, 21);
+    private static final ChannelOption<Integer> IPV6_UNICAST_HOPS =
+            new IntegerUnixChannelOption("IPV6_UNICAST_HOPS", 41, 16);
+    private static final ChannelOption<Integer> IPV6_MINHOPCOUNT =
+            new IntegerUnixChannelOption("IPV6_MINHOPCOUNT", 41, 73);
     private static final int SYSTEM_TTL = -1;
 
     /** Fits a path MTU of 1280, so gossip passes where routers drop long packets without ICMP. */
@@ -73,6 +80,10 @@ public final class NettyTransport implements Transport {
 
     @Override
     public Listener listen(InetSocketAddress address, Consumer<Wire> accepted) throws IOException {
+        Optional<String> obstacle = obstacle(null, address.getAddress());
+        if (obstacle.isPresent()) {
+            throw cannotListen(address, obstacle.get());
+        }
         OptionalInt socket = inherited.get();
         ServerBootstrap bootstrap =
                 new ServerBootstrap()
@@ -96,14 +107,26 @@ public final class NettyTransport implements Transport {
                         .childHandler(handing(accepted));
         ChannelFuture bound = socket.isPresent() ? bootstrap.register() : bootstrap.bind(address);
         if (!bound.awaitUninterruptibly().isSuccess()) {
-            throw new IOException(
-                    "cannot listen on "
-                            + AddressText.of(address)
-                            + ": "
-                            + NettyTrouble.text(bound.cause()));
+            throw cannotListen(address, NettyTrouble.text(bound.cause()));
         }
         listening = (EpollServerSocketChannel) bound.channel();
         return new NettyListener(bound.channel());
+    }
+
+    private static IOException cannotListen(InetSocketAddress address, String reason) {
+        return new IOException("cannot listen on " + AddressText.of(address) + ": " + reason);
+    }
+
+    /** Without IPv6, netty would take the last four bytes of an address for an IPv4 address. */
+    private static Optional<String> obstacle(InetAddress source, InetAddress address) {
+        if (address instanceof Inet6Address && !Socket.isIPv6Preferred()) {
+            return Optional.of("IPv6 was disabled on this host when the daemon started");
+        }
+        return Optional.ofNullable(source)
+                .filter(own ->
+                        !own.isAnyLocalAddress() && !UnderlayRoutes.isSameFamily(own, address))
+                .map(own ->
+                        "this host is bound to " + AddressText.of(own) + ", of the other family");
     }
 
     @Override
@@ -112,11 +135,22 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    public boolean hasRoute(InetAddress source, InetAddress destination) {
+        return obstacle(source, destination).isEmpty()
+                && UnderlayRoutes.exists(source, destination);
+    }
+
+    @Override
     public void connectWithin(
             Duration timeout,
             InetAddress source,
             InetSocketAddress destination,
             DialHandler handler) {
+        Optional<String> obstacle = obstacle(source, destination.getAddress());
+        if (obstacle.isPresent()) {
+            loop.execute(() -> handler.failed(obstacle.get()));
+            return;
+        }
         InetSocketAddress from = source == null ? null : new InetSocketAddress(source, 0);
         dial(dialler(timeout).handler(handing(wire -> {})), from, destination, handler);
     }
@@ -128,12 +162,14 @@ public final class NettyTransport implements Transport {
             int firstTtl,
             Runnable sent,
             DialHandler handler) {
+        boolean isIpv6 = destination.getAddress() instanceof Inet6Address;
+        ChannelOption<Integer> ttl = isIpv6 ? IPV6_UNICAST_HOPS : IP_TTL;
         Bootstrap bootstrap =
-                dialler(DIAL_TIMEOUT).handler(new FirstSyn(handing(wire -> {}), sent));
+                dialler(DIAL_TIMEOUT).handler(new FirstSyn(handing(wire -> {}), ttl, sent));
         if (firstTtl > 0) {
             // ICMP's "time exceeded" would abort the attempt. It quotes a TTL of 0 or 1, and the
             // kernel ignores errors whose quoted TTL is below the minimum.
-            bootstrap.option(IP_TTL, firstTtl).option(IP_MINTTL, 2);
+            bootstrap.option(ttl, firstTtl).option(isIpv6 ? IPV6_MINHOPCOUNT : IP_MINTTL, 2);
         }
         ChannelFuture attempt = dial(bootstrap, source, destination, handler);
         return () -> {
@@ -189,10 +225,12 @@ public final class NettyTransport implements Transport {
     /** Restores the system's TTL once the first SYN has left, and reports that. */
     private final class FirstSyn extends ChannelOutboundHandlerAdapter {
         private final ChannelHandler next;
+        private final ChannelOption<Integer> ttl;
         private final Runnable sent;
 
-        FirstSyn(ChannelHandler next, Runnable sent) {
+        FirstSyn(ChannelHandler next, ChannelOption<Integer> ttl, Runnable sent) {
             this.next = next;
+            this.ttl = ttl;
             this.sent = sent;
         }
 
@@ -209,7 +247,7 @@ public final class NettyTransport implements Transport {
                 ChannelPromise promise) {
             context.connect(remote, local, promise);
             if (context.channel().isOpen()) {
-                context.channel().config().setOption(IP_TTL, SYSTEM_TTL);
+                context.channel().config().setOption(ttl, SYSTEM_TTL);
                 loop.execute(sent);
             }
         }

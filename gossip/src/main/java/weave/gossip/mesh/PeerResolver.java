@@ -1,6 +1,5 @@
 package weave.gossip.mesh;
 
-import java.net.Inet4Address;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,10 +23,10 @@ final class PeerResolver {
             DirectPeer peer = new DirectPeer(parsed.get());
             if (peer.address() == null) {
                 named.add(peer);
-            } else if (peer.address() instanceof Inet4Address) {
+            } else if (!UnderlayRoutes.needsScope(peer.address())) {
                 located.add(peer);
             } else {
-                errors.add("peer \"" + peer.given() + "\" has an IPv6 address only: want IPv4");
+                errors.add("peer \"" + peer.given() + "\" is link-local: want a routable address");
             }
         }
     }

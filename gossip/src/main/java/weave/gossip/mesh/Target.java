@@ -1,6 +1,7 @@
 package weave.gossip.mesh;
 
 import java.util.random.RandomGenerator;
+import weave.core.peer.PeerName;
 
 /** An address to connect to, and when to try next. */
 final class Target {
@@ -22,6 +23,7 @@ final class Target {
     private boolean isLost;
     private long lostAtNanos;
     private String lastError;
+    private PeerName lastPeer = PeerName.NONE;
     private CloseCause lastCause = CloseCause.ORDINARY;
 
     /** Makes a target that is to be tried at once. */
@@ -64,6 +66,15 @@ final class Target {
     /** The kind of {@link #lastError()}. */
     CloseCause lastCause() {
         return lastCause;
+    }
+
+    /** The peer at the other end of the last connection; {@link PeerName#NONE} if unknown. */
+    PeerName lastPeer() {
+        return lastPeer;
+    }
+
+    void lastPeer(PeerName name) {
+        lastPeer = name;
     }
 
     /** Whether there is no point in trying again. */

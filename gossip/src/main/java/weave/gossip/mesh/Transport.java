@@ -23,6 +23,11 @@ public interface Transport {
      */
     void connect(InetAddress source, InetSocketAddress destination, DialHandler handler);
 
+    /** Whether {@link #connect} would find a route. Sends nothing. */
+    default boolean hasRoute(InetAddress source, InetAddress destination) {
+        return true;
+    }
+
     /** Like {@link #connect}, with a shorter timeout if the transport has one. */
     default void connectWithin(
             Duration timeout,

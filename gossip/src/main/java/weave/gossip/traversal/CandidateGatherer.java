@@ -1,5 +1,6 @@
 package weave.gossip.traversal;
 
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -86,7 +87,9 @@ final class CandidateGatherer {
                         .collect(Collectors.toSet());
         return parts.host().interfaceAddresses().stream()
                 .filter(address -> parts.source() == null || address.equals(parts.source()))
-                .sorted(Comparator.comparing(address -> !used.contains(address)))
+                .sorted(
+                        Comparator.comparing((InetAddress address) -> !used.contains(address))
+                                .thenComparing(Inet6Address.class::isInstance))
                 .map(address -> new InetSocketAddress(address, parts.port()))
                 .toList();
     }

@@ -1,7 +1,11 @@
 package weave.gossip.traversal;
 
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The addresses at which a peer may be reached.
@@ -22,5 +26,18 @@ record Candidates(
     Candidates {
         interfaces = interfaces.stream().limit(COUNT_MAX).toList();
         advertised = advertised.stream().limit(COUNT_MAX).toList();
+    }
+
+    /** Whether both have addresses, but in no common family. */
+    boolean sharesNoFamilyWith(Candidates other) {
+        Set<Boolean> ours = families();
+        Set<Boolean> theirs = other.families();
+        return !ours.isEmpty() && !theirs.isEmpty() && ours.stream().noneMatch(theirs::contains);
+    }
+
+    private Set<Boolean> families() {
+        return Stream.concat(interfaces.stream(), advertised.stream())
+                .map(one -> one.getAddress() instanceof Inet6Address)
+                .collect(Collectors.toSet());
     }
 }

@@ -11,10 +11,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
+import weave.gossip.mesh.AddressText;
 import weave.gossip.mesh.Arrangement;
 import weave.gossip.mesh.Cancellable;
 import weave.gossip.mesh.LiveConnection;
 import weave.gossip.mesh.PathKind;
+import weave.gossip.mesh.UnderlayRoutes;
 import weave.gossip.mesh.Wire;
 
 /**
@@ -38,6 +40,7 @@ final class ConnectAttempt {
     private static final String NO_HOLE =
             "a NAT or firewall prevents hole punching: forward the mesh port to one of"
                     + " the hosts";
+    private static final String NO_FAMILY = "one host has only IPv4, and the other only IPv6";
     private static final String NO_HANDSHAKE = "it was reached, but the connection did not last";
 
     private final TraversalParts parts;
@@ -180,7 +183,7 @@ final class ConnectAttempt {
         if (!isUpgrade) {
             dialAfter(turn + ADVERTISED_NANOS, PathKind.ADVERTISED, theirs.advertised());
         }
-        if (!isUpgrade && ours.punchFrom() != null && isUsable(theirs.tcp())) {
+        if (!isUpgrade && canPunch()) {
             punch = new HolePunch(parts, proofs, ours.punchFrom(), theirs.tcp(), this::punched);
             punch.start(PUNCH_NANOS, ttl);
             steps.add(punch::cancel);
@@ -191,10 +194,24 @@ final class ConnectAttempt {
                 parts.loop().schedule(DURATION_NANOS, () -> end(isProved ? NO_HANDSHAKE : failure));
     }
 
+    private boolean canPunch() {
+        return ours.punchFrom() != null
+                && isUsable(theirs.tcp())
+                && isSameFamily(ours.punchFrom(), theirs.tcp())
+                && isSameFamily(ours.punchFrom(), theirs.udp());
+    }
+
+    private static boolean isSameFamily(InetSocketAddress one, InetSocketAddress other) {
+        return UnderlayRoutes.isSameFamily(one.getAddress(), other.getAddress());
+    }
+
     private String failure() {
+        if (theirs.sharesNoFamilyWith(ours.candidates())) {
+            return NO_FAMILY;
+        }
         String advertised =
                 Stream.concat(theirs.advertised().stream(), ours.candidates().advertised().stream())
-                        .map(one -> one.getAddress().getHostAddress() + ":" + one.getPort())
+                        .map(AddressText::of)
                         .collect(Collectors.joining(", "));
         if (!advertised.isEmpty()) {
             return "the advertised address "
@@ -253,14 +270,18 @@ final class ConnectAttempt {
                 && present.map(one -> isUpgrade && kind.isPreferredTo(one.path())).orElse(true);
     }
 
-    /** The address that the present connection leads to would be no better a second time. */
+    /**
+     * The address that the present connection leads to would be no better a second time, and a
+     * working connection is not given up for the other family, which has its own firewalls.
+     */
     private boolean isUsable(InetSocketAddress address) {
         return address != null
                 && parts.host().isOnUnderlay(address.getAddress())
                 && parts.connector()
                         .connectionTo(peer)
                         .filter(one ->
-                                one.remoteAddress().getAddress().equals(address.getAddress()))
+                                one.remoteAddress().getAddress().equals(address.getAddress())
+                                        || !isSameFamily(one.remoteAddress(), address))
                         .isEmpty();
     }
 }

@@ -1,6 +1,5 @@
 package weave.gossip.traversal;
 
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -9,8 +8,7 @@ import java.util.List;
 public interface HostNetwork {
     /** Whether an address may be a candidate at all. */
     static boolean canBeAnotherHost(InetAddress address) {
-        return address instanceof Inet4Address
-                && !address.isAnyLocalAddress()
+        return !address.isAnyLocalAddress()
                 && !address.isLoopbackAddress()
                 && !address.isLinkLocalAddress()
                 && !address.isMulticastAddress();

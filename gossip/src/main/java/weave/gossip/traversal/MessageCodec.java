@@ -139,7 +139,7 @@ final class MessageCodec {
         return addresses;
     }
 
-    /** {@code null} for an absent address, and for one that cannot be another IPv4 host's. */
+    /** {@code null} for an absent address, and for one that cannot be another host's. */
     private static InetSocketAddress address(ByteBuffer in) {
         int length = Byte.toUnsignedInt(in.get());
         if (length == 0) {

@@ -1,5 +1,6 @@
 package weave.gossip.traversal;
 
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
@@ -33,9 +34,12 @@ record Reflection(LiveConnection connection, InetSocketAddress observed) {
                                 .thenComparing(one -> one.connection.isWeaved()));
     }
 
-    /** Whether an address is of RFC 1918 or of RFC 6598's shared range, 100.64.0.0/10. */
+    /** Whether an address is of RFC 1918, of 100.64.0.0/10 or of fc00::/7. */
     static boolean isPrivate(InetAddress address) {
         byte[] bytes = address.getAddress();
+        if (address instanceof Inet6Address) {
+            return (bytes[0] & 0xFE) == 0xFC;
+        }
         return address.isSiteLocalAddress() || (bytes[0] == 100 && (bytes[1] & 0xC0) == 64);
     }
 

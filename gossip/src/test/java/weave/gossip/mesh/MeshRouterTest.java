@@ -351,10 +351,10 @@ class MeshRouterTest {
     }
 
     @Test
-    void shouldRefuseAPeerOfIpv6InOneLine() {
+    void shouldRefuseALinkLocalPeerInOneLine() {
         assertEquals(
-                List.of("peer \"[fd00::2]:6783\" has an IPv6 address only: want IPv4"),
-                peer(1).router.connect(List.of("[fd00::2]:6783"), false).join());
+                List.of("peer \"[fe80::2]:6783\" is link-local: want a routable address"),
+                peer(1).router.connect(List.of("[fe80::2]:6783"), false).join());
     }
 
     @Test

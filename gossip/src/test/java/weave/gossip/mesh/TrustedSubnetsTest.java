@@ -14,8 +14,7 @@ class TrustedSubnetsTest {
     void shouldContainWhatTheCidrsCover() {
         TrustedSubnets subnets =
                 TrustedSubnets.parse(List.of("10.1.2.3/12", " 192.168.1.1/32 ", "", "fd00::/8"));
-        assertEquals(
-                List.of("10.0.0.0/12", "192.168.1.1/32", "fd00:0:0:0:0:0:0:0/8"), subnets.texts());
+        assertEquals(List.of("10.0.0.0/12", "192.168.1.1/32", "fd00::/8"), subnets.texts());
         assertTrue(subnets.contains(InetAddress.ofLiteral("10.15.255.255")));
         assertFalse(subnets.contains(InetAddress.ofLiteral("10.16.0.0")));
         assertTrue(subnets.contains(InetAddress.ofLiteral("192.168.1.1")));

@@ -47,7 +47,7 @@ class MessageCodecTest {
     @Test
     void shouldDropAnAddressWhenItCannotBeAnotherHosts() {
         List<InetSocketAddress> offered =
-                Stream.of("127.0.0.1", "0.0.0.0", "169.254.7.7", "224.0.0.1", "fd00::1", "10.0.0.1")
+                Stream.of("127.0.0.1", "0.0.0.0", "169.254.7.7", "224.0.0.1", "fe80::1", "10.0.0.1")
                         .map(ip -> address(ip, 6783))
                         .toList();
         Candidates sent = new Candidates(offered, List.of(), PUBLIC, offered.getFirst());

@@ -43,6 +43,11 @@ record ScreenedTransport(Transport inner, Function<Wire, Optional<String>> refus
     }
 
     @Override
+    public boolean hasRoute(InetAddress source, InetAddress destination) {
+        return inner.hasRoute(source, destination);
+    }
+
+    @Override
     public void connectWithin(
             Duration timeout,
             InetAddress source,

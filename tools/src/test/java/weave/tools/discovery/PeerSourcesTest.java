@@ -58,7 +58,7 @@ class PeerSourcesTest {
         "echo a; exit 3, exit status 3",
         "yes a, the list is longer than 1 MiB",
         "echo a; echo 10.0.0.256, line 2: want host[:port]",
-        "echo fd00::1, line 1: want host[:port]"
+        "echo fe80::1, line 1: want host[:port]"
     })
     void shouldFailWhenTheCommandMisbehaves(String script, String start) throws IOException {
         String message = failure(command(script, CommandSource.TIMEOUT));

@@ -65,6 +65,7 @@ final class Host implements AutoCloseable {
     private final List<String> environment = new ArrayList<>();
     private List<String> program = List.of(DIST.resolve("bin/weaved").toString());
     private String address;
+    private String ipv6Address;
     private Process daemon;
     private Process mounts;
 
@@ -104,15 +105,22 @@ final class Host implements AutoCloseable {
         return address;
     }
 
+    /** The first IPv6 address on the underlay, without brackets. */
+    String ipv6Address() {
+        return ipv6Address;
+    }
+
     /** Joins the host to {@code other} by a veth pair whose two ends have the same name. */
     void plug(NetworkNamespace other, String end, String at, int mtu) {
         NetworkNamespace.join(namespace, end, other, end);
         address(at, end, mtu);
     }
 
-    /** Gives the host an address of a /24 on one of its ends. */
+    /** Gives the host an address of a /24 or a /64 on one of its ends. */
     void address(String at, String end, int mtu) {
-        namespace.ip("addr add " + at + "/24 dev " + end);
+        boolean isIpv6 = at.contains(":");
+        namespace.ip("addr add " + at + (isIpv6 ? "/64 nodad dev " : "/24 dev ") + end);
+        ipv6Address = isIpv6 && ipv6Address == null ? at : ipv6Address;
         namespace.ip("link set " + end + " mtu " + mtu + " up");
         if (address == null) {
             address = at;

@@ -8,7 +8,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -33,6 +35,14 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
     /** For tests that wait for a protocol timeout: the minute of heartbeats becomes 20 seconds. */
     static final String SHORT_TIMERS = "--time-scale=3";
 
+    /** The address families of a host's underlay. */
+    enum Stack {
+        IPV4,
+        IPV6,
+        DUAL
+    }
+
+    private final Map<Host, Stack> stacks = new HashMap<>();
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private final List<Host> hosts = new ArrayList<>();
     private final List<String> flags;
@@ -69,6 +79,13 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
         return host;
     }
 
+    /** The same, which gets addresses of these families on every network and cable. */
+    Host host(String nickname, Stack stack) {
+        Host host = host(nickname);
+        stacks.put(host, stack);
+        return host;
+    }
+
     /** A namespace that is no host of the overlay. */
     NetworkNamespace namespace(String hint) {
         NetworkNamespace namespace = NetworkNamespace.create(hint);
@@ -84,7 +101,8 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
         int network = networks++;
         for (int i = 0; i < members.length; i++) {
             String end = "port" + (i + 1);
-            members[i].plug(hub, end, address(network, i + 1), mtu);
+            NetworkNamespace.join(members[i].namespace(), end, hub, end);
+            assign(members[i], network, i + 1, end, mtu);
             hub.ip("link set " + end + " mtu " + mtu + " master hub");
         }
         return hub;
@@ -92,9 +110,9 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
 
     /** Joins two hosts directly. */
     void cable(Host left, Host right) {
-        int network = networks++;
-        right.plug(left.namespace(), "eth" + network, address(network, 2), ETHERNET_MTU);
-        left.address(address(network, 1), "eth" + network, ETHERNET_MTU);
+        String end = "eth" + networks;
+        NetworkNamespace.join(right.namespace(), end, left.namespace(), end);
+        assignPair(left, right, end);
     }
 
     /**
@@ -102,9 +120,7 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
      */
     void cards(Host left, Host right) {
         open.push(CardPair.plug(left.namespace(), right.namespace(), "uplink0"));
-        left.address(address(networks, 1), "uplink0", ETHERNET_MTU);
-        right.address(address(networks, 2), "uplink0", ETHERNET_MTU);
-        networks++;
+        assignPair(left, right, "uplink0");
     }
 
     /** Joins two hosts by a cable that can lose and delay frames; undamaged at first. */
@@ -112,10 +128,29 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
         String end = "eth" + networks;
         LossyCable cable = LossyCable.join(left.namespace(), right.namespace(), end);
         open.push(cable);
-        left.address(address(networks, 1), end, ETHERNET_MTU);
-        right.address(address(networks, 2), end, ETHERNET_MTU);
-        networks++;
+        assignPair(left, right, end);
         return cable;
+    }
+
+    private void assignPair(Host left, Host right, String end) {
+        assign(left, networks, 1, end, ETHERNET_MTU);
+        assign(right, networks, 2, end, ETHERNET_MTU);
+        networks++;
+    }
+
+    private void assign(Host host, int network, int member, String end, int mtu) {
+        Stack stack = stacks.getOrDefault(host, Stack.IPV4);
+        if (stack != Stack.IPV6) {
+            host.address(address(network, member), end, mtu);
+        }
+        if (stack != Stack.IPV4) {
+            host.address(ipv6Address(network, member), end, mtu);
+        }
+    }
+
+    /** The IPv6 counterpart of {@link #address}, as the daemon prints it. */
+    static String ipv6Address(int network, int member) {
+        return "fd99:" + (network + 1) + "::" + member;
     }
 
     /** The address number {@code member} of the network number {@code network}. */
@@ -204,6 +239,7 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
             open.pop().close();
         }
         hosts.clear();
+        stacks.clear();
         if (folder != null) {
             try (Stream<Path> files = Files.walk(folder)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

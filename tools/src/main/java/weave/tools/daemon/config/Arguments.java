@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import weave.core.fastdp.FastMtu;
 import weave.core.peer.PeerName;
 import weave.gossip.mesh.MeshConfig;
+import weave.gossip.mesh.PeerSyntax;
 import weave.gossip.mesh.TrustedSubnets;
 import weave.gossip.text.PlainText;
 import weave.tools.support.http.HttpAddress;
@@ -40,8 +41,7 @@ public final class Arguments {
     private static final long NAME_MULTICAST_BIT = 1L << 40;
     private static final Pattern INTERFACE_NAME = Pattern.compile("[^/:\\s\\p{Cntrl}]+");
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,10}");
-    private static final Pattern PEER =
-            Pattern.compile("(?:\\[[0-9a-fA-F:.]+\\]|[A-Za-z0-9._-]+)(?::([0-9]{1,5}))?");
+    private static final Pattern PEER = Pattern.compile("[A-Za-z0-9._-]+(?::([0-9]{1,5}))?");
 
     /** A malformed peer is quoted in the error only if it resembles an address or a URL. */
     private static final Pattern ADDRESS_CHARACTERS = Pattern.compile("[\\w.:/\\[\\]-]+");
@@ -247,7 +247,9 @@ public final class Arguments {
             }
             var matcher = PEER.matcher(peer);
             boolean isPeer =
-                    matcher.matches() && (matcher.group(1) == null || isPort(matcher.group(1)));
+                    matcher.matches()
+                            ? matcher.group(1) == null || isPort(matcher.group(1))
+                            : PeerSyntax.unresolved(peer, 0).isPresent();
             if (!isPeer) {
                 if (!ADDRESS_CHARACTERS.matcher(peer).matches()) {
                     throw new UsageException(
@@ -257,11 +259,8 @@ public final class Arguments {
                 }
                 throw wrong("--peers", peer, "host[:port], several separated by commas");
             }
-            if (peer.startsWith("[")) {
-                throw wrong(
-                        "--peers",
-                        peer,
-                        "a hostname or an IPv4 address: IPv6 peers are not supported");
+            if (!matcher.matches() && !PeerSyntax.isValid(peer)) {
+                throw wrong("--peers", peer, "an address that is not link-local");
             }
         }
         return List.copyOf(peers);

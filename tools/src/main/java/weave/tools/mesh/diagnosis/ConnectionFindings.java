@@ -1,6 +1,6 @@
 package weave.tools.mesh.diagnosis;
 
-import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,9 +11,11 @@ import java.util.regex.Pattern;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.overlay.PathFault;
 import weave.core.peer.PeerName;
+import weave.gossip.mesh.AddressText;
 import weave.gossip.mesh.LiveConnection;
 import weave.gossip.mesh.MeshStatus;
 import weave.gossip.mesh.PathKind;
+import weave.gossip.mesh.PeerSyntax;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.FindingReport;
 import weave.tools.daemon.findings.Reasons;
@@ -111,8 +113,10 @@ final class ConnectionFindings {
      * there. A target that was given by name can be forgotten by its address.
      */
     private Optional<String> given(String address) {
-        if (port(address) == mesh.port() && targets.contains(host(address))) {
-            return Optional.of(host(address));
+        for (String bare : List.of(host(address), "[" + host(address) + "]")) {
+            if (port(address) == mesh.port() && targets.contains(bare)) {
+                return Optional.of(bare);
+            }
         }
         return Optional.of(address).filter(_ -> hasNamedTarget || targets.contains(address));
     }
@@ -200,11 +204,12 @@ final class ConnectionFindings {
     }
 
     private static String host(String target) {
-        int colon = target.lastIndexOf(':');
-        return colon < 0 ? target : target.substring(0, colon);
+        return PeerSyntax.unresolved(target, 0)
+                .map(InetSocketAddress::getHostString)
+                .orElse(target);
     }
 
     private static boolean isName(String target) {
-        return !NetUtil.isValidIpV4Address(host(target));
+        return AddressText.literal(host(target)) == null;
     }
 }

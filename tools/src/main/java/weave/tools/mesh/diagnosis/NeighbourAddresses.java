@@ -1,6 +1,5 @@
 package weave.tools.mesh.diagnosis;
 
-import io.netty.util.NetUtil;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import weave.core.overlay.OverlayException;
 import weave.core.overlay.OverlayListener;
 import weave.core.overlay.OverlayRequest;
 import weave.core.peer.PeerName;
+import weave.gossip.mesh.AddressText;
 import weave.gossip.topology.Peers;
 
 /**
@@ -50,9 +50,11 @@ public final class NeighbourAddresses {
             @Override
             public OverlayConnection prepare(OverlayRequest request, OverlayListener listener)
                     throws OverlayException {
-                String host = NetUtil.toAddressString(request.remote().getAddress());
+
                 int listening = request.outbound() ? request.remote().getPort() : port;
-                connected(host + ":" + listening, request.remotePeer());
+                connected(
+                        AddressText.of(request.remote().getAddress(), listening),
+                        request.remotePeer());
                 return overlay.prepare(request, listener);
             }
         };

@@ -31,10 +31,7 @@ final class AdvertisedAddresses {
         for (InetSocketAddress name : given) {
             List<InetSocketAddress> addresses = lookUp(name);
             if (addresses.isEmpty()) {
-                failure =
-                        "--advertise-address: "
-                                + name.getHostString()
-                                + " has no usable IPv4 address";
+                failure = "--advertise-address: " + name.getHostString() + " has no usable address";
             } else {
                 resolved.put(name, addresses);
             }

@@ -4,8 +4,6 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 import weave.gossip.mesh.PeerSyntax;
 import weave.gossip.traversal.Traversal;
@@ -19,14 +17,12 @@ import weave.tools.daemon.config.UsageException;
 public final class TraversalOptions implements FlagGroup<TraversalSettings> {
     private static final String ADVERTISE = "--advertise-address";
     private static final int ADVERTISED_MAX = 8;
-    private static final Pattern ADDRESS =
-            Pattern.compile("([A-Za-z0-9_.-]{1,253})(?::([0-9]{1,5}))?");
 
     @Option(
             names = ADVERTISE,
             paramLabel = "<address>[:<port>],...",
             description =
-                    "Public IPv4 address or DNS name at which a NAT forwards TCP and UDP to this"
+                    "Public IP address or DNS name at which a NAT forwards TCP and UDP to this"
                             + " host's mesh port.")
     List<String> advertised = new ArrayList<>();
 
@@ -61,12 +57,10 @@ public final class TraversalOptions implements FlagGroup<TraversalSettings> {
     }
 
     private static InetSocketAddress parse(String text, int meshPort) {
-        Matcher parts = ADDRESS.matcher(text);
-        if (!parts.matches() || !PeerSyntax.isValid(text)) {
-            throw Arguments.wrong(
-                    ADVERTISE, text, "an IPv4 address or a name, with optional :port");
-        }
-        int port = parts.group(2) == null ? 0 : Integer.parseInt(parts.group(2));
-        return InetSocketAddress.createUnresolved(parts.group(1), port == 0 ? meshPort : port);
+        return PeerSyntax.unresolved(text, meshPort)
+                .filter(_ -> PeerSyntax.isValid(text))
+                .orElseThrow(() ->
+                        Arguments.wrong(
+                                ADVERTISE, text, "an IP address or a name, with optional :port"));
     }
 }

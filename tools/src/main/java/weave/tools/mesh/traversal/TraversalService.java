@@ -1,9 +1,9 @@
 package weave.tools.mesh.traversal;
 
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import weave.gossip.mesh.AddressText;
 import weave.gossip.mesh.ControlLoop;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.topology.Peer;
@@ -59,12 +59,8 @@ public final class TraversalService implements Service {
 
     @Override
     public Report addTo(Report report) {
-        List<String> seen =
-                traversal.publicAddresses().stream().map(InetAddress::getHostAddress).toList();
-        List<String> offered =
-                advertised.current().stream()
-                        .map(one -> one.getAddress().getHostAddress() + ":" + one.getPort())
-                        .toList();
+        List<String> seen = traversal.publicAddresses().stream().map(AddressText::of).toList();
+        List<String> offered = advertised.current().stream().map(AddressText::of).toList();
         List<TraversalReport.Relayed> relayed =
                 mesh.peers().all().stream().flatMap(peer -> relayed(peer).stream()).toList();
         return seen.isEmpty() && offered.isEmpty() && relayed.isEmpty()

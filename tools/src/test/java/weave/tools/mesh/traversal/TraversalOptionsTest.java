@@ -54,8 +54,8 @@ class TraversalOptionsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "fd00::1",
-                "[fd00::1]:6783",
+                "fe80::1",
+                "[fd00::1]:0",
                 "192.0.2.1:70000",
                 "192.0.2.300",
                 "192.0.2.0/24",

@@ -1,0 +1,29 @@
+package weave.gossip.mesh;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.List;
+import weave.gossip.wire.Features;
+
+/**
+ * The feature by which a peer announces that it carries frames over IPv6. Older peers accept TCP
+ * over IPv6, but send frames over IPv4 only.
+ */
+final class UnderlayFeature {
+    static final String NAME = "WeavedUnderlay";
+    static final String IPV6 = "ipv6";
+
+    private UnderlayFeature() {}
+
+    /** Refuses a connection that could not carry frames, before it can displace one that does. */
+    static void require(InetAddress address, Features remote) throws MeshException {
+        if (UnderlayRoutes.needsScope(address)) {
+            throw new MeshException("link-local IPv6 addresses are not supported");
+        }
+        List<String> announced = List.of(remote.others().getOrDefault(NAME, "").split(" "));
+        if (address instanceof Inet6Address && !announced.contains(IPV6)) {
+            throw new MeshException(
+                    "the peer cannot carry frames over IPv6: upgrade it, or connect over IPv4");
+        }
+    }
+}
