@@ -3,6 +3,7 @@ package weave.tools.daemon;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
+import weave.gossip.mesh.AddressText;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.daemon.config.NodeConfig;
@@ -74,7 +75,7 @@ public final class StartTrouble {
     /** The dataplane's sockets. */
     public static HostException ofSockets(NodeConfig config, LinuxException refused) {
         if (refused.errno() == Errno.EADDRNOTAVAIL) {
-            String host = config.host().getHostAddress();
+            String host = AddressText.of(config.host());
             return new HostException(
                     "--host: " + host + " is not an address of this host", refused);
         }

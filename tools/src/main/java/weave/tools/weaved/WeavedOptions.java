@@ -96,7 +96,7 @@ final class WeavedOptions {
     @Option(
             names = "--host",
             paramLabel = "<address>",
-            description = "Local IPv4 address to listen on and connect from. [all addresses]")
+            description = "Local IP address to listen on and connect from. [all addresses]")
     String host;
 
     @Option(

@@ -1,7 +1,6 @@
 package weave.tools.daemon.config;
 
 import java.lang.System.Logger.Level;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +17,7 @@ import weave.core.peer.PeerName;
 import weave.gossip.mesh.MeshConfig;
 import weave.gossip.mesh.PeerSyntax;
 import weave.gossip.mesh.TrustedSubnets;
+import weave.gossip.mesh.UnderlayRoutes;
 import weave.gossip.text.PlainText;
 import weave.tools.support.http.HttpAddress;
 
@@ -76,7 +76,7 @@ public final class Arguments {
         return number(source, MTU_MIN, MTU_MAX);
     }
 
-    public Inet4Address host(String given) {
+    public InetAddress host(String given) {
         if (isEmpty(given)) {
             return null;
         }
@@ -84,13 +84,13 @@ public final class Arguments {
         boolean isMistaken = given.matches("[0-9.]+") && !given.matches("\\d+(\\.\\d+){3}");
         try {
             InetAddress address = isMistaken ? null : InetAddress.getByName(given);
-            if (address instanceof Inet4Address ipv4) {
-                return ipv4.isAnyLocalAddress() ? null : ipv4;
+            if (address != null && !UnderlayRoutes.needsScope(address)) {
+                return address.isAnyLocalAddress() ? null : address;
             }
         } catch (UnknownHostException _) {
             // Refused like any other.
         }
-        throw wrong("--host", given, "an IPv4 address of this host, like 10.0.0.5");
+        throw wrong("--host", given, "an address of this host, like 10.0.0.5 or fd00::5");
     }
 
     public int timeScale(String given) {

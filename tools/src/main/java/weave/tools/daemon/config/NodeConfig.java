@@ -1,7 +1,7 @@
 package weave.tools.daemon.config;
 
 import java.lang.System.Logger.Level;
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +44,7 @@ import weave.tools.support.http.HttpAddress;
 public record NodeConfig(
         String bridge,
         int mtu,
-        Inet4Address host,
+        InetAddress host,
         int port,
         PeerName name,
         String nickname,

@@ -1,6 +1,5 @@
 package weave.tools.host.firewall;
 
-import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.LinkedHashSet;
@@ -50,14 +49,13 @@ public record ContainerBridges(String bridge, String dockerBridge) {
     }
 
     private static Optional<Integer> linkIndex(InetAddress remote, InetAddress local) {
-        if (remote instanceof Inet4Address to && local instanceof Inet4Address from) {
-            try (Routes routes = new Routes()) {
-                return routes.to(to, Optional.of(from)).map(Route::linkIndex);
-            }
+        if (remote instanceof Inet6Address scoped && scoped.getScopeId() > 0) {
+            return Optional.of(scoped.getScopeId());
         }
-        return remote instanceof Inet6Address scoped && scoped.getScopeId() > 0
-                ? Optional.of(scoped.getScopeId())
-                : Optional.empty();
+        try (Routes routes = new Routes()) {
+            return routes.to(remote, Optional.of(local).filter(from -> !from.isAnyLocalAddress()))
+                    .map(Route::linkIndex);
+        }
     }
 
     /** Whether a link of this name is one of them. */

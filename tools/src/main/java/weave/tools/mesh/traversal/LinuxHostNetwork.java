@@ -2,7 +2,6 @@ package weave.tools.mesh.traversal;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -63,9 +62,7 @@ record LinuxHostNetwork(ContainerBridges bridges, AdvertisedAddresses advertised
 
     private static List<LinkAddress> ownAddresses() {
         try (Addresses addresses = new Addresses()) {
-            return addresses.all().stream()
-                    .filter(own -> own.address() instanceof Inet4Address)
-                    .toList();
+            return addresses.all();
         }
     }
 
