@@ -1273,6 +1273,7 @@ static void print_linux_if_addr(void)
     CONSTANT(IFA_ADDRESS);
     CONSTANT(IFA_LOCAL);
     CONSTANT(IFA_BROADCAST);
+    CONSTANT(IFA_F_NODAD);
 }
 
 static void print_linux_neighbour(void)

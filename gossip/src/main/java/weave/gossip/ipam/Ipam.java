@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import weave.gossip.channel.GossipChannel;
 import weave.gossip.channel.GossipSender;
@@ -66,6 +67,24 @@ public final class Ipam {
             RandomGenerator random,
             Clock clock) {
         return start(config, loop, mesh, store, channels, random, clock, e -> e.begin(inventory));
+    }
+
+    /**
+     * Like {@code start}, with an inventory that depends on the range in use: that of the saved
+     * ring, which may not be the configured one.
+     */
+    public static Ipam startWithInventory(
+            IpamConfig config,
+            Function<Cidr, HostInventory> inventory,
+            ControlLoop loop,
+            IpamMesh mesh,
+            IpamStore store,
+            BiFunction<String, GossipChannel, GossipSender> channels,
+            RandomGenerator random,
+            Clock clock) {
+        Consumer<Estate> prepare =
+                estate -> estate.begin(inventory.apply(estate.config().universe()));
+        return start(config, loop, mesh, store, channels, random, clock, prepare);
     }
 
     private static Ipam start(

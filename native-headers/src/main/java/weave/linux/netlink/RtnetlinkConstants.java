@@ -76,6 +76,7 @@ public final class RtnetlinkConstants {
     public static final int IFA_ADDRESS = 1;
     public static final int IFA_LOCAL = 2;
     public static final int IFA_BROADCAST = 4;
+    public static final int IFA_F_NODAD = 2;
 
     private RtnetlinkConstants() {}
 }

@@ -3,7 +3,9 @@ package weave.tools.cni;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
+import weave.tools.workload.AddressPool;
 import weave.tools.workload.AddressRequest;
 
 /**
@@ -28,10 +30,9 @@ final class AnnotationCheck {
 
     /**
      * @param requests the addresses that the configuration asks for
-     * @param range the allocation range; empty if there is none
      * @throws CniException if annotations chose them, and the pod's namespace may not
      */
-    void require(CniRequest request, List<AddressRequest> requests, Optional<Cidr> range) {
+    void require(CniRequest request, List<AddressRequest> requests, AddressPool pool) {
         JsonNode annotations =
                 request.configuration().at("/runtimeConfig/io.kubernetes.cri.pod-annotations");
         if (annotations.isObject()) {
@@ -45,16 +46,28 @@ final class AnnotationCheck {
             return;
         }
         String namespace = request.arguments().getOrDefault("K8S_POD_NAMESPACE", "");
+        Optional<Cidr> range = pool.range();
         for (AddressRequest address : requests) {
             if (address instanceof AddressRequest.Given(Cidr cidr)
-                    && !limits.get().allowsAddress(namespace, cidr, range)) {
+                    && forms(cidr, pool)
+                            .noneMatch(one -> limits.get().allowsAddress(namespace, one, range))) {
                 throw refusal(annotation.get(), namespace, cidr, range);
             }
             if (address instanceof AddressRequest.InSubnet(Cidr subnet)
-                    && !limits.get().allowsSubnet(namespace, subnet, range)) {
+                    && forms(subnet, pool)
+                            .noneMatch(one -> limits.get().allowsSubnet(namespace, one, range))) {
                 throw refusal(annotation.get(), namespace, subnet, range);
             }
         }
+    }
+
+    /** A grant for IPv4 covers the twins, unless their prefix length reaches beyond the range. */
+    private static Stream<Cidr> forms(Cidr chosen, AddressPool pool) {
+        Optional<Cidr> twin =
+                pool.mapping()
+                        .filter(mapping -> chosen.isWithin(mapping.block()))
+                        .flatMap(mapping -> mapping.toIpv4(chosen));
+        return Stream.concat(Stream.of(chosen), twin.stream());
     }
 
     private CniException refusal(

@@ -28,12 +28,17 @@ record AttachmentCheck(String bridge, AddressPool pool, WorkloadRegistry registr
         }
     }
 
-    /** The pool has no IPv6 addresses, and none at all if allocation is off. */
+    /** The pool has no IPv6 addresses without twins, and none at all if allocation is off. */
     private List<Cidr> addresses(Attachment attachment) {
         List<Cidr> claimed = pool.all(attachment.ident());
-        if (!claimed.isEmpty() || !attachment.hasPort()) {
+        if (!attachment.hasPort()) {
             return claimed;
         }
+        List<Cidr> registered = registered(attachment);
+        return claimed.isEmpty() ? registered : pool.twins().asConfigured(claimed, registered);
+    }
+
+    private List<Cidr> registered(Attachment attachment) {
         try (Links links = new Links()) {
             int port = links.byName(attachment.port()).map(Link::index).orElse(-1);
             return registry.snapshot().localAt(port).stream()

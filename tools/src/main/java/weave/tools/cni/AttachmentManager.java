@@ -56,9 +56,16 @@ final class AttachmentManager {
     /**
      * A container's routes.
      *
-     * @param gateway reported to the runtime
+     * @param gateways reported to the runtime; at most one of each family
      */
-    record Routing(Optional<InetAddress> gateway, List<ContainerRoute> routes) {}
+    record Routing(List<InetAddress> gateways, List<ContainerRoute> routes) {
+        /** The gateway of an address's family. */
+        Optional<InetAddress> gatewayFor(Cidr address) {
+            return gateways.stream()
+                    .filter(one -> Cidr.ofOne(one).isIpv4() == address.isIpv4())
+                    .findFirst();
+        }
+    }
 
     /**
      * A configured interface.
@@ -163,8 +170,8 @@ final class AttachmentManager {
                 () -> {
                     // Unlike an operator, a delegate cannot know that an unreachable owner has
                     // not allocated the address, so this claim waits for the owner.
-                    addresses.stream()
-                            .filter(Cidr::isIpv4)
+                    pool.twins()
+                            .inRing(addresses)
                             .forEach(cidr -> poolWithTimeout.restore(attachment.ident(), cidr));
                     return configure(spec, prepared(spec, namespace), addresses, router, respond);
                 };
@@ -222,7 +229,8 @@ final class AttachmentManager {
                         .distinct()
                         .map(one -> poolWithTimeout.begin(ident, one))
                         .toList();
-        return () -> pending.stream().map(Supplier::get).toList();
+        int mtu = spec.mtu().orElse(target.mtu());
+        return () -> pool.twins().toConfigure(pending.stream().map(Supplier::get).toList(), mtu);
     }
 
     /** If we missed a container's deletion, its old port still exists or is about to vanish. */
@@ -287,7 +295,7 @@ final class AttachmentManager {
         Routing routing = router.apply(addresses);
         List<ContainerRoute> added =
                 inside.begin(new ContainerInterface.Settings(addresses, routing.routes, false));
-        Attached attached = new Attached(veth, addresses, new Routing(routing.gateway, added));
+        Attached attached = new Attached(veth, addresses, new Routing(routing.gateways, added));
         if (isDelayed) {
             if (!respond.test(attached)) {
                 return false;
@@ -341,20 +349,21 @@ final class AttachmentManager {
                         .flatMap(one -> one.interfaces().stream())
                         .filter(one -> one.port() == port.index())
                         .findFirst();
-        Stream<Cidr> outside =
-                scanned.stream()
-                        .flatMap(one -> one.addresses().stream())
-                        .filter(cidr ->
-                                pool.range()
-                                        .filter(Cidr.ofOne(cidr.address())::isWithin)
-                                        .isEmpty());
+        List<Cidr> observed = scanned.map(Workload.Interface::addresses).orElse(List.of());
+        List<Cidr> allocated = pool.twins().asConfigured(addresses, observed);
+        Stream<Cidr> outside = observed.stream().filter(this::isOutsideRange);
         report(
                 attachment,
                 port.alias(),
                 port.index(),
                 scanned.map(Workload.Interface::mac).orElse(Attachment.peerMac(port.mac())),
-                Stream.concat(addresses.stream(), outside).distinct().toList(),
+                Stream.concat(allocated.stream(), outside).distinct().toList(),
                 Set.of());
+    }
+
+    private boolean isOutsideRange(Cidr cidr) {
+        Cidr address = pool.twins().inRing(Cidr.ofOne(cidr.address()));
+        return pool.range().filter(address::isWithin).isEmpty();
     }
 
     private void report(

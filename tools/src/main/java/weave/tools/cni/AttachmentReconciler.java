@@ -86,7 +86,7 @@ final class AttachmentReconciler {
         searchedNanos = now;
         Set<InetAddress> used = AddressesInUse.now();
         for (Attachment attachment : all) {
-            if (pool.all(attachment.ident()).stream().anyMatch(a -> used.contains(a.address()))) {
+            if (pool.hasAny(attachment.ident(), used)) {
                 unusedSinceNanos.remove(attachment);
             } else if (now - unusedSinceNanos.computeIfAbsent(attachment, _ -> now)
                     >= GRACE_NANOS) {

@@ -16,6 +16,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.tools.workload.AddressRequest;
 import weave.tools.workload.ContainerRoute;
 
@@ -98,8 +99,7 @@ record CniConfig(
                 text(annotations, SUBNET_ANNOTATION)
                         .or(() -> text(ipam, "subnet"))
                         .map(text -> ConfigValues.subnet(subnetName, text));
-        String prefix =
-                subnet.or(() -> defaultSubnet).map(cidr -> "/" + cidr.prefixLength()).orElse("");
+        Optional<Cidr> prefix = subnet.or(() -> defaultSubnet);
         List<AddressRequest> chosen =
                 staticAddresses(
                         "annotation " + ADDRESS_ANNOTATION,
@@ -125,11 +125,19 @@ record CniConfig(
     }
 
     private static List<AddressRequest> staticAddresses(
-            String name, List<String> all, String defaultPrefix) {
+            String name, List<String> all, Optional<Cidr> subnet) {
         return all.stream()
-                .map(text -> text.contains("/") ? text : text + defaultPrefix)
+                .map(text -> text.contains("/") ? text : text + prefixLength(text, subnet))
                 .<AddressRequest>map(text -> ConfigValues.staticAddress(name, text))
                 .toList();
+    }
+
+    /** Such as {@code /12}: that of the subnet, or of its twin in the address's family. */
+    private static String prefixLength(String address, Optional<Cidr> subnet) {
+        int extra = address.contains(":") ? Ipv6Mapping.EXTRA_BITS : 0;
+        return subnet.map(own -> own.prefixLength() - (own.isIpv4() ? 0 : Ipv6Mapping.EXTRA_BITS))
+                .map(length -> "/" + (length + extra))
+                .orElse("");
     }
 
     /**

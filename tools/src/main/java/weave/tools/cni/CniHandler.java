@@ -63,7 +63,7 @@ record CniHandler(
         Predicate<CniResult> respond = result -> call.answer(result.json(request.version()) + "\n");
         deletions.replay();
         CniConfig config = CniConfig.parse(request, bridge, pool.defaultSubnet());
-        annotations.require(request, config.spec().addresses(), pool.range());
+        annotations.require(request, config.spec().addresses(), pool);
         if (!request.attachment().hasPort()) {
             attachments.allocate(
                     config.spec(), addresses -> respond.test(ipamResult(config, addresses)));
@@ -100,7 +100,7 @@ record CniHandler(
                 ipam.addresses(),
                 addresses ->
                         hasRouting
-                                ? new Routing(Optional.empty(), ipam.routes())
+                                ? new Routing(List.of(), ipam.routes())
                                 : routing(config, addresses),
                 attached -> respond.test(result(request, attached, ipam.gateways(), dns)));
     }
@@ -111,34 +111,40 @@ record CniHandler(
 
     /** The host gets an address only if it is needed as the gateway of the default route. */
     private Routing routing(CniConfig config, List<Cidr> addresses) {
+        Routing given = configuredRouting(config, addresses);
         if (config.routes().isPresent()) {
             return new Routing(
-                    config.gateway(),
-                    config.routes().get().stream()
-                            .map(route -> config.gateway().map(g -> via(route, g)).orElse(route))
-                            .toList());
+                    given.gateways(),
+                    given.routes().stream().map(route -> via(route, given)).toList());
         }
-        Optional<InetAddress> gateway = config.gateway();
-        if (gateway.isEmpty() && addresses.stream().anyMatch(Cidr::isIpv4)) {
-            gateway = Optional.of(exposures.gateway(addresses));
-        }
-        return new Routing(gateway, gateway.map(ContainerRoute::byDefault).stream().toList());
+        List<InetAddress> gateways =
+                config.gateway().isPresent() ? given.gateways() : exposures.gateways(addresses);
+        return new Routing(gateways, gateways.stream().map(ContainerRoute::byDefault).toList());
     }
 
-    private static ContainerRoute via(ContainerRoute route, InetAddress gateway) {
-        boolean isSameFamily = Cidr.ofOne(gateway).isIpv4() == route.destination().isIpv4();
-        return route.gateway() == null && isSameFamily
-                ? new ContainerRoute(route.destination(), gateway)
+    private Routing configuredRouting(CniConfig config, List<Cidr> addresses) {
+        return new Routing(
+                config.gateway()
+                        .map(one -> pool.twins().gateways(one, addresses))
+                        .orElse(List.of()),
+                config.routes().orElse(List.of()));
+    }
+
+    private static ContainerRoute via(ContainerRoute route, Routing routing) {
+        Cidr destination = route.destination();
+        return route.gateway() == null
+                ? new ContainerRoute(destination, routing.gatewayFor(destination).orElse(null))
                 : route;
     }
 
-    private static CniResult ipamResult(CniConfig config, List<Cidr> addresses) {
+    private CniResult ipamResult(CniConfig config, List<Cidr> addresses) {
+        Routing routing = configuredRouting(config, addresses);
         return new CniResult(
                 Optional.empty(),
                 "",
                 addresses,
-                gateways(addresses, config.gateway()),
-                config.routes().orElse(List.of()),
+                gateways(addresses, routing),
+                routing.routes(),
                 config.dns());
     }
 
@@ -152,19 +158,17 @@ record CniHandler(
                 request.namespace(),
                 attached.addresses(),
                 delegated.isEmpty()
-                        ? gateways(attached.addresses(), attached.routing().gateway())
+                        ? gateways(attached.addresses(), attached.routing())
                         : delegated,
                 attached.routing().routes(),
                 dns);
     }
 
     /** Assigns a gateway to the addresses of its family. */
-    private static Map<Cidr, InetAddress> gateways(
-            List<Cidr> addresses, Optional<InetAddress> gateway) {
+    private static Map<Cidr, InetAddress> gateways(List<Cidr> addresses, Routing routing) {
         Map<Cidr, InetAddress> gateways = new HashMap<>();
         for (Cidr address : addresses) {
-            gateway.filter(one -> Cidr.ofOne(one).isIpv4() == address.isIpv4())
-                    .ifPresent(one -> gateways.put(address, one));
+            routing.gatewayFor(address).ifPresent(one -> gateways.put(address, one));
         }
         return gateways;
     }

@@ -3,19 +3,23 @@ package weave.tools.cni;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Namespace;
 import weave.tools.cni.AttachmentManager.Attached;
 import weave.tools.cni.AttachmentManager.Routing;
 import weave.tools.host.firewall.FirewallException;
+import weave.tools.host.firewall.IpFamily;
 import weave.tools.host.firewall.PublishedPorts;
 import weave.tools.support.http.Request;
 import weave.tools.workload.AddressPool;
@@ -53,7 +57,10 @@ record NetavarkHandler(
         switch (command) {
             case "create" -> {
                 // Nothing was created here, so there is nothing to undo if the plugin has gone.
-                var _ = respond.test(NetavarkNetwork.define(request.json(), bridge) + "\n");
+                var _ =
+                        respond.test(
+                                NetavarkNetwork.define(request.json(), bridge, pool.twins())
+                                        + "\n");
             }
             case "setup" -> setUp(request, respond);
             case "teardown" -> attachments.delete(NetavarkRequest.attachment(request.json()));
@@ -64,9 +71,9 @@ record NetavarkHandler(
 
     private void setUp(Request request, Predicate<String> respond) {
         deletions.replay();
-        NetavarkRequest setup = NetavarkRequest.parse(request.json(), pool.defaultSubnet());
-        Optional<DnsListener> server =
-                dns.get().filter(found -> setup.network().hasDns() && servesIpv4(found));
+        NetavarkRequest setup =
+                NetavarkRequest.parse(request.json(), pool.defaultSubnet(), pool.twins());
+        Optional<DnsListener> server = dns.get().filter(_ -> setup.network().hasDns());
         String path = String.join("", request.exact("netns"));
         try (Namespace namespace = AttachmentManager.openNamespace("the namespace", path)) {
             attachments.attach(
@@ -77,31 +84,41 @@ record NetavarkHandler(
         }
     }
 
-    private static boolean servesIpv4(DnsListener server) {
-        InetAddress address = server.address().getAddress();
-        return address.isAnyLocalAddress() || address instanceof Inet4Address;
-    }
-
     private Routing routing(
             NetavarkRequest setup, Optional<DnsListener> server, List<Cidr> addresses) {
         NetavarkNetwork network = setup.network();
         boolean isHostGateway = network.hasDefaultRoute() && network.gateway().isEmpty();
         boolean hasPorts = !network.isInternal() && !setup.ports().isEmpty();
         if (isHostGateway || hasPorts || server.isPresent()) {
-            exposeHostTo(addresses.getFirst());
+            exposeHostTo(pool.twins().inRing(addresses.getFirst()));
+            addresses.stream()
+                    .filter(one -> !one.isIpv4())
+                    .findFirst()
+                    .ifPresent(one -> exposeHostTo(pool.twins().inRing(one)));
         }
-        Optional<InetAddress> gateway =
+        List<InetAddress> gateways =
                 isHostGateway
-                        ? Optional.of(exposures.gateway(addresses))
-                        : network.gateway().filter(_ -> network.hasDefaultRoute());
+                        ? exposures.gateways(addresses)
+                        : network.gateway()
+                                .filter(_ -> network.hasDefaultRoute())
+                                .map(given -> pool.twins().gateways(given, addresses))
+                                .orElse(List.of());
         List<ContainerRoute> routes = new ArrayList<>(network.routes());
-        gateway.map(ContainerRoute::byDefault).ifPresent(routes::add);
+        gateways.stream().map(ContainerRoute::byDefault).forEach(routes::add);
         // The default route may be missing, or belong to another router or network.
-        server.map(found -> Cidr.ofOne(nameserver(found, addresses)))
+        server.flatMap(found -> nameserver(found, addresses))
+                .map(Cidr::ofOne)
                 .filter(address -> addresses.stream().noneMatch(address::isWithin))
-                .map(address -> new ContainerRoute(address, exposures.gateway(addresses)))
+                .flatMap(address ->
+                        hostAddress(address, addresses)
+                                .map(via -> new ContainerRoute(address, via)))
                 .ifPresent(routes::add);
-        return new Routing(gateway, routes);
+        return new Routing(gateways, routes);
+    }
+
+    /** The host's address for a container, in a destination's family; empty if it lacks that. */
+    private Optional<InetAddress> hostAddress(Cidr destination, List<Cidr> addresses) {
+        return new Routing(exposures.gateways(addresses), List.of()).gatewayFor(destination);
     }
 
     /** The host has a route to a container only if it has an address in the container's subnet. */
@@ -129,9 +146,14 @@ record NetavarkHandler(
         return exposures.list().stream().anyMatch(exposed -> address.isWithin(exposed.cidr()));
     }
 
-    private InetAddress nameserver(DnsListener server, List<Cidr> addresses) {
+    /** Empty if the container has no address of a family that the server listens in. */
+    private Optional<InetAddress> nameserver(DnsListener server, List<Cidr> addresses) {
         InetAddress listening = server.address().getAddress();
-        return listening.isAnyLocalAddress() ? exposures.gateway(addresses) : listening;
+        if (listening.isAnyLocalAddress() && listening instanceof Inet6Address) {
+            return exposures.gateways(addresses).stream().findFirst();
+        }
+        return hostAddress(Cidr.ofOne(listening), addresses)
+                .map(own -> listening.isAnyLocalAddress() ? own : listening);
     }
 
     /** Returns warnings for the user, one a line. */
@@ -142,34 +164,38 @@ record NetavarkHandler(
         if (setup.network().isInternal()) {
             return "weave: ports are not published on an internal network\n";
         }
-        List<PublishedPorts.Mapping> ipv4 =
-                setup.ports().stream()
-                        .filter(port -> port.appliesTo(attached.addresses().getFirst().address()))
-                        .toList();
+        Map<IpFamily, InetAddress> targets = new LinkedHashMap<>();
+        attached.addresses()
+                .forEach(one -> targets.putIfAbsent(IpFamily.of(one.address()), one.address()));
+        String port = setup.spec().attachment().port();
         try {
-            publishedPorts.publish(
-                    setup.spec().attachment().port(),
-                    attached.addresses().getFirst().address(),
-                    ipv4);
+            targets.values().forEach(target -> publishedPorts.publish(port, target, setup.ports()));
         } catch (FirewallException failed) {
             throw new CniException(
                     CniException.IO_FAILURE,
                     "cannot publish ports: " + failed.getMessage(),
                     failed);
         }
-        return ipv4.size() == setup.ports().size()
-                ? ""
-                : "weave: ports are not published on IPv6 addresses\n";
+        return setup.ports().stream()
+                .filter(mapping -> targets.values().stream().noneMatch(mapping::appliesTo))
+                .flatMap(mapping -> mapping.hostAddress().stream())
+                .distinct()
+                .map(host ->
+                        "weave: ports cannot be forwarded from "
+                                + Cidr.text(host)
+                                + " to this container\n")
+                .collect(Collectors.joining());
     }
 
     private String status(Optional<DnsListener> server, Attached attached) {
         ObjectNode status = JsonNodeFactory.instance.objectNode();
         ArrayNode servers = status.putArray("dns_server_ips");
         ArrayNode domains = status.putArray("dns_search_domains");
-        server.ifPresent(found -> {
-            servers.add(Cidr.text(nameserver(found, attached.addresses())));
-            domains.add(found.domain().replaceFirst("\\.$", ""));
-        });
+        server.flatMap(found -> nameserver(found, attached.addresses()))
+                .ifPresent(address -> {
+                    servers.add(Cidr.text(address));
+                    domains.add(server.orElseThrow().domain().replaceFirst("\\.$", ""));
+                });
         ArrayNode subnets =
                 status.putObject("interfaces")
                         .putObject(attached.veth().member().name())
@@ -177,7 +203,9 @@ record NetavarkHandler(
                         .putArray("subnets");
         for (Cidr address : attached.addresses()) {
             ObjectNode subnet = subnets.addObject().put("ipnet", address.toString());
-            attached.routing().gateway().ifPresent(via -> subnet.put("gateway", Cidr.text(via)));
+            attached.routing()
+                    .gatewayFor(address)
+                    .ifPresent(via -> subnet.put("gateway", Cidr.text(via)));
         }
         return status + "\n";
     }

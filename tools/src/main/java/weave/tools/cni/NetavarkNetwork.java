@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import weave.gossip.ipam.Cidr;
+import weave.tools.workload.AddressTwins;
 import weave.tools.workload.ContainerRoute;
 
 /**
@@ -43,14 +44,14 @@ record NetavarkNetwork(
      * @param bridge the name of our bridge
      * @throws CniException if it has a setting that is invalid or not supported
      */
-    static JsonNode define(JsonNode requested, String bridge) {
+    static JsonNode define(JsonNode requested, String bridge, AddressTwins twins) {
         require(requested.isObject(), "the network", requested.toString(), "a JSON object");
         String ipam = text(requested.path("ipam_options"), "driver").orElse("none");
         require(List.of("none", "host-local").contains(ipam), "--ipam-driver", ipam, "none");
         String device = text(requested, "network_interface").orElse(bridge);
         require(device.equals(bridge), "--interface-name", device, bridge + ", or nothing");
-        if (requested.path("ipv6_enabled").asBoolean()) {
-            throw unsupported("--ipv6", "weaved allocates IPv4 addresses only");
+        if (requested.path("ipv6_enabled").asBoolean() && twins.mapping().isEmpty()) {
+            throw unsupported("--ipv6", "start weaved with --ipv6-prefix");
         }
         if (!list(requested, "network_dns_servers").isEmpty()) {
             throw unsupported("--dns", "use --disable-dns, and pass --dns to each container");
@@ -72,7 +73,12 @@ record NetavarkNetwork(
                     .filter(_ -> !options.has("gateway"))
                     .ifPresent(gateway -> options.put("gateway", gateway));
         }
-        parse(network);
+        String wanted =
+                "an IPv4 subnet"
+                        + twins.mapping().map(own -> ", or a subnet of " + own.block()).orElse("");
+        for (Cidr subnet : parse(network).subnets()) {
+            require(twins.isManaged(subnet), "--subnet", subnet.toString(), wanted);
+        }
         return network;
     }
 
@@ -89,7 +95,7 @@ record NetavarkNetwork(
         boolean isInternal = network.path("internal").asBoolean();
         return new NetavarkNetwork(
                 list(network, "subnets").stream().map(NetavarkNetwork::subnet).toList(),
-                text(options, "gateway").map(gateway -> ipv4("gateway", gateway)),
+                text(options, "gateway").map(gateway -> ConfigValues.address("gateway", gateway)),
                 list(network, "routes").stream().map(NetavarkNetwork::route).toList(),
                 text(options, "mtu")
                         .map(mtu -> OptionalInt.of(ConfigValues.mtu(mtu)))
@@ -100,9 +106,7 @@ record NetavarkNetwork(
     }
 
     private static Cidr subnet(JsonNode entry) {
-        Cidr subnet = ConfigValues.subnet("--subnet", text(entry, "subnet").orElse(""));
-        require(subnet.isIpv4(), "--subnet", subnet.toString(), "an IPv4 subnet");
-        return subnet;
+        return ConfigValues.subnet("--subnet", text(entry, "subnet").orElse(""));
     }
 
     private static ContainerRoute route(JsonNode route) {
@@ -111,15 +115,14 @@ record NetavarkNetwork(
         }
         Cidr destination =
                 ConfigValues.destination("--route", text(route, "destination").orElse(""));
-        require(destination.isIpv4(), "--route", destination.toString(), "an IPv4 subnet");
-        return new ContainerRoute(
-                destination, ipv4("the gateway in --route", text(route, "gateway").orElse("")));
-    }
-
-    private static InetAddress ipv4(String name, String text) {
-        InetAddress address = ConfigValues.address(name, text);
-        require(Cidr.ofOne(address).isIpv4(), name, text, "an IPv4 address");
-        return address;
+        String name = "the gateway in --route";
+        InetAddress gateway = ConfigValues.address(name, text(route, "gateway").orElse(""));
+        require(
+                Cidr.ofOne(gateway).isIpv4() == destination.isIpv4(),
+                name,
+                Cidr.text(gateway),
+                destination.isIpv4() ? "an IPv4 address" : "an IPv6 address");
+        return new ContainerRoute(destination, gateway);
     }
 
     private static boolean flag(JsonNode options, String name, boolean byDefault) {

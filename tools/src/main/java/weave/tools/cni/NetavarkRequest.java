@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 import weave.tools.host.firewall.PublishedPorts.Mapping;
 import weave.tools.workload.AddressRequest;
+import weave.tools.workload.AddressTwins;
 
 /**
  * The parsed input of netavark's {@code setup}.
@@ -49,7 +50,7 @@ record NetavarkRequest(NetavarkNetwork network, InterfaceSpec spec, List<Mapping
      * @param defaultSubnet for networks without subnets
      * @throws CniException if a value is invalid; the message says what is accepted
      */
-    static NetavarkRequest parse(JsonNode input, Optional<Cidr> defaultSubnet) {
+    static NetavarkRequest parse(JsonNode input, Optional<Cidr> defaultSubnet, AddressTwins twins) {
         Attachment attachment = attachment(input);
         NetavarkNetwork network = NetavarkNetwork.parse(input.path("network"));
         JsonNode options = input.path("network_options");
@@ -68,7 +69,11 @@ record NetavarkRequest(NetavarkNetwork network, InterfaceSpec spec, List<Mapping
                                 .map(mac -> OptionalLong.of(ConfigValues.mac("the MAC", mac)))
                                 .orElse(OptionalLong.empty()),
                         true,
-                        addresses(texts(options, "static_ips"), network.subnets(), defaultSubnet),
+                        addresses(
+                                texts(options, "static_ips"),
+                                network.subnets(),
+                                defaultSubnet,
+                                twins),
                         network.hasDns() ? dnsNames : Set.of(),
                         Duration.ZERO),
                 list(input, "port_mappings").stream().flatMap(NetavarkRequest::ports).toList());
@@ -76,7 +81,10 @@ record NetavarkRequest(NetavarkNetwork network, InterfaceSpec spec, List<Mapping
 
     /** The static addresses, and a free one of each subnet that contains none of them. */
     private static List<AddressRequest> addresses(
-            List<String> staticIps, List<Cidr> configured, Optional<Cidr> defaultSubnet) {
+            List<String> staticIps,
+            List<Cidr> configured,
+            Optional<Cidr> defaultSubnet,
+            AddressTwins twins) {
         if (staticIps.isEmpty() && configured.isEmpty()) {
             return List.of(new AddressRequest.InDefaultSubnet());
         }
@@ -86,11 +94,14 @@ record NetavarkRequest(NetavarkNetwork network, InterfaceSpec spec, List<Mapping
         for (String text : staticIps) {
             Cidr address = Cidr.ofOne(ConfigValues.address("the static IP", text));
             Cidr subnet =
-                    subnets.stream()
+                    twins.both(subnets).stream()
                             .filter(address::isWithin)
                             .findFirst()
-                            .orElseThrow(() -> outside(text, subnets));
+                            .orElseThrow(() -> outside(text, twins.both(subnets)));
             unused.remove(subnet);
+            if (twins.isIpv6Only()) {
+                unused.remove(twins.inRing(subnet));
+            }
             requests.add(
                     ConfigValues.staticAddress(
                             "the static IP", address.addressText() + "/" + subnet.prefixLength()));

@@ -1,6 +1,5 @@
 package weave.tools.ipam;
 
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +18,7 @@ import weave.gossip.ipam.Allocator;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamException;
 import weave.gossip.ipam.IpamStatus;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.gossip.mesh.ControlLoop;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.AttachException;
@@ -77,32 +77,42 @@ final class AllocatorPool implements AddressPool {
     @Override
     public Supplier<Cidr> beginAllocation(String ident, Optional<Cidr> subnet) {
         Cidr within = subnet(subnet);
-        return begin(ident, () -> allocator.allocate(ident, within, isContainer(ident)));
+        Supplier<Cidr> pending =
+                begin(ident, () -> allocator.allocate(ident, within, isContainer(ident)));
+        return () -> inFamilyOf(subnet, pending.get());
     }
 
     @Override
     public void claim(String ident, Cidr address) {
-        if (address.isIpv4()) {
-            await(ident, () -> allocator.claim(ident, address, isContainer(ident), true));
+        claim(ident, address, true);
+    }
+
+    private void claim(String ident, Cidr address, boolean isPatient) {
+        Cidr filed = twins().inRing(address);
+        if (filed.isIpv4()) {
+            await(ident, () -> allocator.claim(ident, filed, isContainer(ident), isPatient));
         }
     }
 
     @Override
     public void restore(String ident, Cidr address) {
-        await(ident, () -> allocator.claim(ident, address, isContainer(ident), false));
+        claim(ident, address, false);
     }
 
     @Override
     public void adopt(String ident, Cidr address) {
-        if (address.isIpv4()) {
-            loop.execute(() -> allocator.adopt(ident, address, isContainer(ident)));
+        Cidr filed = twins().inRing(address);
+        if (filed.isIpv4()) {
+            loop.execute(() -> allocator.adopt(ident, filed, isContainer(ident)));
         }
     }
 
     @Override
     public List<Cidr> within(String ident, Optional<Cidr> subnet) {
         Cidr within = subnet(subnet);
-        return ask(() -> allocator.lookup(ident, within.range()));
+        return ask(() -> allocator.lookup(ident, within.range())).stream()
+                .map(address -> inFamilyOf(subnet, address))
+                .toList();
     }
 
     @Override
@@ -112,16 +122,18 @@ final class AllocatorPool implements AddressPool {
 
     @Override
     public void handOver(String from, String to, Cidr address) {
-        if (address.isIpv4()) {
-            await(from, () -> allocator.handOver(from, to, address.number()));
+        Cidr filed = twins().inRing(address);
+        if (filed.isIpv4()) {
+            await(from, () -> allocator.handOver(from, to, filed.number()));
         }
     }
 
     @Override
     public void free(String ident, InetAddress address) {
-        if (address instanceof Inet4Address) {
+        Cidr filed = twins().inRing(Cidr.ofOne(address));
+        if (filed.isIpv4()) {
             // Also without a claim: one may be pending, with the address in use meanwhile.
-            long number = Cidr.ofOne(address).number();
+            long number = filed.number();
             await(ident, () -> allocator.release(ident, number).exceptionally(_ -> null));
         }
     }
@@ -233,12 +245,28 @@ final class AllocatorPool implements AddressPool {
     }
 
     private Cidr subnet(Optional<Cidr> subnet) {
-        if (subnet.isPresent() && !subnet.get().isIpv4()) {
-            throw new AttachException(
-                    Kind.MISUSE,
-                    subnet.get() + ": IPv6 addresses cannot be allocated automatically");
+        Cidr wanted = subnet.orElseGet(allocator::defaultSubnet);
+        if (wanted.isIpv4()) {
+            return wanted;
         }
-        return subnet.orElseGet(allocator::defaultSubnet);
+        Ipv6Mapping mapping =
+                mapping()
+                        .orElseThrow(
+                                () -> unmapped(wanted, "IPv6 allocation requires --ipv6-prefix"));
+        return mapping.block().isWithin(wanted)
+                ? mapping.range()
+                : mapping.toIpv4(wanted)
+                        .orElseThrow(() -> unmapped(wanted, "want a subnet of " + mapping.block()));
+    }
+
+    private static AttachException unmapped(Cidr subnet, String reason) {
+        return new AttachException(Kind.MISUSE, subnet + ": " + reason);
+    }
+
+    private Cidr inFamilyOf(Optional<Cidr> subnet, Cidr address) {
+        return subnet.filter(one -> !one.isIpv4())
+                .flatMap(_ -> twins().ipv6(address))
+                .orElse(address);
     }
 
     private <T> T ask(Supplier<T> question) {

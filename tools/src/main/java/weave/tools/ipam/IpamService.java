@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import weave.core.peer.PeerName;
+import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.FileIpamStore;
 import weave.gossip.ipam.HostInventory;
 import weave.gossip.ipam.Ipam;
@@ -84,16 +86,17 @@ public final class IpamService implements Service {
         this.haveSourcesAnswered = haveSourcesAnswered;
         this.isKubernetesNode = node.isKubernetesNode();
         IpamConfig config = settings.config(mesh.name(), node.nickname());
-        HostInventory inventory =
-                new HostInventory(found.addresses(), isStateLost(hasAdoptedBridge));
+        boolean isLost = isStateLost(hasAdoptedBridge);
+        Function<Cidr, HostInventory> inventory =
+                range -> new HostInventory(found.inRing(ipv6.twins(range)), isLost);
         this.ipam = CompletableFuture.supplyAsync(() -> start(config, inventory), loop).join();
         this.watch = new InventoryWatch(found, ipam.allocator(), loop);
         this.owned = new OwnedRanges(ipam.allocator(), () -> identity.allocationHold().isPresent());
     }
 
-    private Ipam start(IpamConfig config, HostInventory inventory) {
+    private Ipam start(IpamConfig config, Function<Cidr, HostInventory> inventory) {
         Ipam started =
-                Ipam.start(
+                Ipam.startWithInventory(
                         config,
                         inventory,
                         loop,

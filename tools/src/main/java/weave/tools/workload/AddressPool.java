@@ -18,6 +18,9 @@ import weave.tools.workload.AttachException.Kind;
 /**
  * Who hands out addresses; {@code ident} is the id of a container. Calls wait until they are
  * answered; refusals are {@link AttachException}s.
+ *
+ * <p>The pool files IPv4 addresses. A mapped IPv6 address or subnet in an argument stands for its
+ * {@linkplain AddressTwins twin}.
  */
 public interface AddressPool {
     /** The host's own addresses go by this name. */
@@ -65,7 +68,7 @@ public interface AddressPool {
      */
     List<Cidr> within(String ident, Optional<Cidr> subnet);
 
-    /** All that one has. */
+    /** All that one has, as IPv4 addresses. */
     List<Cidr> all(String ident);
 
     /** Files an address that stays in use under another ident; nothing if it is none of its own. */
@@ -109,6 +112,16 @@ public interface AddressPool {
     /** The IPv6 twins of the {@link #range}; empty without a prefix. */
     default Optional<Ipv6Mapping> mapping() {
         return range().flatMap(ipv6()::mapping);
+    }
+
+    /** Translates by the current {@link #mapping}. */
+    default AddressTwins twins() {
+        return range().map(ipv6()::twins).orElse(AddressTwins.NONE);
+    }
+
+    /** Whether one of an ident's addresses, or its twin, is among these. */
+    default boolean hasAny(String ident, Set<InetAddress> addresses) {
+        return twins().both(all(ident)).stream().map(Cidr::address).anyMatch(addresses::contains);
     }
 
     /** The range that was replaced at this start. Waits for the decision, 10 s at most. */

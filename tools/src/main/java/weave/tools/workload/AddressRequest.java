@@ -36,7 +36,8 @@ public sealed interface AddressRequest {
     record InSubnet(Cidr subnet) implements AddressRequest {
         /** The first and the last address of a subnet are not handed out, whoever is asked. */
         private Optional<String> objection() {
-            return subnet.isIpv4() && subnet.size() < IpamConfig.SIZE_MIN
+            int hostBits = Cidr.ofOne(subnet.address()).prefixLength() - subnet.prefixLength();
+            return Math.pow(2, hostBits) < IpamConfig.SIZE_MIN
                     ? Optional.of(
                             "net:"
                                     + subnet

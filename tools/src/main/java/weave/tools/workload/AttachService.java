@@ -53,7 +53,8 @@ public final class AttachService implements Service {
         this.bridgeWatch = bridgeWatch;
         this.firewall = firewall(config);
         if (showsCallers) {
-            firewall.showCallersTo(() -> pool.own().stream().map(Cidr::toString).toList());
+            firewall.showCallersTo(
+                    () -> pool.twins().both(pool.own()).stream().map(Cidr::toString).toList());
         }
         ContainerFinder finder = new ContainerFinder(runtime.orElse(null));
         this.tracker = new AttachmentTracker(store, pool, registry);

@@ -106,7 +106,7 @@ public final class Attacher {
      * Gives a container addresses, and plugs it in if it is not yet.
      *
      * @param requests none means one of the default subnet
-     * @return the addresses, in the order of the requests
+     * @return the addresses, in the order of the requests, and then their IPv6 twins
      * @throws AttachException if that cannot be; everything is then as before
      */
     public List<Cidr> attach(String asked, List<AddressRequest> requests, Options options) {
@@ -116,7 +116,7 @@ public final class Attacher {
             if (options.concernHostsFile()) {
                 HostsFile.check(container);
             }
-            ContainerPlug plug = new ContainerPlug(container, host, mtu);
+            ContainerPlug plug = plug(container);
             AttachmentTracker.Place place = tracker.place(container, plug.portIfThere());
             List<Cidr> before = pool.all(place.keeper());
             List<Cidr> granted = granted(place.keeper(), requests, before);
@@ -144,6 +144,10 @@ public final class Attacher {
             plug.markReady();
             return granted;
         }
+    }
+
+    private ContainerPlug plug(Container container) {
+        return new ContainerPlug(container, host, mtu, pool.twins());
     }
 
     private static Interface attachment(int port, long mac, List<Cidr> addresses, boolean isNamed) {
@@ -184,7 +188,7 @@ public final class Attacher {
      */
     public List<Cidr> detach(String asked, List<AddressRequest> requests) {
         try (Container container = finder.find(asked)) {
-            ContainerPlug plug = new ContainerPlug(container, host, mtu);
+            ContainerPlug plug = plug(container);
             plumbing.lock();
             try {
                 return detach(container, plug, requests);
@@ -213,7 +217,8 @@ public final class Attacher {
         concerned.forEach(ident -> release(ident, free));
         List<Cidr> shared = unwanted.stream().filter(given::contains).toList();
         release(place.ident(), shared);
-        free.forEach(cidr -> pool.free(place.keeper(), cidr.address()));
+        giveBack(
+                place.keeper(), free, present.stream().filter(one -> !free.contains(one)).toList());
         return unwanted.stream()
                 .filter(present::contains)
                 .filter(cidr -> free.contains(cidr) || shared.contains(cidr))
@@ -233,7 +238,7 @@ public final class Attacher {
      */
     public boolean isAttached(String asked) {
         try (Container container = finder.find(asked)) {
-            return !new ContainerPlug(container, host, mtu).addresses().isEmpty();
+            return !plug(container).addresses().isEmpty();
         } catch (LinuxException refused) {
             throw failed("cannot look at " + asked, refused);
         }
@@ -272,7 +277,7 @@ public final class Attacher {
         tracker.begin(present.stream().map(this::withRecordedAddresses).toList());
         for (Attached attached : present) {
             String keeper = tracker.keeper(attached.port());
-            attached.addresses().forEach(cidr -> pool.adopt(keeper, cidr));
+            pool.twins().inRing(attached.addresses()).forEach(cidr -> pool.adopt(keeper, cidr));
             Map<String, Set<Cidr>> given = tracker.behind(attached.port());
             List<Cidr> rest = new ArrayList<>(attached.addresses());
             given.values().forEach(rest::removeAll);
@@ -282,7 +287,7 @@ public final class Attacher {
             given.forEach((ident, addresses) -> report(ident, attached, addresses, true));
         }
         for (Attached attached : containers.listOfDocker()) {
-            for (Cidr cidr : attached.addresses()) {
+            for (Cidr cidr : pool.twins().inRing(attached.addresses())) {
                 String ident = AddressPool.DOCKER + cidr.addressText();
                 pool.adopt(pool.all(ident).isEmpty() ? attached.ident() : ident, cidr);
             }
@@ -314,7 +319,7 @@ public final class Attacher {
     private void repairDisplaced() {
         plumbing.lock();
         try {
-            new DisplacedInterfaces(host, mtu, tracker, registry).repair();
+            new DisplacedInterfaces(host, mtu, pool.twins(), tracker, registry).repair();
         } catch (LinuxException refused) {
             LOG.log(Level.WARNING, refused.getMessage());
         } finally {
@@ -351,16 +356,18 @@ public final class Attacher {
                     granted.add(address);
                 }
             }
+            return pool.twins().toConfigure(granted, mtu);
         } catch (AttachException refused) {
             giveBack(ident, granted, before);
             throw refused;
         }
-        return granted;
     }
 
-    private void giveBack(String ident, List<Cidr> granted, List<Cidr> before) {
-        granted.stream()
-                .filter(cidr -> !before.contains(cidr))
+    /** Frees the addresses of which neither twin is kept. */
+    private void giveBack(String ident, List<Cidr> addresses, List<Cidr> kept) {
+        AddressTwins twins = pool.twins();
+        twins.inRing(addresses).stream()
+                .filter(cidr -> twins.among(kept, cidr).isEmpty())
                 .forEach(cidr -> pool.free(ident, cidr.address()));
     }
 
@@ -377,6 +384,12 @@ public final class Attacher {
             } else {
                 unwanted.addAll(pool.lookup(ident, request));
             }
+        }
+        // Twins are one allocation, and are removed together.
+        for (Cidr cidr : unwanted.stream().filter(owned::contains).toList()) {
+            pool.twins().among(owned, cidr).stream()
+                    .filter(other -> other.isIpv4() != cidr.isIpv4())
+                    .forEach(unwanted::add);
         }
         return List.copyOf(unwanted);
     }

@@ -1,11 +1,9 @@
 package weave.tools.workload;
 
-import java.net.Inet4Address;
 import java.util.List;
 import java.util.Optional;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Addresses;
-import weave.kernel.link.ArpAnnouncement;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 
@@ -18,17 +16,28 @@ record BridgeAddresses(String bridge) {
         return ContainerInterface.of(bridge);
     }
 
-    /** Adds and announces an address that the bridge does not have. */
-    void add(Cidr cidr) {
+    /** In bytes; 0 if the bridge is missing. */
+    int mtu() {
+        try (Links links = new Links()) {
+            return links.byName(bridge).map(Link::mtu).orElse(0);
+        }
+    }
+
+    /**
+     * Adds an address that the bridge does not have.
+     *
+     * @param isUnique whether to announce it and skip duplicate address detection
+     */
+    void add(Cidr cidr, boolean isUnique) {
         try (Links links = new Links();
                 Addresses addresses = new Addresses()) {
             Optional<Link> link = links.byName(bridge);
             if (link.isEmpty() || ContainerInterface.of(addresses, link.get()).contains(cidr)) {
                 return;
             }
-            InterfaceAddresses.add(addresses, link.get(), cidr);
-            if (cidr.address() instanceof Inet4Address address) {
-                ArpAnnouncement.send(link.get(), address);
+            InterfaceAddresses.add(addresses, link.get(), cidr, isUnique);
+            if (isUnique) {
+                InterfaceAddresses.announce(link.get(), cidr, true);
             }
         }
     }

@@ -11,7 +11,7 @@ import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 
 /**
- * The IPv4 addresses on a bridge and behind its ports at one moment, read from the kernel.
+ * The addresses on a bridge and behind its ports at one moment, read from the kernel.
  *
  * @param addresses by holder: the bridge's under {@link AddressPool#EXPOSE}
  * @param ports the index of each holder's port
@@ -26,7 +26,7 @@ public record BridgeInventory(Map<String, List<Cidr>> addresses, Map<String, Int
     public static BridgeInventory read(String bridge) {
         Map<String, List<Cidr>> addresses = new LinkedHashMap<>();
         Map<String, Integer> ports = new HashMap<>();
-        addresses.put(AddressPool.EXPOSE, ipv4(new BridgeAddresses(bridge).list()));
+        addresses.put(AddressPool.EXPOSE, new BridgeAddresses(bridge).list());
         Map<Integer, String> aliases = new HashMap<>();
         try (Links links = new Links()) {
             links.all().forEach(link -> aliases.put(link.index(), link.alias()));
@@ -35,7 +35,7 @@ public record BridgeInventory(Map<String, List<Cidr>> addresses, Map<String, Int
             String alias = aliases.getOrDefault(one.port(), "");
             String name = alias.isEmpty() ? Identity.shown(one.ident()) : alias;
             String holder = name + " at port " + one.port();
-            addresses.put(holder, ipv4(one.addresses()));
+            addresses.put(holder, one.addresses());
             ports.put(holder, one.port());
         }
         return new BridgeInventory(addresses, ports);
@@ -53,7 +53,10 @@ public record BridgeInventory(Map<String, List<Cidr>> addresses, Map<String, Int
         }
     }
 
-    private static List<Cidr> ipv4(List<Cidr> all) {
-        return all.stream().filter(Cidr::isIpv4).toList();
+    /** The IPv4 addresses that each holder occupies, also by having only the IPv6 twin. */
+    public Map<String, List<Cidr>> inRing(AddressTwins twins) {
+        Map<String, List<Cidr>> occupied = new LinkedHashMap<>();
+        addresses.forEach((holder, all) -> occupied.put(holder, twins.inRing(all)));
+        return occupied;
     }
 }

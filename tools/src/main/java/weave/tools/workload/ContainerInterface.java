@@ -2,7 +2,6 @@ package weave.tools.workload;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.net.Inet4Address;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -14,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Addresses;
-import weave.kernel.link.ArpAnnouncement;
 import weave.kernel.link.FirstSettings;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
@@ -35,22 +33,26 @@ public final class ContainerInterface {
 
     private final Namespace namespace;
     private final String name;
-    private final boolean hasRules;
+
+    /** Tells which subnets get multicast rules; empty if the interface has none. */
+    private final Optional<AddressTwins> rules;
+
     private final Link known;
 
     /**
      * @param namespace stays open as long as this is used
      * @param name of the interface in it
      */
-    public ContainerInterface(Namespace namespace, String name) {
-        this(namespace, name, null, true);
+    public ContainerInterface(Namespace namespace, String name, AddressTwins twins) {
+        this(namespace, name, null, Optional.of(twins));
     }
 
-    private ContainerInterface(Namespace namespace, String name, Link known, boolean hasRules) {
+    private ContainerInterface(
+            Namespace namespace, String name, Link known, Optional<AddressTwins> rules) {
         this.namespace = namespace;
         this.name = name;
         this.known = known;
-        this.hasRules = hasRules;
+        this.rules = rules;
     }
 
     /**
@@ -58,12 +60,12 @@ public final class ContainerInterface {
      * longer than all the rest, which is too long where a runtime waits.
      */
     public static ContainerInterface withoutRules(Namespace namespace, String name) {
-        return new ContainerInterface(namespace, name, null, false);
+        return new ContainerInterface(namespace, name, null, Optional.empty());
     }
 
     /** The same for one that has just been made, and is not to be looked for. */
     public static ContainerInterface withoutRules(Namespace namespace, Link link) {
-        return new ContainerInterface(namespace, link.name(), link, false);
+        return new ContainerInterface(namespace, link.name(), link, Optional.empty());
     }
 
     /**
@@ -189,11 +191,7 @@ public final class ContainerInterface {
     public void announce(Collection<Cidr> addresses) {
         namespace.call(() -> {
             Link link = known == null ? look() : known;
-            for (Cidr cidr : addresses) {
-                if (cidr.address() instanceof Inet4Address address) {
-                    ArpAnnouncement.send(link, address);
-                }
-            }
+            addresses.forEach(cidr -> InterfaceAddresses.announce(link, cidr, false));
             return null;
         });
     }
@@ -231,7 +229,8 @@ public final class ContainerInterface {
                 Addresses addresses = new Addresses();
                 Routes routes = new Routes()) {
             Link link = link(links);
-            added.forEach(cidr -> InterfaceAddresses.add(addresses, link, cidr));
+            boolean isUnique = !settings.detectsDuplicates;
+            added.forEach(cidr -> InterfaceAddresses.add(addresses, link, cidr, isUnique));
             links.setUp(link);
             return settings.routes.stream().filter(route -> add(routes, link, route, all)).toList();
         }
@@ -279,10 +278,10 @@ public final class ContainerInterface {
 
     /** From the subnets of these addresses, and from no others. */
     private void admitMulticastOf(List<Cidr> addresses) {
-        if (hasRules) {
+        if (rules.isPresent()) {
             Set<String> subnets = new LinkedHashSet<>();
             addresses.stream()
-                    .filter(Cidr::isIpv4)
+                    .filter(rules.get()::isManaged)
                     .forEach(address -> subnets.add(address.network().toString()));
             MulticastRules.apply(namespace, name, subnets);
         }

@@ -30,16 +30,18 @@ final class ContainerPlug {
     private final Container container;
     private final HostEnds host;
     private final int mtu;
+    private final AddressTwins twins;
     private final ContainerInterface member;
 
     /**
      * @param mtu in bytes
      */
-    ContainerPlug(Container container, HostEnds host, int mtu) {
+    ContainerPlug(Container container, HostEnds host, int mtu, AddressTwins twins) {
         this.container = container;
         this.host = host;
         this.mtu = mtu;
-        this.member = new ContainerInterface(container.namespace(), NAME);
+        this.twins = twins;
+        this.member = new ContainerInterface(container.namespace(), NAME, twins);
     }
 
     /**
@@ -58,7 +60,7 @@ final class ContainerPlug {
                             new ContainerInterface.Settings(
                                     addresses,
                                     multicastRoute ? List.of(ContainerRoute.MULTICAST) : List.of(),
-                                    true));
+                                    !addresses.stream().allMatch(twins::isManaged)));
             host.awaitReady(port());
             return added;
         } catch (LinuxException refused) {
@@ -83,9 +85,12 @@ final class ContainerPlug {
         announce(attach(addresses, true));
     }
 
-    /** Sends gratuitous ARP. Source verification drops it unless the addresses are registered. */
+    /**
+     * Announces addresses, except those that are left to duplicate address detection. Source
+     * verification drops the frames unless the addresses are registered.
+     */
     void announce(List<Cidr> addresses) {
-        member.announce(addresses);
+        member.announce(addresses.stream().filter(twins::isManaged).toList());
     }
 
     /** Has programs begin that wait in the container for all that belongs to its plug. */

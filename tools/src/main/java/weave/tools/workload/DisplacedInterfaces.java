@@ -25,7 +25,11 @@ import weave.tools.workload.AttachedContainers.Entrance;
  * @param mtu of containers' interfaces
  */
 record DisplacedInterfaces(
-        HostEnds host, int mtu, AttachmentTracker tracker, WorkloadRegistry registry) {
+        HostEnds host,
+        int mtu,
+        AddressTwins twins,
+        AttachmentTracker tracker,
+        WorkloadRegistry registry) {
     private static final Logger LOG = System.getLogger("weaved.host");
 
     /**
@@ -72,7 +76,7 @@ record DisplacedInterfaces(
     /** Returns false if the process is not an attached container's, or has a new interface. */
     private boolean putBack(Links links, Link port, Link end, int pid) {
         try (Container container = new ContainerFinder(null).find(Integer.toString(pid))) {
-            ContainerPlug plug = new ContainerPlug(container, host, mtu);
+            ContainerPlug plug = new ContainerPlug(container, host, mtu, twins);
             List<Cidr> addresses = addresses(port, container.namespace().inode());
             if (addresses.isEmpty() || plug.portIfThere().isPresent()) {
                 return false;

@@ -31,6 +31,7 @@ public final class Exposures {
 
     private final String bridge;
     private final BridgeAddresses addresses;
+    private final ExposedTwins twins;
     private final StateStore store;
     private final AddressPool pool;
     private final Firewall firewall;
@@ -76,14 +77,14 @@ public final class Exposures {
         this.firewall = firewall;
         this.names = names;
         this.addresses = new BridgeAddresses(bridge);
+        this.twins = new ExposedTwins(addresses, pool);
         ExposureRecord saved = ExposureRecord.read(store);
         List<Cidr> present = saved.all().isEmpty() ? List.of() : addresses.list();
         for (Exposed one : saved.all()) {
+            Cidr inRing = pool.twins().inRing(Cidr.ofOne(one.cidr().address()));
             boolean needsClaim =
                     !present.contains(one.cidr())
-                            && pool.range()
-                                    .filter(Cidr.ofOne(one.cidr().address())::isWithin)
-                                    .isPresent();
+                            && pool.range().filter(inRing::isWithin).isPresent();
             (needsClaim ? withheld : exposed).put(one.cidr(), one);
         }
         gateway = saved.gateway();
@@ -100,7 +101,7 @@ public final class Exposures {
      * @param requests none means one of the default subnet
      * @param masquerade whether the host stands in for those on its other side
      * @param name of all of them, if they shall have one
-     * @return the addresses, in the order of the requests
+     * @return the addresses, in the order of the requests, and then their IPv6 twins
      * @throws AttachException if that cannot be
      */
     public List<Cidr> expose(
@@ -112,7 +113,7 @@ public final class Exposures {
                 requests.isEmpty() ? List.of(new AddressRequest.InDefaultSubnet()) : requests;
         List<Cidr> granted = new ArrayList<>();
         for (AddressRequest request : all) {
-            granted.add(pool.grant(AddressPool.EXPOSE, request));
+            granted.add(pool.twins().inRing(pool.grant(AddressPool.EXPOSE, request)));
         }
         synchronized (this) {
             if (masquerade && !Firewall.isAvailable()) {
@@ -138,15 +139,34 @@ public final class Exposures {
                 throw refused;
             }
             granted.forEach(this::tellNames);
-            granted.forEach(found::remove);
+            pool.twins().both(granted).forEach(found::remove);
             granted.forEach(this::endWithholding);
+            return twins.of(granted.stream().map(exposed::get).toList()).stream()
+                    .map(Exposed::cidr)
+                    .toList();
         }
-        return granted;
     }
 
     /**
-     * The host's address as the gateway of a container, if possible in one of its networks. The
-     * host gets an address of the default subnet if it has none.
+     * The host's {@link #gateway} address in each family that a container has. IPv6 addresses
+     * without a twin get none.
+     */
+    public List<InetAddress> gateways(List<Cidr> container) {
+        List<InetAddress> gateways = new ArrayList<>();
+        if (container.stream().anyMatch(Cidr::isIpv4)) {
+            gateways.add(gateway(container));
+        }
+        List<Cidr> mapped =
+                pool.twins().inRing(container.stream().filter(one -> !one.isIpv4()).toList());
+        if (!mapped.isEmpty()) {
+            pool.twins().ipv6(gateway(mapped)).ifPresent(gateways::add);
+        }
+        return gateways;
+    }
+
+    /**
+     * The host's IPv4 address as the gateway of a container, if possible in one of its networks.
+     * The host gets an address of the default subnet if it has none.
      *
      * @throws AttachException if it cannot have one
      */
@@ -204,6 +224,7 @@ public final class Exposures {
         }
         if (saved.isPresent() && (pool.formerRange().isPresent() || !claimAndExpose(saved.get()))) {
             LOG.log(Level.INFO, "Giving up " + saved.get() + " on bridge \"" + bridge + "\"");
+            twins.removeFormer(saved.get());
             hide(List.of(new AddressRequest.Given(saved.get())));
         }
         isGatewayRestored = true;
@@ -281,9 +302,9 @@ public final class Exposures {
     }
 
     private void tellNames(Cidr cidr) {
-        exposed.get(cidr)
-                .names()
-                .forEach(name -> names.add(AddressPool.EXPOSE, name, cidr.address()));
+        for (Exposed one : twins.of(List.of(exposed.get(cidr)))) {
+            one.names().forEach(name -> names.add(AddressPool.EXPOSE, name, one.cidr().address()));
+        }
     }
 
     /**
@@ -306,6 +327,7 @@ public final class Exposures {
                 unwanted.addAll(withheld.keySet());
             }
             Set<Cidr> present = new LinkedHashSet<>(exposed.keySet());
+            shown.forEach(one -> present.add(one.cidr()));
             present.addAll(found);
             present.addAll(withheld.keySet());
             for (AddressRequest request : requests) {
@@ -313,9 +335,10 @@ public final class Exposures {
                     unwanted.addAll(one.among(present));
                 }
             }
+            unwanted.addAll(pool.twins().both(pool.twins().inRing(unwanted)));
             unwanted.retainAll(present);
             try {
-                unwanted.forEach(addresses::remove);
+                unwanted.forEach(twins::remove);
             } catch (LinuxException refused) {
                 throw new AttachException(
                         Kind.FAILED, "cannot hide: " + refused.getMessage(), refused);
@@ -334,7 +357,7 @@ public final class Exposures {
     /** Puts back what somebody took away; trouble goes to the log. */
     public synchronized void look() {
         try {
-            exposed.keySet().forEach(addresses::add);
+            twins.configure(exposed.values());
             lastTrouble = "";
         } catch (LinuxException refused) {
             // Said once, not every few seconds.
@@ -350,7 +373,8 @@ public final class Exposures {
     private void freeWhatIsGone() {
         if (!found.isEmpty()) {
             List<Cidr> gone = new ArrayList<>(found);
-            gone.removeAll(addresses.list());
+            List<Cidr> present = addresses.list();
+            gone.removeIf(cidr -> !pool.twins().among(present, cidr).isEmpty());
             gone.forEach(cidr -> pool.free(AddressPool.EXPOSE, cidr.address()));
             gone.forEach(found::remove);
         }
@@ -366,15 +390,15 @@ public final class Exposures {
     /** Takes note, after a start, of the addresses that the host has. */
     public synchronized void reclaim() {
         found.addAll(addresses.list());
-        found.removeAll(exposed.keySet());
-        found.removeAll(withheld.keySet());
+        found.removeAll(pool.twins().both(exposed.keySet()));
+        found.removeAll(pool.twins().both(withheld.keySet()));
         exposed.keySet().forEach(cidr -> pool.adopt(AddressPool.EXPOSE, cidr));
         found.forEach(cidr -> pool.adopt(AddressPool.EXPOSE, cidr));
     }
 
     private void settle(String operation) {
         try {
-            exposed.keySet().forEach(addresses::add);
+            twins.configure(exposed.values());
             tellFirewall();
             if (Firewall.isAvailable()) {
                 firewall.restore();
@@ -394,7 +418,7 @@ public final class Exposures {
                 exposed.remove(cidr);
             } else if (!before.containsKey(cidr)) {
                 try {
-                    addresses.remove(cidr);
+                    twins.remove(cidr);
                 } catch (LinuxException refused) {
                     LOG.log(Level.WARNING, refused.getMessage());
                 }
@@ -409,13 +433,14 @@ public final class Exposures {
     private void tellFirewall() {
         List<String> masqueraded = new ArrayList<>();
         List<String> plain = new ArrayList<>();
-        exposed.forEach((cidr, one) -> {
-            if (cidr.isIpv4()) {
-                (one.masqueraded() ? masqueraded : plain).add(cidr.network().toString());
+        List<Exposed> all = twins.of(exposed.values());
+        for (Exposed one : all) {
+            if (pool.twins().isManaged(one.cidr())) {
+                (one.masqueraded() ? masqueraded : plain).add(one.cidr().network().toString());
             }
-        });
+        }
         plain.removeAll(masqueraded);
         firewall.expose(masqueraded, plain);
-        shown = List.copyOf(exposed.values());
+        shown = all;
     }
 }

@@ -1,10 +1,14 @@
 package weave.tools.workload;
 
+import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.util.Collection;
 import java.util.List;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Addresses;
+import weave.kernel.link.ArpAnnouncement;
 import weave.kernel.link.Link;
+import weave.kernel.link.NeighbourAdvertisement;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.host.InterfaceSettings;
@@ -16,12 +20,28 @@ import weave.tools.host.InterfaceSettings;
 final class InterfaceAddresses {
     private InterfaceAddresses() {}
 
-    static void add(Addresses addresses, Link link, Cidr cidr) {
+    /**
+     * @param isUnique whether IPv6 may skip duplicate address detection
+     */
+    static void add(Addresses addresses, Link link, Cidr cidr, boolean isUnique) {
         if (!cidr.isIpv4()) {
             // Docker switches IPv6 off in its containers, administrators do on hosts.
             InterfaceSettings.withIpv6(link.name());
         }
-        addresses.add(link, cidr.address(), cidr.prefixLength());
+        if (isUnique) {
+            addresses.addUnique(link, cidr.address(), cidr.prefixLength());
+        } else {
+            addresses.add(link, cidr.address(), cidr.prefixLength());
+        }
+    }
+
+    /** Replaces the MAC that neighbours have cached for the address's previous holder. */
+    static void announce(Link link, Cidr cidr, boolean isRouter) {
+        if (cidr.address() instanceof Inet6Address address) {
+            NeighbourAdvertisement.send(link, address, isRouter);
+        } else {
+            ArpAnnouncement.send(link, (Inet4Address) cidr.address());
+        }
     }
 
     /**
@@ -43,7 +63,7 @@ final class InterfaceAddresses {
         List<Cidr> left = ContainerInterface.of(addresses, link);
         wanted.stream()
                 .filter(cidr -> !left.contains(cidr))
-                .forEach(cidr -> add(addresses, link, cidr));
+                .forEach(cidr -> add(addresses, link, cidr, true));
         return wanted;
     }
 

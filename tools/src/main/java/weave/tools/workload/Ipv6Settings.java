@@ -30,6 +30,10 @@ public record Ipv6Settings(Optional<Cidr> prefix, boolean isOnly, Optional<Boole
                 .map(own -> new Ipv6Mapping(own, range));
     }
 
+    public AddressTwins twins(Cidr range) {
+        return new AddressTwins(mapping(range), isOnly);
+    }
+
     /** Whether an exposed subnet that is masqueraded for IPv4 is also masqueraded for IPv6. */
     public boolean isMasqueraded() {
         return masquerade.orElseGet(

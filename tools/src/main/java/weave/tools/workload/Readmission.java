@@ -33,7 +33,7 @@ final class Readmission {
     PluggedNamespace admit(Attached attached) {
         Map<Cidr, String> filed = new HashMap<>();
         for (Cidr cidr : attached.addresses()) {
-            String owner = owners.get(cidr);
+            String owner = owners.get(pool.twins().inRing(cidr));
             if (owner != null && !isElsewhere(owner, cidr, attached)) {
                 filed.put(cidr, owner);
             }

@@ -22,6 +22,7 @@ import weave.gossip.ipam.Cidr;
 import weave.testkit.Seed;
 import weave.tools.Mutations;
 import weave.tools.workload.AddressRequest;
+import weave.tools.workload.AddressTwins;
 
 class NetavarkRequestTest {
     private static final JsonMapper JSON = new JsonMapper();
@@ -41,7 +42,8 @@ class NetavarkRequestTest {
 
     @Test
     void shouldRequestAnAddressOfEachSubnetWhenOneIsStatic() throws IOException {
-        NetavarkRequest request = NetavarkRequest.parse(JSON.readTree(SETUP), DEFAULT_SUBNET);
+        NetavarkRequest request =
+                NetavarkRequest.parse(JSON.readTree(SETUP), DEFAULT_SUBNET, AddressTwins.NONE);
 
         assertEquals(
                 List.of(
@@ -105,14 +107,14 @@ class NetavarkRequestTest {
     private static void parseOrRefuse(String input) {
         try {
             JsonNode setup = JSON.readTree(input);
-            NetavarkRequest.parse(setup, DEFAULT_SUBNET);
-            NetavarkNetwork.define(setup.path("network"), "weave");
+            NetavarkRequest.parse(setup, DEFAULT_SUBNET, AddressTwins.NONE);
+            NetavarkNetwork.define(setup.path("network"), "weave", AddressTwins.NONE);
         } catch (JsonProcessingException | CniException _) {
             // Any other exception is a bug.
         }
     }
 
     private static JsonNode define(String yaml) throws IOException {
-        return NetavarkNetwork.define(new YAMLMapper().readTree(yaml), "weave");
+        return NetavarkNetwork.define(new YAMLMapper().readTree(yaml), "weave", AddressTwins.NONE);
     }
 }

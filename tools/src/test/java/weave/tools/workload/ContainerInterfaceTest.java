@@ -39,7 +39,7 @@ class ContainerInterfaceTest {
         NetworkNamespace.join(host, "port", box, "eth0");
         box.ip("link set eth0 down");
         namespace = Namespace.ofPath(ContainerFinder.NAMED.resolve(box.name()));
-        member = new ContainerInterface(namespace, "eth0");
+        member = new ContainerInterface(namespace, "eth0", AddressTwins.NONE);
     }
 
     @AfterEach

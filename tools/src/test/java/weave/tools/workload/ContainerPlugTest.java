@@ -37,7 +37,12 @@ class ContainerPlugTest {
         box = NetworkNamespace.create("box");
         Namespace namespace = Namespace.ofPath(ContainerFinder.NAMED.resolve(box.name()));
         container = new Container("somebody", box.name(), 0, namespace, null);
-        plug = new ContainerPlug(container, new HostEnds("weave", SwitchPorts.ofBridge()), 1376);
+        plug =
+                new ContainerPlug(
+                        container,
+                        new HostEnds("weave", SwitchPorts.ofBridge()),
+                        1376,
+                        AddressTwins.NONE);
     }
 
     @AfterEach

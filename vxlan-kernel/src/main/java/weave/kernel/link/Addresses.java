@@ -5,6 +5,7 @@ import static weave.linux.netlink.NetlinkConstants.NLM_F_CREATE;
 import static weave.linux.netlink.NetlinkConstants.NLM_F_EXCL;
 import static weave.linux.netlink.RtnetlinkConstants.IFA_ADDRESS;
 import static weave.linux.netlink.RtnetlinkConstants.IFA_BROADCAST;
+import static weave.linux.netlink.RtnetlinkConstants.IFA_F_NODAD;
 import static weave.linux.netlink.RtnetlinkConstants.IFA_LOCAL;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_DELADDR;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_GETADDR;
@@ -55,12 +56,20 @@ public final class Addresses implements AutoCloseable {
     public void add(Link link, InetAddress address, int prefixLength) {
         socket.request(
                 operation("add", address, prefixLength, "to", link),
+                about(RTM_NEWADDR, 0, link, address, prefixLength));
+    }
+
+    /** The same for an address known to be unique: IPv6 skips duplicate address detection. */
+    public void addUnique(Link link, InetAddress address, int prefixLength) {
+        socket.request(
+                operation("add", address, prefixLength, "to", link),
                 addition(link, address, prefixLength));
     }
 
-    /** A request that gives a link an address. */
+    /** The request of {@link #addUnique}. */
     static RequestWriter addition(Link link, InetAddress address, int prefixLength) {
-        return about(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, link, address, prefixLength);
+        int flags = address instanceof Inet4Address ? 0 : IFA_F_NODAD;
+        return about(RTM_NEWADDR, flags, link, address, prefixLength);
     }
 
     /** Takes an address away from a link. */
@@ -82,12 +91,14 @@ public final class Addresses implements AutoCloseable {
     }
 
     private static RequestWriter about(
-            int type, int flags, Link link, InetAddress address, int prefixLength) {
-        RequestWriter request = new RequestWriter(type, flags);
+            int type, int addressFlags, Link link, InetAddress address, int prefixLength) {
+        RequestWriter request =
+                new RequestWriter(type, type == RTM_NEWADDR ? NLM_F_CREATE | NLM_F_EXCL : 0);
         long body = request.body(Ifaddrmsg.SIZE);
         Ifaddrmsg.ifa_family(
                 request.memory(), body, address instanceof Inet4Address ? AF_INET : AF_INET6);
         Ifaddrmsg.ifa_prefixlen(request.memory(), body, prefixLength);
+        Ifaddrmsg.ifa_flags(request.memory(), body, addressFlags);
         Ifaddrmsg.ifa_index(request.memory(), body, link.index());
         byte[] bytes = address.getAddress();
         request.putBytes(IFA_LOCAL, bytes).putBytes(IFA_ADDRESS, bytes);

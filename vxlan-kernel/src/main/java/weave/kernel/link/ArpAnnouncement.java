@@ -35,11 +35,16 @@ public final class ArpAnnouncement {
         RawFrames.send(operation, link.index(), ETH_P_ARP, frame(link.mac(), address));
     }
 
-    static byte[] frame(long mac, Inet4Address address) {
-        byte[] sender = new byte[MAC_LENGTH];
+    static byte[] octets(long mac) {
+        byte[] octets = new byte[MAC_LENGTH];
         for (int i = 0; i < MAC_LENGTH; i++) {
-            sender[i] = (byte) (mac >>> Byte.SIZE * (MAC_LENGTH - 1 - i));
+            octets[i] = (byte) (mac >>> Byte.SIZE * (MAC_LENGTH - 1 - i));
         }
+        return octets;
+    }
+
+    static byte[] frame(long mac, Inet4Address address) {
+        byte[] sender = octets(mac);
         ByteBuffer frame = ByteBuffer.allocate(LENGTH);
         frame.putInt(-1).putShort((short) -1).put(sender).putShort((short) ETH_P_ARP);
         frame.putShort((short) ARPHRD_ETHER).putShort((short) IPV4);

@@ -31,7 +31,7 @@ public final class FirstSettings {
         this.link = link;
     }
 
-    /** It is to have an address. */
+    /** It is to have an address, without duplicate address detection. */
     public void address(InetAddress address, int prefixLength) {
         note(
                 Addresses.operation("add", address, prefixLength, "to", link),

@@ -9,7 +9,7 @@ import java.util.List;
 import weave.core.policy.AddressPrefix;
 
 /** An IP version, and how iptables and nft spell what differs between the two. */
-enum IpFamily {
+public enum IpFamily {
     IPV4("ip", "224.0.0.0/4", Integer.SIZE),
     IPV6("ip6", "ff00::/8", AddressPrefix.LENGTH_MAX);
 
@@ -23,7 +23,7 @@ enum IpFamily {
         this.bits = bits;
     }
 
-    static IpFamily of(InetAddress address) {
+    public static IpFamily of(InetAddress address) {
         return address instanceof Inet4Address ? IPV4 : IPV6;
     }
 
@@ -37,7 +37,7 @@ enum IpFamily {
     }
 
     /** False for IPv6 in a kernel that was built or booted without it. */
-    boolean isInKernel() {
+    public boolean isInKernel() {
         return this == IPV4 || Files.exists(Path.of("/proc/sys/net/ipv6"));
     }
 

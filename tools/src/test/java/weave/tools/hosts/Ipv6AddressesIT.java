@@ -1,0 +1,185 @@
+package weave.tools.hosts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import weave.testkit.Await;
+import weave.testkit.NetworkNamespace;
+import weave.testkit.Privileged;
+
+/** The containers of one host are dual-stack, and those of the other IPv6-only. */
+@Privileged
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class Ipv6AddressesIT {
+    private static final String PREFIX = "--ipv6-prefix=fd48::/64";
+
+    @RegisterExtension final Lab lab = new Lab();
+
+    private Host dual;
+    private Host only;
+    private CniRuntime dualRuntime;
+    private CniRuntime onlyRuntime;
+
+    @BeforeAll
+    void startHosts() {
+        dual = lab.host("dual");
+        only = lab.host("only");
+        lab.cable(dual, only);
+        dual.start(PREFIX);
+        startIpv6OnlyHost();
+        dualRuntime = new CniRuntime(dual);
+        onlyRuntime = new CniRuntime(only);
+    }
+
+    private void startIpv6OnlyHost() {
+        only.start(PREFIX, "--ipv6-only", dual.address());
+        only.awaitConnectedTo(dual);
+    }
+
+    @Test
+    void shouldConnectOnlyWithinASubnetWhenContainersAreAttached() {
+        Box left = new Box(lab, "left");
+        Box right = new Box(lab, "right");
+        Box apart = new Box(lab, "apart");
+        assertEquals("10.33.1.7 fd48::a21:107\n", attach(dual, "10.33.1.7/24", left));
+        assertEquals("", left.namespace().ip("-6 addr show tentative scope global"));
+        assertTrue(attach(only, "net:10.33.1.0/24", right).matches("fd48::a21:1..\n"));
+        assertTrue(attach(dual, "net:fd48::a21:200/120", apart).matches("fd48::a21:2..\n"));
+
+        right.awaitReaches("fd48::a21:107");
+        assertFalse(apart.reaches("fd48::a21:107"));
+        assertEquals("", right.namespace().ip("-4 addr show ethwe"));
+        assertContains("10.33.1.7/24 fd48::a21:107/120", dual.weave("ps", left.name()).orFail());
+        assertContains(
+                "want a subnet of fd48::a20:0/108",
+                dual.weave("attach", "net:fd49::/64", left.name()).stderr());
+    }
+
+    @Test
+    void shouldClaimAndFreeBothTwinsWhenOneIsNamed() {
+        Box first = new Box(lab, "first");
+        Box second = new Box(lab, "second");
+        attach(dual, "fd48::a21:307/120", first);
+        assertContains(
+                "already owned", dual.weave("attach", "10.33.3.7/24", second.name()).stderr());
+
+        assertEquals("fd48::a21:307\n", dual.weave("detach", first.name()).orFail());
+        attach(dual, "10.33.3.7/24", second);
+        dual.weave("detach", "fd48::a21:307/120", second.name()).orFail();
+
+        assertFalse(second.namespace().ip("link").contains("ethwe"));
+        assertFalse(dual.get("/ip").contains("10.33.3.7"));
+    }
+
+    @Test
+    void shouldUpdateNeighboursWhenAnAddressIsReused() {
+        Box client = new Box(lab, "client");
+        attach(dual, "10.33.4.1/24", client);
+        String former = "02:00:00:00:04:02";
+        client.namespace().ip("neigh add fd48::a21:402 dev ethwe nud stale lladdr " + former);
+
+        attach(dual, "10.33.4.2/24", new Box(lab, "heir"));
+
+        Await.until(
+                "the cached MAC is replaced",
+                Host.SOON,
+                () ->
+                        client.namespace()
+                                .ip("neigh show fd48::a21:402")
+                                .matches("(?s).*lladdr (?!" + former + ").*"));
+    }
+
+    @Test
+    void shouldAddAndRemoveBothTwinsWhenTheHostIsExposedAndHidden() {
+        Box client = new Box(lab, "guest");
+        attach(only, "net:10.33.5.0/24", client);
+        assertEquals("10.33.5.77 fd48::a21:54d\n", dual.weave("expose", "10.33.5.77/24").orFail());
+        client.awaitReaches("fd48::a21:54d");
+        assertContains("fd48::a21:500/120", natRules());
+
+        dual.weave("hide", "fd48::a21:54d/120").orFail();
+
+        String left = dual.namespace().ip("addr show weave") + dual.get("/ip") + natRules();
+        assertFalse(left.contains("10.33.5.77") || left.contains("fd48::a21:5"), left);
+    }
+
+    @Test
+    void shouldConfigureAndCheckEachFamilyWhenAPodIsAdded() {
+        Box pod = new Box(lab, "pod");
+        JsonNode result =
+                CniRuntime.json(dualRuntime.addPod(pod, "a/pod", Optional.of("10.33.6.7")));
+
+        assertEquals(
+                List.of("10.33.6.7/12", "fd48::a21:607/108"), result.findValuesAsText("address"));
+        assertEquals(List.of("0.0.0.0/0", "::/0"), result.findValuesAsText("dst"));
+        pod.awaitReaches(result.at("/ips/1/gateway").asText());
+        check(dualRuntime, pod).orFail();
+        pod.namespace().ip("addr del fd48::a21:607/108 dev eth0");
+        assertContains("no address fd48::a21:607/108", check(dualRuntime, pod).stdout());
+        dualRuntime.delete(pod).orFail();
+        assertFalse(dual.get("/ip").contains("10.33.6.7"));
+    }
+
+    @Test
+    void shouldKeepAnIpv6OnlyPodsAddressWhenTheDaemonRestartsOrLosesItsState() throws IOException {
+        Box pod = new Box(lab, "kept");
+        JsonNode result =
+                CniRuntime.json(onlyRuntime.addPod(pod, "a/kept", Optional.of("10.33.7.7")));
+        assertEquals(List.of("fd48::a21:707/108"), result.findValuesAsText("address"));
+        assertEquals(List.of("::/0"), result.findValuesAsText("dst"));
+
+        only.kill();
+        startIpv6OnlyHost();
+        check(onlyRuntime, pod).orFail();
+
+        only.kill();
+        Files.delete(only.folder().resolve("weavestate.db"));
+        startIpv6OnlyHost();
+        only.weave(
+                        "setup-cni",
+                        "--bin-dir=" + onlyRuntime.programs(),
+                        "--conf-dir=" + onlyRuntime.configurations())
+                .orFail();
+        assertContains(
+                "already owned by a/kept",
+                only.weave("attach", "10.33.7.7/12", new Box(lab, "rival").name()).stderr());
+    }
+
+    @Test
+    void shouldFallBackToIpv4OrRefuseWhenAPodsMtuIsTooSmall() {
+        String configuration = "{\"cniVersion\":\"1.0.0\",\"name\":\"weave\",\"mtu\":1279}";
+        Box pod = new Box(lab, "narrow");
+
+        assertContains(
+                "IPv6 needs 1280",
+                onlyRuntime.call("weave-net", "ADD", pod, configuration).stdout());
+        JsonNode result = CniRuntime.json(dualRuntime.call("weave-net", "ADD", pod, configuration));
+        assertEquals(List.of("0.0.0.0/0"), result.findValuesAsText("dst"));
+    }
+
+    private String natRules() {
+        return dual.namespace().run("ip6tables-save", "-t", "nat").orFail();
+    }
+
+    private static NetworkNamespace.Result check(CniRuntime runtime, Box pod) {
+        return runtime.call("weave-net", "CHECK", pod, CniRuntime.CONFIGURATION);
+    }
+
+    private static String attach(Host host, String address, Box box) {
+        return host.weave("attach", address, box.name()).orFail();
+    }
+
+    private static void assertContains(String part, String text) {
+        assertTrue(text.contains(part), text);
+    }
+}
