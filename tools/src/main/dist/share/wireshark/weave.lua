@@ -435,7 +435,7 @@ local function read_key(line)
         sessions_by_key[from_hex(public)] = session
         return
     end
-    local spi, key_hex = line:match('^"IPv4","[^"]*","[^"]*","0x(%x+)","AES%-GCM[^"]*","0x(%x+)"')
+    local spi, key_hex = line:match('^"IPv[46]","[^"]*","[^"]*","0x(%x+)","AES%-GCM[^"]*","0x(%x+)"')
     if spi and #key_hex == 72 then
         local bytes = from_hex(key_hex)
         esp_keys[tonumber(spi, 16)] = { schedule = aes_schedule(bytes:sub(1, 32)), salt = bytes:sub(33) }

@@ -57,11 +57,10 @@ final class ConnectionMaker {
 
     private BiConsumer<PeerName, Boolean> expectation = (name, isBack) -> {};
     private Supplier<List<String>> callers = List::of;
-    private Predicate<InetAddress> hasRoute = _ -> true;
     private Runnable changeListener = () -> {};
     private final Delayed soon;
     private final Delayed aWhile;
-    private final Delayed routeCheck;
+    private final FamilyFilter families;
     private Cancellable retry = () -> {};
     private int port;
     private long terminationCount;
@@ -94,7 +93,8 @@ final class ConnectionMaker {
         this.refusedCallers = new RefusedCallers(2 * times.retryMax());
         this.soon = new Delayed(loop, 0, this::evaluate);
         this.aWhile = new Delayed(loop, times.targetsDelay(), this::evaluate);
-        this.routeCheck = new Delayed(loop, times.gossipInterval(), this::evaluate);
+        this.families =
+                new FamilyFilter(links, new Delayed(loop, times.gossipInterval(), this::evaluate));
     }
 
     /** Sets the port of peers that were given without one. */
@@ -166,7 +166,7 @@ final class ConnectionMaker {
 
     /** Sets how to find out whether an address of a family that is not in use can be dialled. */
     void checkRoutesBy(Predicate<InetAddress> check) {
-        hasRoute = check;
+        families.checkRoutesBy(check);
     }
 
     /** Sets who hears whether a neighbour may come back when its connection ends. */
@@ -224,7 +224,7 @@ final class ConnectionMaker {
 
     /** The direct peers, as they were given, that no connection in the mesh leads to. */
     List<String> missingPeers() {
-        return directPeers.missing(links, peers);
+        return directPeers.missing(links, peers, this::isConnectedInOtherFamily);
     }
 
     /** Whether there is a direct peer to which no attempt has failed yet. */
@@ -363,7 +363,7 @@ final class ConnectionMaker {
     void stop() {
         soon.cancel();
         aWhile.cancel();
-        routeCheck.cancel();
+        families.stop();
         retry.cancel();
         targets.clear();
         directPeers.list(List.of());
@@ -394,6 +394,7 @@ final class ConnectionMaker {
                 valid.add(address);
             }
         }
+        families.removeRelayed(valid, peers, port);
         discovered.clear();
         if (config.discovery()) {
             discover(connectedPeers, valid);
@@ -411,29 +412,17 @@ final class ConnectionMaker {
         connectedPeers.forEach(name -> known.add(name.value()));
         ListeningAddresses.of(peers, port, name -> !known.contains(name))
                 .forEach((address, peer) -> {
-                    if (valid.size() < TARGETS_MAX && hasFamilyOf(address) && valid.add(address)) {
+                    if (valid.size() < TARGETS_MAX
+                            && !families.lacksFamilyOf(address)
+                            && valid.add(address)) {
                         discovered.put(address, peer);
                     }
                 });
     }
 
-    /** A missing route is a failure only in a family that this host uses. */
-    private boolean hasFamilyOf(String address) {
-        if (links.stream().anyMatch(link -> link.hasFamilyOf(address))
-                || hasRoute.test(AddressText.parse(address).getAddress())) {
-            return true;
-        }
-        routeCheck.request();
-        return false;
-    }
-
     private boolean isConnectedInOtherFamily(String address) {
         Target target = targets.get(address);
-        return target != null
-                && links.stream()
-                        .anyMatch(link ->
-                                link.remoteName().equals(target.lastPeer())
-                                        && !link.hasFamilyOf(address));
+        return target != null && families.isConnectedInOtherFamily(target.lastPeer(), address);
     }
 
     /**

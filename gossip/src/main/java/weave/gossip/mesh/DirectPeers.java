@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
@@ -117,10 +118,11 @@ final class DirectPeers {
     }
 
     /** The peers, as given, that neither we nor another peer of the mesh are connected to. */
-    List<String> missing(Collection<MeshLink> links, Peers mesh) {
+    List<String> missing(Collection<MeshLink> links, Peers mesh, Predicate<String> isReached) {
         List<DirectPeer> unconnected =
                 others().stream()
                         .filter(peer -> mesh.find(peer.name()).isEmpty())
+                        .filter(peer -> !isReached.test(target(peer)))
                         .filter(peer -> links.stream().noneMatch(l -> peer.isAtEndOf(l, port)))
                         .toList();
         if (unconnected.isEmpty()) {

@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import weave.gossip.mesh.AddressText;
 import weave.gossip.mesh.Transport;
 import weave.gossip.mesh.Wire;
 import weave.linux.LinuxException;
@@ -82,7 +83,7 @@ public final class ConfinementService implements Service {
     private String refuse(InetAddress remote, String bridge) {
         String reason =
                 "%s is a container on %s, and %s is set"
-                        .formatted(remote.getHostAddress(), bridge, FLAG);
+                        .formatted(AddressText.of(remote), bridge, FLAG);
         // Only once: a container must not be able to fill the log.
         LOG.log(hasLoggedRefusal ? Level.DEBUG : Level.WARNING, "peer refused: " + reason);
         hasLoggedRefusal = true;

@@ -1,18 +1,24 @@
 package weave.tools.discovery;
 
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.stream.Stream;
+import weave.gossip.mesh.AddressText;
+import weave.gossip.mesh.PeerSyntax;
+import weave.gossip.mesh.UnderlayRoutes;
 
 /**
- * All IPv4 addresses of a name, from the system's resolver.
+ * The addresses of a name, from the system's resolver.
  *
  * @param value {@code name[:port]}
+ * @param source the address to dial from; {@code null} for any
+ * @param listsBothFamilies needed for reclaiming: a host of the other family must not count as
+ *     unlisted
  */
-record AddressSource(String value) implements PeerSource {
+record AddressSource(String value, InetAddress source, boolean listsBothFamilies)
+        implements PeerSource {
     static final String FLAG = "--peers-dns";
 
     @Override
@@ -22,12 +28,14 @@ record AddressSource(String value) implements PeerSource {
 
     @Override
     public List<String> read() throws IOException {
-        String name = value.split(":", 2)[0];
-        String port = value.substring(name.length());
+        InetSocketAddress name = PeerSyntax.unresolved(value, 0).orElseThrow();
+        int port = name.getPort();
         try {
-            return Stream.of(InetAddress.getAllByName(name))
-                    .filter(Inet4Address.class::isInstance)
-                    .map(address -> address.getHostAddress() + port)
+            List<InetAddress> all = List.of(InetAddress.getAllByName(name.getHostString()));
+            List<InetAddress> listed =
+                    listsBothFamilies ? all : UnderlayRoutes.preferred(source, all);
+            return listed.stream()
+                    .map(one -> port == 0 ? AddressText.of(one) : AddressText.of(one, port))
                     .toList();
         } catch (UnknownHostException e) {
             throw new IOException("the name does not resolve", e);

@@ -35,7 +35,7 @@ public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySetti
     @Option(
             names = AddressSource.FLAG,
             paramLabel = "<name>[:<port>]",
-            description = "Connect to the peers at all IPv4 addresses of this DNS name.")
+            description = "Connect to the peers at the addresses of this DNS name.")
     String dns;
 
     @Option(
@@ -77,7 +77,7 @@ public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySetti
     /** Empty without a source. */
     @Override
     public Optional<DiscoverySettings> settings(NodeConfig node, Environment environment) {
-        List<PeerSource> sources = sources();
+        List<PeerSource> sources = sources(node);
         if (sources.isEmpty()) {
             refuseWithoutSource(INTERVAL, interval);
             refuseWithoutSource(RECLAIM, reclaimAfter);
@@ -122,13 +122,14 @@ public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySetti
         }
     }
 
-    private List<PeerSource> sources() {
+    private List<PeerSource> sources(NodeConfig node) {
         List<PeerSource> sources = new ArrayList<>();
         if (!Arguments.isEmpty(dns)) {
             if (!PeerSyntax.isValid(dns)) {
                 throw Arguments.wrong(AddressSource.FLAG, dns, "one name[:port]");
             }
-            sources.add(new AddressSource(dns.strip()));
+            sources.add(
+                    new AddressSource(dns.strip(), node.host(), !Arguments.isEmpty(reclaimAfter)));
         }
         if (!Arguments.isEmpty(srv)) {
             if (!PeerSyntax.isValid(srv) || srv.contains(":")) {

@@ -29,7 +29,7 @@ final class PeerListText {
             List<String> words = SEPARATOR.splitAsStream(line).filter(w -> !w.isEmpty()).toList();
             if (!words.stream().allMatch(PeerSyntax::isValid)) {
                 throw new IOException(
-                        "line " + (i + 1) + ": want host[:port], with a name or an IPv4 address");
+                        "line " + (i + 1) + ": want host[:port], with a name or an IP address");
             }
             peers.addAll(words);
         }

@@ -32,7 +32,8 @@ public final class SecretSyntax {
 
     private static final Pattern EMBEDDED =
             Pattern.compile("(?i)passw(or)?d\\s*=|(^|\\s)--?password\\s");
-    private static final Pattern HOSTS = Pattern.compile("[A-Za-z0-9._:,-]+");
+    private static final Pattern HOSTS =
+            Pattern.compile("(?:[A-Za-z0-9._:,-]|\\[[0-9a-fA-F.]*:[0-9a-fA-F:.]+\\])++");
 
     /** An IPv4 address, a name of three labels or more, or a host with a port. */
     private static final Pattern ADDRESS = Pattern.compile("[^.]+(\\.[^.]+){2,}\\.?|.+:[0-9]+");

@@ -31,6 +31,9 @@ final class HostFacts {
                     List.of("kernel/net-arp", "/proc/net/arp"),
                     List.of("kernel/net-udp", "/proc/net/udp"),
                     List.of("kernel/net-tcp", "/proc/net/tcp"),
+                    List.of("kernel/net-snmp6", "/proc/net/snmp6"),
+                    List.of("kernel/net-udp6", "/proc/net/udp6"),
+                    List.of("kernel/net-tcp6", "/proc/net/tcp6"),
                     List.of("host/os-release", "/etc/os-release"));
 
     /** The name in the archive, then the command. */
@@ -40,9 +43,11 @@ final class HostFacts {
                     List.of("host/ip-addr", "ip", "addr"),
                     List.of("host/ip-route", "ip", "route", "show", "table", "all"),
                     List.of("host/ip-rule", "ip", "rule"),
+                    List.of("host/ip6-rule", "ip", "-6", "rule"),
                     List.of("host/ip-neigh", "ip", "neigh"),
                     List.of("host/bridge-fdb", "bridge", "fdb"),
                     List.of("host/iptables", "iptables-save"),
+                    List.of("host/ip6tables", "ip6tables-save"),
                     List.of("host/nft", "nft", "list", "ruleset"),
                     List.of(
                             "host/journal",

@@ -1,9 +1,11 @@
 package weave.tools.cli.capture;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
 import weave.core.peer.PeerName;
+import weave.gossip.mesh.AddressText;
 import weave.tools.cli.client.WeaveClient;
 import weave.tools.support.http.BareHttp.Reply;
 
@@ -35,8 +37,12 @@ public record AttachedContainer(String ident, long mac, List<String> addresses) 
 
     /** Whether it has this IP address, given with or without a prefix length. */
     public boolean has(String address) {
+        String host = address.split("/", 2)[0];
+        InetAddress ip = AddressText.literal(host);
+        String wanted =
+                ip == null ? address : AddressText.of(ip) + address.substring(host.length());
         return addresses.stream()
-                .anyMatch(own -> own.equals(address) || own.startsWith(address + "/"));
+                .anyMatch(own -> own.equals(wanted) || own.startsWith(wanted + "/"));
     }
 
     SenderLabel sender() {

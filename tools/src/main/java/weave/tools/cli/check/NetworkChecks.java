@@ -3,6 +3,7 @@ package weave.tools.cli.check;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -15,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import weave.core.fastdp.FastMtu;
 import weave.core.fastdp.VxlanLayout;
+import weave.gossip.mesh.PeerSyntax;
+import weave.gossip.mesh.UnderlayRoutes;
 import weave.kernel.link.Links;
 import weave.kernel.vxlan.VxlanDatapath;
 
@@ -89,17 +92,17 @@ final class NetworkChecks {
                             && !device.isLoopback()
                             && !device.isVirtual()
                             && device.inetAddresses()
-                                    .anyMatch(address -> address instanceof java.net.Inet4Address)
+                                    .anyMatch(address -> !UnderlayRoutes.needsScope(address))
                             && !device.getName().equals(bridge)
                             && !device.getName().matches("weave.*|veth.*|docker.*|br-.*|vxlan.*");
             if (isUnderlay) {
-                findings.add(mtu(device.getName(), device.getMTU(), containerMtu));
+                boolean isIpv6 = device.inetAddresses().allMatch(Inet6Address.class::isInstance);
+                findings.add(mtu(device.getName(), device.getMTU(), containerMtu, isIpv6));
             }
         }
         if (findings.isEmpty()) {
             findings.add(
-                    CheckLine.warn(
-                            "MTU", "no interface with an IPv4 address is up", "bring one up"));
+                    CheckLine.warn("MTU", "no interface with an IP address is up", "bring one up"));
         }
         return findings;
     }
@@ -107,9 +110,9 @@ final class NetworkChecks {
     /**
      * @param containerMtu what full packets of containers have
      */
-    static CheckLine mtu(String name, int mtu, int containerMtu) {
+    static CheckLine mtu(String name, int mtu, int containerMtu, boolean isIpv6) {
         String text = name + " " + mtu;
-        return mtu >= FastMtu.underlay(containerMtu, true)
+        return mtu >= FastMtu.underlay(containerMtu, true, isIpv6)
                 ? CheckLine.ok("MTU", text)
                 : CheckLine.warn(
                         "MTU",
@@ -117,7 +120,7 @@ final class NetworkChecks {
                                 + " is too small: full packets of "
                                 + containerMtu
                                 + " bytes need two datagrams on the slower sleeve datapath",
-                        "set weaved --mtu=" + FastMtu.advised(mtu) + " on every host");
+                        "set weaved --mtu=" + FastMtu.advised(mtu, isIpv6) + " on every host");
     }
 
     /**
@@ -127,13 +130,17 @@ final class NetworkChecks {
      * @param meshPort this host's, which the daemon dials if a peer is given without a port
      */
     static CheckLine peer(String peer, int meshPort) {
-        int colon = peer.lastIndexOf(':');
-        boolean hasPort = colon > 0 && peer.indexOf(':') == colon;
         String subject = "peer";
         try {
-            String host = hasPort ? peer.substring(0, colon) : peer;
-            int port = hasPort ? Integer.parseInt(peer.substring(colon + 1)) : meshPort;
-            InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(host), port);
+            InetSocketAddress given =
+                    PeerSyntax.unresolved(peer, meshPort)
+                            .orElseThrow(IllegalArgumentException::new);
+            List<InetAddress> all = List.of(InetAddress.getAllByName(given.getHostString()));
+            InetAddress ip =
+                    UnderlayRoutes.preferred(null, all).stream()
+                            .findFirst()
+                            .orElseThrow(IllegalArgumentException::new);
+            InetSocketAddress address = new InetSocketAddress(ip, given.getPort());
             try (Socket socket = new Socket()) {
                 socket.connect(address, (int) PATIENCE.toMillis());
             }

@@ -81,9 +81,11 @@ public record HostRules(
                     "iifname %s oifname %s drop"
                             .formatted(NftTable.quote(docker.name), NftTable.quote(bridge)));
         }
-        if (docker != null && !docker.address.isEmpty()) {
+        if (blocksDocker()) {
             String toHost =
-                    "iifname " + NftTable.quote(docker.name) + " ip daddr " + docker.address;
+                    "iifname "
+                            + NftTable.quote(docker.name)
+                            + (docker.address.isEmpty() ? "" : " ip daddr " + docker.address);
             input.add(toHost + " tcp dport " + overlayPort + " drop");
             input.add(toHost + " udp dport " + overlayPort + " drop");
             input.add(toHost + " udp dport " + (overlayPort + 1) + " drop");
@@ -245,13 +247,21 @@ public record HostRules(
         return rules;
     }
 
+    /** With IPv6 a bridge has several addresses, a link-local one among them, so all are closed. */
+    private boolean blocksDocker() {
+        return docker != null && (family == IpFamily.IPV6 || !docker.address.isEmpty());
+    }
+
     private List<String> input() {
         List<String> rules = new ArrayList<>();
-        if (docker != null && !docker.address.isEmpty()) {
-            String from = "-d " + docker.address + "/32 -i " + docker.name + " -p ";
+        if (blocksDocker()) {
+            String to = docker.address.isEmpty() ? "" : "-d " + docker.address + "/32 ";
+            String from = to + "-i " + docker.name + " -p ";
             rules.add(from + "tcp -m tcp --dport " + overlayPort + " -j DROP");
             rules.add(from + "udp -m udp --dport " + overlayPort + " -j DROP");
             rules.add(from + "udp -m udp --dport " + (overlayPort + 1) + " -j DROP");
+        }
+        if (docker != null && !docker.address.isEmpty()) {
             rules.add("-i " + docker.name + " -p udp -m udp --dport 53 -j ACCEPT");
             rules.add("-i " + docker.name + " -p tcp -m tcp --dport 53 -j ACCEPT");
         }

@@ -1,5 +1,6 @@
 package weave.tools.mesh.diagnosis;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import weave.core.peer.PeerName;
+import weave.gossip.mesh.AddressText;
 import weave.gossip.mesh.MeshStatus;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.FindingReport;
@@ -87,9 +89,15 @@ public final class FindingList {
             MeshStatus mesh, Function<String, Optional<PeerName>> peerAt) {
         return mesh.troubles().stream()
                 .filter(trouble -> trouble.text().startsWith(MeshStatus.PASSWORD_QUESTION))
-                .map(trouble -> trouble.address() + (trouble.outbound() ? "" : ":" + mesh.port()))
+                .map(trouble -> listeningAddress(trouble, mesh.port()))
                 .flatMap(address -> peerAt.apply(address).stream())
                 .collect(Collectors.toSet());
+    }
+
+    /** A refused caller is known by its IP address alone. */
+    private static String listeningAddress(MeshStatus.Trouble trouble, int meshPort) {
+        InetAddress caller = trouble.outbound() ? null : AddressText.literal(trouble.address());
+        return caller == null ? trouble.address() : AddressText.of(caller, meshPort);
     }
 
     private static String remedy(boolean isRefused, boolean isUnattended) {

@@ -1,6 +1,7 @@
 package weave.tools.observe.trace;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import weave.core.dataplane.DataplaneStatus;
 import weave.core.peer.PeerName;
+import weave.gossip.mesh.AddressText;
 import weave.gossip.mesh.MeshStatus;
+import weave.gossip.mesh.PeerSyntax;
 import weave.gossip.text.PlainText;
 import weave.tools.observe.trace.ContainerLocator.Match;
 import weave.tools.support.http.RefusalException;
@@ -35,7 +38,6 @@ record Places(
         Function<InetAddress, OptionalLong> neighbours) {
     private static final Pattern IPV4 = Pattern.compile("([0-9]{1,3}\\.){3}[0-9]{1,3}");
     private static final Pattern IPV6 = Pattern.compile("[-0-9a-fA-F.]*(:[-0-9a-fA-F.]*){2,}");
-    private static final Pattern PORT = Pattern.compile(":[0-9]+$");
 
     /** The most matches that an error message lists. */
     private static final int LISTED_MAX = 5;
@@ -95,18 +97,19 @@ record Places(
 
     private Optional<PeerName> peer(String text) {
         Set<PeerName> found = new TreeSet<>();
+        Predicate<String> isMeant = addressMatcher(text);
         for (MeshStatus.Peer peer : mesh.peers()) {
             if (peer.name().toString().equalsIgnoreCase(text) || peer.nickName().equals(text)) {
                 found.add(peer.name());
             }
             for (MeshStatus.PeerConnection connection : peer.connections()) {
-                if (isAt(connection.address(), text)) {
+                if (isMeant.test(connection.address())) {
                     found.add(connection.name());
                 }
             }
         }
         for (MeshStatus.Connection connection : mesh.connections()) {
-            if (isAt(connection.address(), text) && !connection.remote().equals(PeerName.NONE)) {
+            if (isMeant.test(connection.address()) && !connection.remote().equals(PeerName.NONE)) {
                 found.add(connection.remote());
             }
         }
@@ -120,9 +123,17 @@ record Places(
         return found.stream().findFirst();
     }
 
-    /** The port may be omitted. */
-    private static boolean isAt(String address, String text) {
-        return address.equals(text) || PORT.matcher(address).replaceFirst("").equals(text);
+    /** Matches {@code ip:port} against any spelling of an address, whose port may be omitted. */
+    private static Predicate<String> addressMatcher(String text) {
+        Optional<InetSocketAddress> given = PeerSyntax.unresolved(text, 0);
+        InetAddress ip = given.map(one -> AddressText.literal(one.getHostString())).orElse(null);
+        if (ip == null) {
+            return _ -> false;
+        }
+        int port = given.orElseThrow().getPort();
+        String whole = AddressText.of(ip, port);
+        String beforePort = whole.substring(0, whole.lastIndexOf(':') + 1);
+        return port == 0 ? address -> address.startsWith(beforePort) : whole::equals;
     }
 
     private PeerName ofMac(long mac, String place) {
