@@ -21,6 +21,11 @@ public final class LoggedEsp implements EspKernel {
     }
 
     @Override
+    public boolean carriesIpv6() {
+        return kernel.carriesIpv6();
+    }
+
+    @Override
     public int receive(EspPath path, byte[] key) throws EspException {
         int spi = kernel.receive(path, key);
         log.esp(
