@@ -6,8 +6,8 @@ import weave.core.policy.Protocol;
 
 /**
  * An address and port of a service. Connections to it that the endpoint programs do not translate
- * always cross the bridge, where kube-proxy's rules apply. That includes IPv6, SCTP, and clients
- * that are among the backends, whose source kube-proxy has to translate as well.
+ * always cross the bridge, where kube-proxy's rules apply. That includes SCTP, and clients that are
+ * among the backends, whose source kube-proxy has to translate as well.
  *
  * @param backends chosen with equal probability. A translated UDP flow chooses again when its
  *     backend is no longer listed; a TCP connection keeps its backend

@@ -2,10 +2,12 @@ package weave.kernel.policy;
 
 import static weave.linux.bpf.BpfConstants.BPF_F_MARK_MANGLED_0;
 import static weave.linux.bpf.BpfConstants.BPF_F_PSEUDO_HDR;
+import static weave.linux.bpf.BpfConstants.BPF_F_RECOMPUTE_CSUM;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_l3_csum_replace;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_l4_csum_replace;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
+import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
@@ -18,17 +20,18 @@ import static weave.linux.bpf.Register.R8;
 
 import weave.core.frame.Ethernet;
 import weave.core.frame.Ipv4;
+import weave.core.frame.Ipv6;
 import weave.core.frame.Tcp;
 import weave.core.frame.Udp;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
+import weave.linux.bpf.SkBuff;
 import weave.linux.bpf.StackAllocator;
 
 /**
- * Rewrites an IPv4 packet from {@link Pipeline#wire} to {@link Pipeline#target}, with its
- * checksums. In an ICMP error it rewrites the quoted packet, and the outer address if it is the
- * same.
+ * Rewrites a packet from {@link Pipeline#wire} to {@link Pipeline#target}, with its checksums. In
+ * an ICMP error it rewrites the quoted packet, and the outer address if it is the same.
  */
 final class PacketRewriter {
     private static final int IP = Ethernet.HEADER_LENGTH;
@@ -36,6 +39,7 @@ final class PacketRewriter {
 
     private final Pipeline pipeline;
     private final BpfAssembler asm;
+    private final boolean isIpv6;
     private final Location oldAddress;
     private final Location newAddress;
 
@@ -44,41 +48,65 @@ final class PacketRewriter {
 
     private final Location newPorts;
 
-    private PacketRewriter(Pipeline pipeline) {
+    private PacketRewriter(Pipeline pipeline, boolean isIpv6) {
         this.pipeline = pipeline;
         this.asm = pipeline.asm;
-        this.oldAddress = pipeline.wire.get(ConnectionKey.OTHER_ADDRESS).get(Addresses.IPV4);
-        this.newAddress = pipeline.target.get(Translation.OTHER_ADDRESS).get(Addresses.IPV4);
+        this.isIpv6 = isIpv6;
+        this.oldAddress = inHeader(pipeline.wire.get(ConnectionKey.OTHER_ADDRESS));
+        this.newAddress = inHeader(pipeline.target.get(Translation.OTHER_ADDRESS));
         this.oldPorts = pipeline.stack.allocate(Integer.BYTES);
         this.newPorts = pipeline.stack.allocate(Integer.BYTES);
     }
 
     /** Does nothing to a packet that is not translated. Changes R7 and R8. */
     static void rewrite(Pipeline pipeline) {
-        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
-            new PacketRewriter(pipeline).packet();
+        Label ipv6 = new Label("rewrite IPv6");
+        Label ethernet = new Label("rewrite the MAC address");
+        Label done = new Label("rewritten");
+        pipeline.jumpIfClear(pipeline.flags, Connection.TRANSLATED, done);
+        pipeline.jumpIf(
+                ProgramWriter.context(SkBuff.PROTOCOL_OFFSET),
+                EQUAL,
+                network16(Ethernet.TYPE_IPV6),
+                ipv6);
+        rewriteFamily(pipeline, /* isIpv6= */ false);
+        pipeline.asm.jump(ethernet).label(ipv6);
+        rewriteFamily(pipeline, /* isIpv6= */ true);
+        pipeline.asm.label(ethernet);
+        if (pipeline.isOutbound) {
+            pipeline.asm.mov(R2, 0);
+            pipeline.storeBytes(pipeline.target.get(Translation.MAC), pipeline.drop);
         }
+        pipeline.asm.label(done);
+    }
+
+    private static void rewriteFamily(Pipeline pipeline, boolean isIpv6) {
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            new PacketRewriter(pipeline, isIpv6).packet();
+        }
+    }
+
+    /** The part of a stored address that the IP header has. */
+    private Location inHeader(Location address) {
+        return isIpv6 ? address : address.get(Addresses.IPV4);
     }
 
     private void packet() {
         Label error = new Label("rewrite an ICMP error");
         Label outer = new Label("rewrite the IP header");
-        Label ethernet = new Label("rewrite the MAC address");
-        Label done = new Label("rewritten");
-        pipeline.jumpIfClear(pipeline.flags, Connection.TRANSLATED, done);
+        Label done = new Label("packet rewritten");
         pipeline.jumpIf(pipeline.packetClass, EQUAL, PacketParser.LATER_FRAGMENT, outer);
         asm.jumpIf32(R1, EQUAL, PacketParser.ICMP_ERROR, error);
         transport();
         asm.jump(outer).label(error);
         quoted();
-        pipeline.jumpIfDifferent(pipeline.reporter.get(Addresses.IPV4), oldAddress, ethernet);
-        asm.label(outer).mov(R7, IP);
-        ipHeader(pipeline.isOutbound);
-        asm.label(ethernet);
-        if (pipeline.isOutbound) {
-            asm.mov(R2, 0);
-            pipeline.storeBytes(pipeline.target.get(Translation.MAC), pipeline.drop);
+        pipeline.jumpIfDifferent(inHeader(pipeline.reporter), oldAddress, done);
+        if (isIpv6) {
+            updateForAddress(BPF_F_PSEUDO_HDR);
         }
+        asm.label(outer).mov(R7, IP);
+        // IPv6 has no header checksum that would cancel the change in the sum that a NIC reported.
+        ipHeader(pipeline.isOutbound, isIpv6 ? BPF_F_RECOMPUTE_CSUM : 0);
         asm.label(done);
     }
 
@@ -94,25 +122,42 @@ final class PacketRewriter {
                 .mov(R2, R7)
                 .mov(R5, R8);
         updateChecksum(BPF_FUNC_l4_csum_replace, oldPorts, newPorts);
-        asm.mov(R2, R7).mov(R5, R8).or(R5, BPF_F_PSEUDO_HDR);
-        updateChecksum(BPF_FUNC_l4_csum_replace, oldAddress, newAddress);
+        updateForAddress(BPF_F_PSEUDO_HDR);
     }
 
-    /** The quoted IP header sums to a constant, so only the ports change the ICMP checksum. */
+    /** Leaves R7 and R8 as {@link #transport} does. A quoted IPv4 header sums to a constant. */
     private void quoted() {
         asm.load(R7, pipeline.transportOffset).add(R7, PacketParser.ICMP_HEADER_LENGTH);
-        ipHeader(!pipeline.isOutbound);
+        ipHeader(!pipeline.isOutbound, 0);
         ports(!pipeline.isOutbound, pipeline.quotedTransportOffset);
-        asm.load(R2, pipeline.transportOffset).add(R2, ICMP_CHECKSUM_OFFSET).mov(R5, Integer.BYTES);
+        asm.load(R7, pipeline.transportOffset).add(R7, ICMP_CHECKSUM_OFFSET).mov(R8, Integer.BYTES);
+        asm.mov(R2, R7).mov(R5, R8);
         updateChecksum(BPF_FUNC_l4_csum_replace, oldPorts, newPorts);
+        if (isIpv6) {
+            updateForAddress(0);
+        }
+    }
+
+    /** Updates the checksum at the offset in R7, with the flags in R8 and these. */
+    private void updateForAddress(int flags) {
+        for (int at = 0; at < oldAddress.size(); at += Integer.BYTES) {
+            asm.mov(R2, R7).mov(R5, R8).or(R5, flags);
+            updateChecksum(
+                    BPF_FUNC_l4_csum_replace,
+                    oldAddress.slice(at, Integer.BYTES),
+                    newAddress.slice(at, Integer.BYTES));
+        }
     }
 
     /** Rewrites the remote address in the header at the offset in R7. */
-    private void ipHeader(boolean isFromContainer) {
-        asm.mov(R2, R7).add(R2, isFromContainer ? Ipv4.DESTINATION_OFFSET : Ipv4.SOURCE_OFFSET);
-        pipeline.storeBytes(newAddress, pipeline.drop);
-        asm.mov(R2, R7).add(R2, Ipv4.CHECKSUM_OFFSET).mov(R5, Integer.BYTES);
-        updateChecksum(BPF_FUNC_l3_csum_replace, oldAddress, newAddress);
+    private void ipHeader(boolean isFromContainer, int storeFlags) {
+        int source = isIpv6 ? Ipv6.SOURCE_OFFSET : Ipv4.SOURCE_OFFSET;
+        asm.mov(R2, R7).add(R2, isFromContainer ? source + newAddress.size() : source);
+        pipeline.storeBytes(newAddress, storeFlags, pipeline.drop);
+        if (!isIpv6) {
+            asm.mov(R2, R7).add(R2, Ipv4.CHECKSUM_OFFSET).mov(R5, Integer.BYTES);
+            updateChecksum(BPF_FUNC_l3_csum_replace, oldAddress, newAddress);
+        }
     }
 
     private void ports(boolean isFromContainer, Location offset) {

@@ -143,10 +143,14 @@ class ProgramWriter {
 
     /** Writes bytes from the stack into the packet at the offset in R2. */
     final void storeBytes(Location from, Label failed) {
+        storeBytes(from, 0, failed);
+    }
+
+    final void storeBytes(Location from, int flags, Label failed) {
         asm.mov(R1, R6)
                 .address(R3, from)
                 .mov(R4, from.size())
-                .mov(R5, 0)
+                .mov(R5, flags)
                 .call(BPF_FUNC_skb_store_bytes)
                 .jumpIf(R0, NOT_EQUAL, 0, failed);
     }

@@ -139,13 +139,14 @@ final class ServiceTable {
                 });
     }
 
-    /** The programs rewrite only TCP and UDP over IPv4. */
+    /** The programs rewrite only TCP and UDP, and within one family. */
     private static int choices(Frontend frontend) {
         boolean isTranslated =
                 frontend.isTranslated()
                         && frontend.protocol() != Protocol.SCTP
-                        && frontend.address().isIpv4()
-                        && frontend.backends().stream().allMatch(one -> one.address().isIpv4());
+                        && frontend.backends().stream()
+                                .allMatch(one ->
+                                        one.address().isIpv4() == frontend.address().isIpv4());
         return isTranslated ? frontend.backends().size() : 0;
     }
 

@@ -6,6 +6,8 @@ import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
+import static weave.linux.bpf.Register.R7;
+import static weave.linux.bpf.Register.R8;
 
 import weave.core.frame.Ethernet;
 import weave.core.policy.AddressPrefix;
@@ -20,15 +22,20 @@ import weave.linux.bpf.StackAllocator;
 
 /**
  * The stage that drops frames in which a container uses another's address: as its Ethernet or IP
- * source, as the sender of ARP, or as the target of a neighbour advertisement. In strict mode it
- * also drops addresses without an owner, router advertisements and redirects.
+ * source, as the sender of ARP, or as the target or link-layer address in neighbour discovery. In
+ * strict mode it also drops addresses without an owner, router advertisements and redirects.
  */
 final class SourceCheck {
     private static final int ARP_SENDER_MAC_OFFSET = 22;
     private static final int ARP_SENDER_IP_OFFSET = 28;
+    private static final int ROUTER_SOLICITATION = 133;
     private static final int ROUTER_ADVERTISEMENT = 134;
+    private static final int NEIGHBOUR_SOLICITATION = 135;
     private static final int NEIGHBOUR_ADVERTISEMENT = 136;
     private static final int REDIRECT = 137;
+    private static final int SOURCE_MAC_OPTION = 1;
+    private static final int TARGET_MAC_OPTION = 2;
+    private static final int OPTIONS_MAX = 4;
     private static final int VLAN_ID_MASK = 0xFFF;
     private static final int LINK_LOCAL_MASK = network16(0xFFC0);
     private static final int LINK_LOCAL = network16(0xFE80);
@@ -98,10 +105,15 @@ final class SourceCheck {
     }
 
     private void checkMac(int offset) {
+        asm.mov(R2, offset);
+        checkMac();
+    }
+
+    /** R2 is the offset. */
+    private void checkMac() {
         Label unusual = new Label("unusual MAC");
         Label unowned = new Label("unowned MAC");
         Label allowed = new Label("MAC allowed");
-        asm.mov(R2, offset);
         pipeline.loadBytes(mac, pipeline.drop);
         pipeline.jumpIfDifferent(mac, sender.get(Sender.MAC), unusual);
         asm.jump(allowed).label(unusual);
@@ -118,6 +130,7 @@ final class SourceCheck {
 
     /** Unspecified and link-local sources are needed for DHCP, address probes and discovery. */
     private void checkClaimed() {
+
         Label unusual = new Label("unusual address");
         Label unowned = new Label("unowned address");
         Label foreign = new Label("foreign address");
@@ -154,6 +167,7 @@ final class SourceCheck {
 
     /** More extension headers than the parser skips could hide an advertisement. */
     private void neighbourDiscovery() {
+        Label options = new Label("discovery options");
         Label ofRouter = new Label("a router's message");
         pipeline.jumpIf(
                 ProgramWriter.context(SkBuff.PROTOCOL_OFFSET),
@@ -167,14 +181,37 @@ final class SourceCheck {
                 .load(R1, pipeline.icmpType)
                 .jumpIf(R1, EQUAL, ROUTER_ADVERTISEMENT, ofRouter)
                 .jumpIf(R1, EQUAL, REDIRECT, ofRouter)
-                .jumpIf(R1, NOT_EQUAL, NEIGHBOUR_ADVERTISEMENT, verified)
-                .load(R2, pipeline.transportOffset)
-                .add(R2, PacketParser.ICMP_HEADER_LENGTH);
+                .load(R7, pipeline.transportOffset)
+                .add(R7, PacketParser.ICMP_HEADER_LENGTH)
+                .mov(R8, SOURCE_MAC_OPTION)
+                .jumpIf(R1, EQUAL, ROUTER_SOLICITATION, options)
+                .mov(R2, R7)
+                .add(R7, Addresses.LENGTH)
+                .jumpIf(R1, EQUAL, NEIGHBOUR_SOLICITATION, options)
+                .jumpIf(R1, NOT_EQUAL, NEIGHBOUR_ADVERTISEMENT, verified);
         pipeline.loadBytes(claimed, pipeline.drop);
         checkClaimed();
+        asm.mov(R8, TARGET_MAC_OPTION).label(options);
+        checkMacOption();
         asm.jump(verified).label(ofRouter);
         rejectIfStrict();
         asm.jump(verified);
+    }
+
+    /**
+     * Checks the first option of the type in R8, which receivers use. R7 is the options' offset.
+     */
+    private void checkMacOption() {
+        Label found = new Label("link-layer address option");
+        Location header = mac.slice(0, Short.BYTES);
+        for (int i = 0; i < OPTIONS_MAX; i++) {
+            asm.mov(R2, R7);
+            pipeline.loadBytes(header, verified);
+            asm.load(R1, header.slice(0, Byte.BYTES)).jumpIf(R1, EQUAL, R8, found);
+            asm.load(R1, header.slice(1, Byte.BYTES)).mul(R1, Long.BYTES).add(R7, R1);
+        }
+        asm.jump(spoofed).label(found).mov(R2, R7).add(R2, header.size());
+        checkMac();
     }
 
     /**

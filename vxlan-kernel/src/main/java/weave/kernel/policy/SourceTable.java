@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import weave.core.frame.Ethernet;
 import weave.core.policy.AddressPrefix;
 import weave.kernel.policy.PolicyLayouts.Scalar;
@@ -89,8 +90,9 @@ final class SourceTable {
     }
 
     private void writeSenders(Sources sources) {
-        Map<Integer, AddressPrefix> addresses = byPort(sources.addresses());
-        Map<Integer, Long> macs = byPort(sources.macs());
+        Map<Integer, AddressPrefix> addresses =
+                byPort(sources.addresses(), (one, other) -> one.isIpv4() ? one : other);
+        Map<Integer, Long> macs = byPort(sources.macs(), (one, _) -> one);
         Set<Integer> ports = new HashSet<>(sources.exemptPorts());
         ports.addAll(addresses.keySet());
         ports.addAll(macs.keySet());
@@ -117,10 +119,10 @@ final class SourceTable {
         Scalar.VALUE.set(key, port);
     }
 
-    /** Any one address of each local port. */
-    private static <T> Map<Integer, T> byPort(Map<T, Integer> owned) {
+    /** One address of each local port. */
+    private static <T> Map<Integer, T> byPort(Map<T, Integer> owned, BinaryOperator<T> preferred) {
         Map<Integer, T> byPort = new HashMap<>();
-        owned.forEach((address, port) -> byPort.putIfAbsent(port, address));
+        owned.forEach((address, port) -> byPort.merge(port, address, preferred));
         byPort.remove(Sources.ELSEWHERE);
         return byPort;
     }

@@ -9,17 +9,22 @@ import java.nio.ByteBuffer;
 final class Checksums {
     private static final int IP = 14;
     private static final int TRANSPORT = 34;
+    private static final int TRANSPORT_V6 = 54;
 
     private Checksums() {}
 
-    /** Sets the checksums of a frame with an unfragmented IPv4 packet, and returns it. */
+    /** Sets the checksums of a frame with an unfragmented packet, and returns it. */
     static byte[] completed(byte[] frame) {
-        set(frame, IP + 10, IP, TRANSPORT, 0);
-        int protocol = frame[IP + 9];
-        int pseudoHeader = sum(frame, IP + 12, TRANSPORT) + protocol + frame.length - TRANSPORT;
+        withIpChecksum(frame);
+        int start = transportOffset(frame);
+        boolean isIpv4 = start == TRANSPORT;
+        int protocol = frame[IP + (isIpv4 ? 9 : 6)];
+        int pseudoHeader =
+                sum(frame, IP + (isIpv4 ? 12 : 8), start) + protocol + frame.length - start;
         switch (protocol) {
-            case TCP -> set(frame, TRANSPORT + 16, TRANSPORT, frame.length, pseudoHeader);
-            case UDP -> set(frame, TRANSPORT + 6, TRANSPORT, frame.length, pseudoHeader);
+            case TCP -> set(frame, start + 16, start, frame.length, pseudoHeader);
+            case UDP -> set(frame, start + 6, start, frame.length, pseudoHeader);
+            case Packets.ICMPV6 -> set(frame, start + 2, start, frame.length, pseudoHeader);
             default -> {
                 int quoted = TRANSPORT + 8;
                 set(frame, quoted + 10, quoted, quoted + 20, 0);
@@ -31,8 +36,14 @@ final class Checksums {
 
     /** Sets only the checksum of the IP header, and returns the frame. */
     static byte[] withIpChecksum(byte[] frame) {
-        set(frame, IP + 10, IP, TRANSPORT, 0);
+        if (transportOffset(frame) == TRANSPORT) {
+            set(frame, IP + 10, IP, TRANSPORT, 0);
+        }
         return frame;
+    }
+
+    static int transportOffset(byte[] frame) {
+        return frame[IP] >> 4 == 4 ? TRANSPORT : TRANSPORT_V6;
     }
 
     private static void set(byte[] frame, int field, int from, int to, int initial) {

@@ -146,4 +146,23 @@ class SourceCheckTest {
         port.enforcer.sources(Sources.NONE);
         assertTrue(passes(OTHER_MAC, datagram(REMOTE)));
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {133, 135, 136})
+    void shouldDropNeighbourDiscoveryWhenItNamesAnothersMac(int type) {
+        verify(false, Set.of());
+        byte[] message = type == 133 ? new byte[8] : advertisement(OWN_V6);
+        message[0] = (byte) type;
+        byte[] nonce = {14, 1, 0, 0, 0, 0, 0, 0};
+        byte[] option = {(byte) (type == 136 ? 2 : 1), 1, 0, 0, 0, 0, 0, 0};
+        for (int nonces = 0; nonces < 6; nonces++) {
+            for (long mac : new long[] {OWN_MAC, OTHER_MAC}) {
+                putMac(option, 2, mac);
+                assertEquals(
+                        mac == OWN_MAC && nonces < 4,
+                        passes(OWN_MAC, fromLinkLocal(ICMPV6, Packets.joined(message, option))));
+            }
+            message = Packets.joined(message, nonce);
+        }
+    }
 }
