@@ -120,20 +120,18 @@ public final class BridgeFilters implements WatchedFilters {
     }
 
     private FilterVerdict ofPackets(BridgeNetfilter calls, HostFacts facts) throws IOException {
-        FilterVerdict ipv4 =
-                calls.iptables()
-                        ? ofFamily(false, facts)
-                        : FilterVerdict.NONE.withTranslationObstacle(ofRoutedServices(facts));
-        FilterVerdict both = ipv4;
-        if (calls.ip6tables() && ipv4.rules() != BridgeRules.FOREIGN) {
-            FilterVerdict ipv6 = ofFamily(true, facts);
-            if (ipv6.rules() == BridgeRules.FOREIGN) {
-                return ipv6;
-            }
-            if (ipv6.rules() == BridgeRules.STANDARD) {
-                both = ipv6.withTranslationObstacle(ipv4.translationObstacle());
-            }
+        FilterVerdict ipv4 = calls.iptables() ? ofFamily(false, facts) : ofRouted(false, facts);
+        if (ipv4.rules() == BridgeRules.FOREIGN) {
+            return ipv4;
         }
+        FilterVerdict ipv6 = calls.ip6tables() ? ofFamily(true, facts) : ofRouted(true, facts);
+        if (ipv6.rules() == BridgeRules.FOREIGN) {
+            return ipv6;
+        }
+        String obstacle = (ipv4.mayTranslateServices() ? ipv6 : ipv4).translationObstacle();
+        FilterVerdict both =
+                (ipv6.rules() == BridgeRules.STANDARD ? ipv6 : ipv4)
+                        .withTranslationObstacle(obstacle);
         return both.rules() == BridgeRules.STANDARD && isStrict()
                 ? FilterVerdict.foreign(STRICT_CONNTRACK)
                 : both;
@@ -152,16 +150,21 @@ public final class BridgeFilters implements WatchedFilters {
             }
             boolean isOurs = rules.chains().stream().allMatch(this::hasOnlyOurRules);
             FilterVerdict found = isOurs ? FilterVerdict.NONE : FilterVerdict.STANDARD;
-            // Only IPv4 ClusterIPs are translated.
-            return isIpv6
+            return isIpv6 && !facts.isIpv6Gateway()
                     ? found
                     : found.withTranslationObstacle(rules.obstacle(Traffic.SERVICES).orElse(""));
         }
     }
 
     /** The host routes packets for a ClusterIP, so they meet its rules without br_netfilter too. */
-    private static String ofRoutedServices(HostFacts facts) {
-        try (HostRuleset rules = new HostRuleset(false, facts, BridgeFilters::isBridged)) {
+    private static FilterVerdict ofRouted(boolean isIpv6, HostFacts facts) {
+        return isIpv6 && !facts.isIpv6Gateway()
+                ? FilterVerdict.NONE
+                : FilterVerdict.NONE.withTranslationObstacle(ofRoutedServices(isIpv6, facts));
+    }
+
+    private static String ofRoutedServices(boolean isIpv6, HostFacts facts) {
+        try (HostRuleset rules = new HostRuleset(isIpv6, facts, BridgeFilters::isBridged)) {
             return ofInet().or(() -> rules.obstacle(Traffic.SERVICES)).orElse("");
         } catch (LinuxException | FirewallException unknown) {
             return UNREADABLE + unknown.getMessage();

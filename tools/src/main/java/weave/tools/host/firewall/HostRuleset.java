@@ -58,7 +58,7 @@ final class HostRuleset implements AutoCloseable {
             if (obstacle.isMasquerade()) {
                 return "kube-proxy masquerades connections from pods to ClusterIPs: it runs with"
                         + " --masquerade-all, or its --cluster-cidr does not cover"
-                        + " --ipalloc-range";
+                        + (table.isIpv6() ? " --ipv6-prefix" : " --ipalloc-range");
             }
             boolean isHere = obstacle.chain().equals(entry.name());
             return description + " has rules" + (isHere ? "" : ", in chain " + obstacle.chain());
@@ -83,6 +83,10 @@ final class HostRuleset implements AutoCloseable {
 
         String name() {
             return name;
+        }
+
+        private boolean isIpv6() {
+            return isIpv6;
         }
 
         /** Empty if it is not a table of iptables. */

@@ -13,6 +13,7 @@ import java.util.Optional;
 public record AddressSpan(int bits, BigInteger first, BigInteger last) {
     private static final AddressSpan LOOPBACK_4 = of(InetAddress.ofLiteral("127.0.0.0"), 8);
     private static final AddressSpan LOOPBACK_6 = of(InetAddress.ofLiteral("::1"), 128);
+    private static final AddressSpan LINK_LOCAL_6 = of(InetAddress.ofLiteral("fe80::"), 10);
 
     /** The subnet of an address. */
     public static AddressSpan of(InetAddress address, int prefixLength) {
@@ -49,6 +50,10 @@ public record AddressSpan(int bits, BigInteger first, BigInteger last) {
 
     boolean isSingle() {
         return first.equals(last);
+    }
+
+    boolean isRoutableIpv6() {
+        return bits == LINK_LOCAL_6.bits && !LINK_LOCAL_6.contains(this);
     }
 
     boolean isLoopback() {

@@ -30,4 +30,16 @@ public record HostFacts(
                         range.filter(span::overlaps).isPresent()
                                 || exposed.stream().anyMatch(span::overlaps));
     }
+
+    /** Whether the host is a gateway for containers' IPv6 traffic. */
+    public boolean isIpv6Gateway() {
+        return exposed.stream().anyMatch(AddressSpan::isRoutableIpv6);
+    }
+
+    /** Whether a span has all pods of its family. IPv6 pods are in the subnets of their gateway. */
+    boolean coversPods(AddressSpan span) {
+        return span.isRoutableIpv6()
+                ? exposed.stream().filter(AddressSpan::isRoutableIpv6).allMatch(span::contains)
+                : range.filter(span::contains).isPresent();
+    }
 }

@@ -189,11 +189,16 @@ final class IptablesParser {
         };
     }
 
-    /** Only IPv4 services are translated, so an IPv6 address is not needed. */
+    /** The operand is {@code 10.32.0.2:80} or {@code [fd00::2]:80}. */
     private Optional<AddressSpan> dnatAddress() {
-        return next().equals("--to-destination")
-                ? AddressSpan.parse(next().split(":", 2)[0])
-                : Optional.empty();
+        if (!next().equals("--to-destination")) {
+            return Optional.empty();
+        }
+        String operand = next();
+        return AddressSpan.parse(
+                operand.startsWith("[")
+                        ? operand.substring(1).split("]", 2)[0]
+                        : operand.split(":", 2)[0]);
     }
 
     /** Empty after the last word. */

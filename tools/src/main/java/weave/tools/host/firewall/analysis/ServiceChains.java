@@ -108,9 +108,7 @@ final class ServiceChains {
             case Match.Address address ->
                     address.side() == Side.SOURCE
                             && address.isNegated()
-                            && address.spans().stream()
-                                    .anyMatch(span ->
-                                            host.range().filter(span::contains).isPresent());
+                            && address.spans().stream().anyMatch(host::coversPods);
             default -> false;
         };
     }

@@ -4,6 +4,7 @@ import static weave.linux.netlink.NetfilterConstants.NF_INET_PRE_ROUTING;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import weave.core.fastdp.EspKernel;
 import weave.tools.host.firewall.analysis.Match.Side;
 
@@ -13,8 +14,10 @@ import weave.tools.host.firewall.analysis.Match.Side;
  */
 record StandardForms(HostFacts host, RuleTable table, EntryChain entry) {
     private static final String ESP_MARK = "0x%1$x/0x%1$x".formatted(EspKernel.MARK);
-    private static final List<AddressSpan> MULTICAST =
-            List.of(AddressSpan.parse("224.0.0.0/4").orElseThrow());
+    private static final Set<List<AddressSpan>> MULTICAST =
+            Set.of(
+                    List.of(AddressSpan.parse("224.0.0.0/4").orElseThrow()),
+                    List.of(AddressSpan.parse("ff00::/8").orElseThrow()));
 
     boolean isStandardOnBridge(Rule rule) {
         return switch (rule.target()) {
@@ -77,7 +80,7 @@ record StandardForms(HostFacts host, RuleTable table, EntryChain entry) {
     static Optional<List<AddressSpan>> exposedSubnet(Rule rule) {
         boolean exemptsMulticast =
                 rule.target() == Target.Kind.RETURN
-                        && rule.addresses(Side.DESTINATION).equals(Optional.of(MULTICAST));
+                        && rule.addresses(Side.DESTINATION).filter(MULTICAST::contains).isPresent();
         return exemptsMulticast ? rule.addresses(Side.SOURCE) : Optional.empty();
     }
 
