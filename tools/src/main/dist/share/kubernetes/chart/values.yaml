@@ -6,6 +6,7 @@ imagePullSecrets: []
 
 # The daemon's settings: the variables in the manual's page operating/kubernetes.md.
 # Set IPALLOC_RANGE before the first installation if the pod CIDR is not 10.32.0.0/12.
+# Set IPV6_PREFIX to the IPv6 pod CIDR if the cluster has one and was not made by kubeadm.
 env:
   EXPECT_NPC: "1"
 # Further variables, as in a container's `env`.

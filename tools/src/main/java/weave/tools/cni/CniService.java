@@ -46,6 +46,7 @@ public final class CniService implements Service {
     private final Supplier<Optional<DnsListener>> dns;
     private final AnnotationCheck annotations;
     private final Optional<CniInstaller> installer;
+    private final CompletableFuture<?> mayInstall;
     private final Thread starter =
             Thread.ofVirtual().name("weaved-cni-start").unstarted(this::startWhenWanted);
     private volatile Optional<CniServer> server = Optional.empty();
@@ -54,11 +55,13 @@ public final class CniService implements Service {
 
     /**
      * @param files to install; empty if that is left to {@code weave setup-cni}
+     * @param mayInstall completes when the address families of containers are known
      * @param dns empty while our DNS server is not listening
      */
     public CniService(
             Optional<AnnotationLimits> limits,
             Optional<CniFiles> files,
+            CompletableFuture<?> mayInstall,
             boolean isKubernetesNode,
             LocalSwitch target,
             StateStore store,
@@ -74,6 +77,7 @@ public final class CniService implements Service {
         this.pool = pool;
         this.registry = registry;
         this.dns = dns;
+        this.mayInstall = mayInstall;
         this.annotations = new AnnotationCheck(limits);
         this.installer =
                 files.map(all -> new CniInstaller(all, () -> Distribution.program("weave-cni")));
@@ -195,12 +199,18 @@ public final class CniService implements Service {
             server =
                     Optional.of(new CniServer(target, pool, registry, exposures, annotations, dns));
             LOG.log(Level.INFO, "Listening for CNI and netavark plugins at " + CniServer.SOCKET);
-            installer.ifPresent(CniInstaller::start);
+            var _ = mayInstall.thenRun(this::install);
         }
         if (store.get(KEY).isEmpty()) {
             store.put(KEY, new byte[] {1});
         }
         trouble = null;
+    }
+
+    private synchronized void install() {
+        if (!isClosed) {
+            installer.ifPresent(CniInstaller::start);
+        }
     }
 
     @Override

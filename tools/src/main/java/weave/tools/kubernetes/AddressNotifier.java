@@ -8,7 +8,7 @@ import weave.linux.LinuxException;
 import weave.linux.netlink.NetlinkConstants;
 import weave.linux.netlink.RtnetlinkConstants;
 
-/** Calls a listener when the kernel reports that an IPv4 address was added or removed. */
+/** Calls a listener when the kernel reports that an IP address was added or removed. */
 final class AddressNotifier implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved.kubernetes");
 
@@ -22,6 +22,7 @@ final class AddressNotifier implements AutoCloseable {
      */
     AddressNotifier(Runnable changed) {
         events.join(RtnetlinkConstants.RTNLGRP_IPV4_IFADDR);
+        events.join(RtnetlinkConstants.RTNLGRP_IPV6_IFADDR);
         Thread.ofPlatform().daemon().name("weaved-addresses").start(() -> run(changed));
     }
 

@@ -3,21 +3,18 @@ package weave.tools.kubernetes;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.tools.daemon.findings.Finding;
 
 /** Compares the daemon's settings and capabilities with the cluster's configuration. */
 public final class ClusterConfigCheck {
     /** Fetches one policy and the server's count of the rest, which keeps the response small. */
     private static final String POLICIES = "/apis/networking.k8s.io/v1/networkpolicies?limit=1";
-
-    private static final String KUBEADM =
-            "/api/v1/namespaces/kube-system/configmaps/kubeadm-config";
 
     /** Has the first address of the service range. It is listed, as the daemon may not get it. */
     private static final String API_SERVICE =
@@ -32,12 +29,15 @@ public final class ClusterConfigCheck {
     private final ApiClient api;
     private final Cidr range;
     private final boolean hasPolicies;
+    private final Optional<Ipv6Mapping> ipv6;
 
     /**
      * @param range the address range of pods
      * @param hasPolicies whether network policies are enforced
      */
-    public ClusterConfigCheck(ApiClient api, Cidr range, boolean hasPolicies) {
+    public ClusterConfigCheck(
+            ApiClient api, Cidr range, boolean hasPolicies, Optional<Ipv6Mapping> ipv6) {
+        this.ipv6 = ipv6;
         this.api = api;
         this.range = range;
         this.hasPolicies = hasPolicies;
@@ -59,14 +59,12 @@ public final class ClusterConfigCheck {
                             "network policies are not enforced; the cluster has " + policies,
                             "start weaved with --expect-npc"));
         }
-        String configuration =
-                readIfPermitted(
-                        KUBEADM,
-                        in -> JSON.<JsonNode>readTree(in).at("/data/ClusterConfiguration").asText(),
-                        "");
-        if (!configuration.isBlank()) {
-            compare(new YAMLMapper().readTree(configuration).path("networking"), findings);
-        }
+        KubeadmNetworking networking = KubeadmNetworking.read(api);
+        compare(networking, findings);
+        KubeadmNetworking.ipv6(networking.podSubnet()).stream()
+                .findFirst()
+                .flatMap(this::compareIpv6)
+                .ifPresent(findings::add);
         if (findings.stream().noneMatch(finding -> finding.reason().equals(OVERLAP))) {
             serviceInRange().ifPresent(one -> findings.add(overlap(range, "such as " + one)));
         }
@@ -89,7 +87,8 @@ public final class ClusterConfigCheck {
     /** The IPv4 addresses in a list of services. */
     private static List<Cidr> clusterIps(JsonParser in) throws IOException {
         List<Cidr> addresses = new ArrayList<>();
-        JsonFields.ValueReader address = () -> addresses.addAll(networks(in.getText() + "/32"));
+        JsonFields.ValueReader address =
+                () -> addresses.addAll(KubeadmNetworking.ipv4(in.getText() + "/32"));
         JsonFields.ValueReader spec =
                 () ->
                         JsonFields.inField(
@@ -108,8 +107,8 @@ public final class ClusterConfigCheck {
                 "set IPALLOC_RANGE to another range before creating pods");
     }
 
-    private void compare(JsonNode networking, List<Finding> findings) {
-        List<Cidr> pods = networks(networking.path("podSubnet").asText(""));
+    private void compare(KubeadmNetworking networking, List<Finding> findings) {
+        List<Cidr> pods = KubeadmNetworking.ipv4(networking.podSubnet());
         if (!pods.isEmpty() && pods.stream().noneMatch(this::isRangeIn)) {
             findings.add(
                     Finding.warn(
@@ -122,7 +121,7 @@ public final class ClusterConfigCheck {
                                     + ": set IPALLOC_RANGE to it before creating pods",
                             ""));
         }
-        for (Cidr services : networks(networking.path("serviceSubnet").asText(""))) {
+        for (Cidr services : KubeadmNetworking.ipv4(networking.serviceSubnet())) {
             if (services.range().overlaps(range.range())) {
                 findings.add(overlap(services, services.toString()));
             }
@@ -133,17 +132,23 @@ public final class ClusterConfigCheck {
         return pods.range().overlaps(range.range()) && pods.prefixLength() <= range.prefixLength();
     }
 
-    /** The IPv4 networks in a comma-separated list. */
-    private static List<Cidr> networks(String list) {
-        List<Cidr> networks = new ArrayList<>();
-        for (String each : list.split(",")) {
-            try {
-                networks.add(Cidr.parseIpv4(each.strip()));
-            } catch (IllegalArgumentException _) {
-                // Empty, or IPv6.
-            }
+    private Optional<Finding> compareIpv6(Cidr pods) {
+        if (ipv6.filter(own -> own.block().isWithin(pods)).isPresent()) {
+            return Optional.empty();
         }
-        return networks;
+        String actual =
+                ipv6.map(own -> "pod addresses are allocated from " + own.block())
+                        .orElse("pods get no IPv6 address");
+        return Optional.of(
+                Finding.warn(
+                        "PodRangeDiffers",
+                        pods.toString(),
+                        actual + ", but kubeadm's podSubnet is " + pods,
+                        Ipv6Mapping.objection(pods, range)
+                                .map(wanted -> "the podSubnet must be " + wanted)
+                                .orElse(
+                                        "enable IPv6 on the node, unset IPV6_PREFIX and restart"
+                                                + " weaved")));
     }
 
     private static long count(JsonParser in) throws IOException {

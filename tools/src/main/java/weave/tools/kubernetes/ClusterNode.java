@@ -5,15 +5,18 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import weave.core.policy.AddressPrefix;
 
 /**
  * The fields of a Node that the daemon uses.
  *
- * @param addresses its IPv4 addresses in order of preference: internal before external
+ * @param addresses in order of preference: IPv4, which every release carries, before IPv6; then
+ *     internal before external
  * @param notReadySince when it stopped being ready; empty if it is ready
  * @param isNetworkAvailable whether its condition NetworkUnavailable is False
  * @param zone its label {@code topology.kubernetes.io/zone}; empty if it has none
@@ -25,7 +28,6 @@ public record ClusterNode(
         boolean isNetworkAvailable,
         String zone) {
     private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
-    private static final String IPV4 = "[0-9]{1,3}(\\.[0-9]{1,3}){3}";
 
     public ClusterNode {
         addresses = List.copyOf(addresses);
@@ -38,6 +40,23 @@ public record ClusterNode(
             Optional<Instant> notReadySince,
             boolean isNetworkAvailable) {
         this(name, addresses, notReadySince, isNetworkAvailable, "");
+    }
+
+    /** The preferred address in a family that the caller has too; otherwise the first. */
+    Optional<String> addressFor(Optional<ClusterNode> caller) {
+        List<Boolean> families =
+                caller.stream()
+                        .flatMap(node -> node.addresses.stream())
+                        .map(ClusterNode::isIpv6)
+                        .toList();
+        return addresses.stream()
+                .filter(address -> families.contains(isIpv6(address)))
+                .findFirst()
+                .or(() -> addresses.stream().findFirst());
+    }
+
+    private static boolean isIpv6(String address) {
+        return address.contains(":");
     }
 
     /** Parses the Node at the current token. */
@@ -73,6 +92,7 @@ public record ClusterNode(
             String name = metadata.getOrDefault("name", "");
             List<String> addresses = new ArrayList<>(internal);
             addresses.addAll(external);
+            addresses.sort(Comparator.comparing(ClusterNode::isIpv6));
             ClusterNode node =
                     new ClusterNode(
                             name,
@@ -115,8 +135,10 @@ public record ClusterNode(
 
         private void address(JsonParser in) throws IOException {
             Map<String, String> entry = JsonFields.texts(in, "type", "address");
-            String address = entry.getOrDefault("address", "");
-            if (address.matches(IPV4)) {
+            Optional<AddressPrefix> parsed =
+                    AddressPrefix.parseSingle(entry.getOrDefault("address", ""));
+            if (parsed.isPresent()) {
+                String address = parsed.get().toString();
                 switch (entry.getOrDefault("type", "")) {
                     case "InternalIP" -> internal.add(address);
                     case "ExternalIP" -> external.add(address);

@@ -121,8 +121,8 @@ final class FrontendTable {
         return new Content(List.copyOf(unique.values()), entries.size(), translated);
     }
 
-    private static boolean isSupported(AddressPrefix clusterIp, ServiceFrontend.Port port) {
-        return clusterIp.isIpv4() && port.protocol() != Protocol.SCTP;
+    private static boolean isSupported(ServiceFrontend.Port port) {
+        return port.protocol() != Protocol.SCTP;
     }
 
     private static List<Selection> select(ClusterService service, Optional<BackendSelector> node) {
@@ -130,9 +130,10 @@ final class FrontendTable {
         boolean isLocal = service.frontend().isInternalLocal();
         for (AddressPrefix address : service.frontend().clusterIps()) {
             for (ServiceFrontend.Port port : service.frontend().ports()) {
-                if (isSupported(address, port)) {
+                if (isSupported(port)) {
                     Key key = new Key(address, port.protocol(), port.port());
-                    selections.add(select(key, service.targets(port, true), isLocal, node));
+                    selections.add(
+                            select(key, service.targets(port, address.isIpv4()), isLocal, node));
                 }
             }
         }
@@ -212,7 +213,7 @@ final class FrontendTable {
         List<Frontend> frontends = new ArrayList<>();
         for (ServiceFrontend.Port port : service.ports()) {
             for (AddressPrefix address : service.clusterIps()) {
-                if (!isSupported(address, port)) {
+                if (!isSupported(port)) {
                     frontends.add(untranslated(address, port.protocol(), port.port()));
                 }
             }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
@@ -54,6 +55,7 @@ public final class KubernetesService implements Service {
             NettyControlLoop loop,
             StateStore store,
             Optional<Cidr> range,
+            Optional<Ipv6Mapping> ipv6,
             Optional<AddressReclaim> reclaim,
             boolean enforcesPolicy,
             Optional<ServiceTranslation> translation,
@@ -72,18 +74,19 @@ public final class KubernetesService implements Service {
                         reclaim.map(addresses ->
                                 new DepartedNodeReclaimer(
                                         api, self, addresses, settings.reclaimAfter())),
-                        () -> checkSettings(range, enforcesPolicy));
+                        () -> checkSettings(range, ipv6, enforcesPolicy));
         this.watch = NodeStore.watch(api, ObjectWatch.Timeouts.DEFAULT, this::changed);
     }
 
     /** Compares the daemon's settings with the cluster's. */
-    private List<Finding> checkSettings(Optional<Cidr> range, boolean enforcesPolicy)
+    private List<Finding> checkSettings(
+            Optional<Cidr> range, Optional<Ipv6Mapping> ipv6, boolean enforcesPolicy)
             throws IOException {
         // Before the reclaimer, which would recreate a deleted ConfigMap without the record.
         safeguards.ifPresent(ClusterSafeguards::refresh);
         return range.isEmpty()
                 ? List.of()
-                : new ClusterConfigCheck(api, range.get(), enforcesPolicy).run();
+                : new ClusterConfigCheck(api, range.get(), enforcesPolicy, ipv6).run();
     }
 
     /**

@@ -1,6 +1,5 @@
 package weave.tools.kubernetes;
 
-import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.HashSet;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import weave.core.policy.AddressPrefix;
 
 /** Determines which of the cluster's nodes this host is. */
 public final class LocalNode {
@@ -34,7 +34,7 @@ public final class LocalNode {
             Map<String, ClusterNode> nodes, Optional<ClusterNode> own, Set<String> ownAddresses) {
         return nodes.values().stream()
                 .filter(node -> own.isEmpty() || !node.name().equals(own.get().name()))
-                .flatMap(node -> node.addresses().stream().limit(1))
+                .flatMap(node -> node.addressFor(own).stream())
                 .filter(address -> !ownAddresses.contains(address))
                 .toList();
     }
@@ -44,7 +44,8 @@ public final class LocalNode {
         try {
             return NetworkInterface.networkInterfaces()
                     .flatMap(NetworkInterface::inetAddresses)
-                    .map(InetAddress::getHostAddress)
+                    .flatMap(address -> AddressPrefix.of(address.getAddress()).stream())
+                    .map(AddressPrefix::toString)
                     .collect(Collectors.toSet());
         } catch (SocketException _) {
             return new HashSet<>();

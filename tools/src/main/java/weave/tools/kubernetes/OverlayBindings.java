@@ -10,12 +10,12 @@ import weave.gossip.ipam.Cidr;
 import weave.tools.workload.Workload;
 
 /**
- * The MAC addresses of the workloads that this node's workloads reach without a router, by IPv4
+ * The MAC addresses of the workloads that this node's workloads reach without a router, by IP
  * address. Immutable.
  *
  * <p>A backend in another subnet replies through its gateway, where conntrack would see only one
  * direction of a translated connection. One table serves all clients of a node, so a workload is
- * listed only if its subnet contains all of them.
+ * listed only if its subnet contains all of their addresses in that family.
  */
 record OverlayBindings(Map<AddressPrefix, List<Binding>> byAddress) {
     static final OverlayBindings NONE = new OverlayBindings(Map.of());
@@ -33,7 +33,6 @@ record OverlayBindings(Map<AddressPrefix, List<Binding>> byAddress) {
         List<Cidr> clients =
                 local.stream()
                         .flatMap(one -> one.addresses().stream())
-                        .filter(Cidr::isIpv4)
                         .map(cidr -> Cidr.ofOne(cidr.address()))
                         .toList();
         Map<Cidr, Boolean> isShared = new HashMap<>();
@@ -42,12 +41,11 @@ record OverlayBindings(Map<AddressPrefix, List<Binding>> byAddress) {
             String pod = workload.isPod() ? workload.displayName() : "";
             for (Workload.Interface link : workload.interfaces()) {
                 for (Cidr cidr : link.addresses()) {
-                    if (cidr.isIpv4()
-                            && isShared.computeIfAbsent(
-                                    cidr.network(), subnet -> containsAll(subnet, clients))) {
+                    if (isShared.computeIfAbsent(
+                            cidr.network(), subnet -> containsAll(subnet, clients))) {
                         byAddress
                                 .computeIfAbsent(
-                                        AddressPrefix.ofIpv4((int) cidr.number()),
+                                        AddressPrefix.of(cidr.address().getAddress()).orElseThrow(),
                                         _ -> new ArrayList<>(1))
                                 .add(new Binding(pod, link.mac()));
                     }
@@ -58,7 +56,9 @@ record OverlayBindings(Map<AddressPrefix, List<Binding>> byAddress) {
     }
 
     private static boolean containsAll(Cidr subnet, List<Cidr> addresses) {
-        return addresses.stream().allMatch(address -> address.isWithin(subnet));
+        return addresses.stream()
+                .filter(address -> address.isIpv4() == subnet.isIpv4())
+                .allMatch(address -> address.isWithin(subnet));
     }
 
     /**

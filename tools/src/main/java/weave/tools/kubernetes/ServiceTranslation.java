@@ -227,7 +227,6 @@ public final class ServiceTranslation implements Service {
         }
     }
 
-    /** Changes of IPv6 addresses are not notified; they only affect NodePorts. */
     private void refreshAddresses() {
         long now = System.nanoTime();
         if (areAddressesStale.getAndSet(false)

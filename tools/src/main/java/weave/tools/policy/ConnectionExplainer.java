@@ -1,9 +1,13 @@
 package weave.tools.policy;
 
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
 import weave.core.policy.PortSet;
@@ -32,7 +36,7 @@ public final class ConnectionExplainer {
     }
 
     /**
-     * Explains one connection.
+     * Explains one connection; in both address families if their verdicts differ.
      *
      * @param from an IP address, or the name of a container, service or node
      * @param port such as {@code 5432} or {@code udp/53}; empty for all ports
@@ -45,16 +49,33 @@ public final class ConnectionExplainer {
                             + state.trouble().orElse("the daemon is starting"));
         }
         Argument destinations = resolver.resolve(to);
+        Set<Boolean> families = new HashSet<>();
+        Map<String, String> byVerdict = new LinkedHashMap<>();
         for (ConnectionEnd source : resolver.resolve(from).ends()) {
+            boolean isIpv4 = source.address().isIpv4();
             for (ConnectionEnd destination : destinations.ends()) {
-                if (source.address().isIpv4() == destination.address().isIpv4()) {
-                    return port.isEmpty()
-                            ? allPorts(source, destination)
-                            : onePort(source, destination, destinations.service(), port(port));
+                if (destination.address().isIpv4() == isIpv4 && families.add(isIpv4)) {
+                    String text =
+                            port.isEmpty()
+                                    ? allPorts(source, destination)
+                                    : onePort(
+                                            source,
+                                            destination,
+                                            destinations.service(),
+                                            port(port));
+                    byVerdict.putIfAbsent(verdictIn(text), text);
                 }
             }
         }
-        throw new PolicyException(from + " and " + to + " have no common address family");
+        if (byVerdict.isEmpty()) {
+            throw new PolicyException(from + " and " + to + " have no common address family");
+        }
+        return String.join("", byVerdict.values());
+    }
+
+    private static String verdictIn(String explanation) {
+        String headline = explanation.lines().findFirst().orElseThrow();
+        return headline.substring(headline.lastIndexOf(": "));
     }
 
     /** The frontends at an address if it is a ClusterIP. */

@@ -17,6 +17,7 @@ import weave.gossip.containers.ContainerDirectory;
 import weave.gossip.containers.Entry;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamStatus;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.gossip.mesh.ControlLoop;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.topology.ConnectionRecord;
@@ -36,6 +37,7 @@ final class HostGossip {
 
     private final MeshRouter mesh;
     private final Optional<Supplier<IpamStatus>> ring;
+    private final Optional<Ipv6Mapping> ipv6;
     private final ContainerDirectory directory;
 
     /** Parsed on first use after a change; {@code null} until then. */
@@ -50,9 +52,11 @@ final class HostGossip {
             MeshRouter mesh,
             ControlLoop loop,
             Optional<Supplier<IpamStatus>> ring,
+            Optional<Ipv6Mapping> ipv6,
             Runnable changed) {
         this.mesh = mesh;
         this.ring = ring;
+        this.ipv6 = ipv6;
         directory =
                 new ContainerDirectory(
                         mesh.name(),
@@ -176,7 +180,7 @@ final class HostGossip {
             long first = token == status.universe().start() ? token + 1 : token;
             if (first < token + entry.size()) {
                 ranges.computeIfAbsent(entry.peer(), _ -> new ArrayList<>())
-                        .add(new HostTable.Range(first, token + entry.size() - 1));
+                        .add(new HostTable.Range(first, token + entry.size() - 1, ipv6));
             }
         }
         return ranges;

@@ -20,6 +20,7 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.Node;
 import weave.gossip.containers.Entry;
 import weave.gossip.ipam.IpamStatus;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.gossip.mesh.ControlLoop;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.store.StateStore;
@@ -79,12 +80,14 @@ public final class HostService implements Service {
             ControlLoop loop,
             StateStore store,
             Optional<Supplier<IpamStatus>> ring,
+            Optional<Ipv6Mapping> ipv6,
             boolean hasPolicy) {
         this.config = config;
         this.loop = loop;
         this.store = store;
         this.hasPolicy = hasPolicy;
-        this.gossip = new HostGossip(mesh, loop, ring, hasPolicy ? wakeups::release : () -> {});
+        this.gossip =
+                new HostGossip(mesh, loop, ring, ipv6, hasPolicy ? wakeups::release : () -> {});
         this.table = new HostTable(hasPolicy ? SavedHosts.read(store) : Map.of(), loop.nanoTime());
     }
 
@@ -179,7 +182,7 @@ public final class HostService implements Service {
     private Node localNode(LocalHost host) {
         return new Node(
                 config.nickname(),
-                host.reachable().stream().filter(knownAddresses::contains).toList(),
+                host.identifying(knownAddresses),
                 LocalHost.prefixes(host.bridgeAddresses()),
                 host.bridge().map(link -> OptionalLong.of(link.mac())).orElse(OptionalLong.empty()),
                 host.reachable(),

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -13,6 +14,8 @@ import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Node;
+import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.Ipv6Mapping;
 
 /**
  * The other hosts and their bridge addresses. Not thread-safe.
@@ -40,11 +43,18 @@ final class HostTable {
      * A range of the IPAM ring, as unsigned IPv4 addresses.
      *
      * @param first its first address that can be allocated
+     * @param ipv6 gives the IPv6 addresses that belong to the range
      */
-    record Range(long first, long last) {
+    record Range(long first, long last, Optional<Ipv6Mapping> ipv6) {
+        Range(long first, long last) {
+            this(first, last, Optional.empty());
+        }
+
         boolean contains(AddressPrefix address) {
-            long number = Integer.toUnsignedLong((int) address.low());
-            return address.isIpv4() && first <= number && number <= last;
+            Cidr one = Cidr.ofOne(Cidr.literal(address.toString()));
+            Optional<Cidr> inRing =
+                    one.isIpv4() ? Optional.of(one) : ipv6.flatMap(mapping -> mapping.toIpv4(one));
+            return inRing.filter(own -> first <= own.number() && own.number() <= last).isPresent();
         }
     }
 

@@ -12,22 +12,40 @@ import weave.tools.datapath.DatapathOptions;
 import weave.tools.datapath.TuningOptions;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.ipam.IpamSettings;
+import weave.tools.kubernetes.PodNetwork;
 
 /** The validated command line: the shared settings, and those of every {@link FlagGroup}. */
 public final class DaemonConfig {
     private final NodeConfig node;
     private final Map<Class<?>, Object> settings = new HashMap<>();
+    private final PodNetwork.Choice podNetwork;
 
     /**
      * @throws weave.tools.daemon.config.UsageException if a flag is invalid
      */
     DaemonConfig(NodeConfig node, Collection<CommandSpec> mixins, Environment environment) {
         this.node = node;
+        this.podNetwork = PodNetwork.Choice.none();
         for (CommandSpec mixin : mixins) {
             if (mixin.userObject() instanceof FlagGroup<?> group) {
                 settings.put(group.getClass(), group.settings(node, environment));
             }
         }
+    }
+
+    private DaemonConfig(DaemonConfig other, PodNetwork.Choice podNetwork) {
+        this.node = other.node;
+        this.podNetwork = podNetwork;
+        settings.putAll(other.settings);
+    }
+
+    DaemonConfig with(PodNetwork.Choice choice) {
+        return new DaemonConfig(this, choice);
+    }
+
+    /** The origin of the IPv6 flags, if a cluster supplies them. */
+    PodNetwork.Choice podNetwork() {
+        return podNetwork;
     }
 
     public NodeConfig node() {

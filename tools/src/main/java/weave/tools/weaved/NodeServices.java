@@ -11,6 +11,7 @@ import weave.core.dataplane.Dataplane;
 import weave.core.policy.Workload;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamStatus;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
@@ -297,9 +298,14 @@ final class NodeServices {
         return endpoints;
     }
 
+    private Optional<Ipv6Mapping> mapping() {
+        return ipamSettings.flatMap(settings -> settings.ipv6().mapping(settings.range()));
+    }
+
     private Optional<HostService> hosts(Optional<Supplier<IpamStatus>> ring) {
         boolean hasPolicy = config.of(PolicyOptions.class).isOn();
-        return host.datapath().map(_ -> new HostService(node, mesh, loop, store, ring, hasPolicy));
+        return host.datapath()
+                .map(_ -> new HostService(node, mesh, loop, store, ring, mapping(), hasPolicy));
     }
 
     /** The cluster's nodes come first, so that their names are kept. */
@@ -402,6 +408,7 @@ final class NodeServices {
         return new CniService(
                 config.of(CniOptions.class),
                 config.of(CniSetupOptions.class),
+                config.podNetwork().settled(),
                 node.isKubernetesNode(),
                 target,
                 store,
@@ -454,6 +461,7 @@ final class NodeServices {
             Optional<IpamService> ipam,
             Optional<ServiceTranslation> translation,
             NodeFindings findings) {
+        config.podNetwork().saveTo(store);
         return config.of(KubernetesOptions.class)
                 .map(settings ->
                         new KubernetesService(
@@ -463,6 +471,7 @@ final class NodeServices {
                                 loop,
                                 store,
                                 range,
+                                mapping(),
                                 ipam.map(IpamService::reclaim),
                                 config.of(PolicyOptions.class).ofCluster(),
                                 translation,

@@ -4,10 +4,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.tools.daemon.Inheritance;
 import weave.tools.daemon.NodeName;
@@ -15,7 +14,6 @@ import weave.tools.daemon.NodeState;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
-import weave.tools.kubernetes.ClusterSafeguards;
 import weave.tools.kubernetes.KubernetesOptions;
 import weave.tools.kubernetes.Rollout;
 import weave.tools.support.HostException;
@@ -29,7 +27,7 @@ public final class Weaved {
     static final int WRONG_USAGE = 2;
 
     private static final String RESTARTING =
-            "Restarting with the safeguards that the cluster has recorded";
+            "Restarting with the settings that the cluster has recorded";
 
     private final Environment environment;
     private final PrintStream out;
@@ -96,9 +94,7 @@ public final class Weaved {
         LineLog.configure(given.node().logLevel());
         Logger log = System.getLogger("weaved");
         try {
-            Optional<ClusterSafeguards> safeguards =
-                    given.of(KubernetesOptions.class)
-                            .flatMap(cluster -> ClusterSafeguards.of(cluster, given.node()));
+            ClusterFlags cluster = new ClusterFlags(given, givenFlags, List.of(arguments));
             if (givenFlags.isHandover()) {
                 Succession succession =
                         new Succession(
@@ -106,9 +102,9 @@ public final class Weaved {
                                 ServiceManager.of(environment.variables()),
                                 health,
                                 given.of(KubernetesOptions.class).flatMap(Rollout::of));
-                return runWithHandover(log, succession, safeguards, givenFlags, arguments);
+                return runWithHandover(log, succession, cluster);
             }
-            if (safeguards.isEmpty()) {
+            if (cluster.isEmpty()) {
                 Node node =
                         shutdown.start(
                                 given,
@@ -117,7 +113,7 @@ public final class Weaved {
                 announce(health, node::isAlive);
                 return shutdown.await(node, given);
             }
-            return runSafeguarded(log, health, safeguards.get(), arguments);
+            return runInCluster(log, health, cluster);
         } catch (HostException | IOException e) {
             log.log(Level.ERROR, e.getMessage());
         } catch (RuntimeException | InterruptedException e) {
@@ -126,15 +122,14 @@ public final class Weaved {
         return FAILED;
     }
 
-    /** Runs the node with the cluster's safeguards, and restarts it if they were provisional. */
-    private int runSafeguarded(
-            Logger log, HealthFile health, ClusterSafeguards safeguards, String[] arguments)
+    /** Runs the node with the cluster's flags, and restarts it if they were provisional. */
+    private int runInCluster(Logger log, HealthFile health, ClusterFlags cluster)
             throws IOException, InterruptedException {
         AtomicReference<Node> running = new AtomicReference<>();
         while (true) {
-            ClusterSafeguards.Choice choice = safeguards.choose();
-            Flags flags = safeguarded(choice, arguments);
-            DaemonConfig config = flags.config(environment);
+            ClusterFlags.Choice choice = cluster.choose(environment);
+            Flags flags = choice.flags();
+            DaemonConfig config = choice.config();
             Node node =
                     shutdown.start(
                             config, new Inheritance(), () -> greet(log, config.node(), flags));
@@ -148,35 +143,20 @@ public final class Weaved {
         }
     }
 
-    private int runWithHandover(
-            Logger log,
-            Succession succession,
-            Optional<ClusterSafeguards> safeguards,
-            Flags given,
-            String[] arguments)
+    private int runWithHandover(Logger log, Succession succession, ClusterFlags cluster)
             throws IOException, InterruptedException {
         while (true) {
-            ClusterSafeguards.Choice choice =
-                    safeguards.isEmpty() ? null : safeguards.get().choose();
-            Flags flags = choice == null ? given : safeguarded(choice, arguments);
-            DaemonConfig config = flags.config(environment);
+            ClusterFlags.Choice choice = cluster.choose(environment);
+            Flags flags = choice.flags();
+            DaemonConfig config = choice.config();
             Optional<Integer> status =
                     succession.run(
-                            config,
-                            choice == null ? new CompletableFuture<>() : choice.outdated(),
-                            () -> greet(log, config.node(), flags));
+                            config, choice.outdated(), () -> greet(log, config.node(), flags));
             if (status.isPresent()) {
                 return status.get();
             }
             log.log(Level.INFO, RESTARTING);
         }
-    }
-
-    /** The last of a repeated flag counts, so the operator's override the cluster's. */
-    private static Flags safeguarded(ClusterSafeguards.Choice choice, String[] arguments) {
-        return Flags.parse(
-                Stream.concat(choice.flags().stream(), Stream.of(arguments))
-                        .toArray(String[]::new));
     }
 
     private void announce(HealthFile health, ServiceManager.Life life) {

@@ -217,7 +217,8 @@ class ApiServerIT {
     }
 
     private static List<String> reasons(String podRange) throws IOException {
-        return new ClusterConfigCheck(server.admin(), Cidr.parseIpv4(podRange), true)
+        return new ClusterConfigCheck(
+                        server.admin(), Cidr.parseIpv4(podRange), true, Optional.empty())
                 .run().stream().map(Finding::reason).toList();
     }
 }

@@ -4,17 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.tools.daemon.findings.Finding;
 
 class ClusterConfigCheckTest {
     private static List<Finding> look(FakeApiServer.Handler cluster, String range)
             throws IOException {
         try (FakeApiServer api = FakeApiServer.start(cluster)) {
-            return new ClusterConfigCheck(new ApiClient(api.access()), Cidr.parseIpv4(range), false)
+            return new ClusterConfigCheck(
+                            new ApiClient(api.access()),
+                            Cidr.parseIpv4(range),
+                            false,
+                            Optional.of(
+                                    new Ipv6Mapping(Cidr.parse("fd00::/56"), Cidr.parse(range))))
                     .run();
         }
     }
@@ -50,7 +57,9 @@ class ClusterConfigCheckTest {
             Cidr range = Cidr.parseIpv4("10.32.0.0/12");
             assertEquals(
                     List.of(),
-                    new ClusterConfigCheck(new ApiClient(api.access()), range, true).run());
+                    new ClusterConfigCheck(
+                                    new ApiClient(api.access()), range, true, Optional.empty())
+                            .run());
         }
     }
 
@@ -81,6 +90,7 @@ class ClusterConfigCheckTest {
     @CsvSource({
         "10.32.0.0/12,10.96.0.0/12,",
         "'fd00::/48,10.0.0.0/8',fd01::/108,",
+        "fd02::/48,fd01::/108,PodRangeDiffers",
         "10.244.0.0/16,10.96.0.0/12,PodRangeDiffers",
         "10.32.0.0/16,10.96.0.0/12,PodRangeDiffers",
         "10.32.0.0/12,10.40.0.0/16,ServiceRangeOverlaps"

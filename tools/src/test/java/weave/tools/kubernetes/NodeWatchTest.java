@@ -92,8 +92,8 @@ class NodeWatchTest {
                         });
                 ObjectWatch<ClusterNode> watch = watch(api)) {
             assertEquals(Set.of("a"), next().keySet());
-            assertEquals(List.of("10.0.0.2", "192.0.2.1"), next().get("b").addresses());
-            assertEquals(List.of("10.0.0.3", "192.0.2.1"), next().get("b").addresses());
+            assertEquals(List.of("10.0.0.2", "192.0.2.1", "fd00::1"), next().get("b").addresses());
+            assertEquals(List.of("10.0.0.3", "192.0.2.1", "fd00::1"), next().get("b").addresses());
             assertEquals(Set.of("b"), next().keySet());
             assertTrue(watch.trouble().isEmpty());
         }

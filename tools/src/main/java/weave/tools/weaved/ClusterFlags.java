@@ -1,0 +1,78 @@
+package weave.tools.weaved;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import weave.tools.daemon.NodeState;
+import weave.tools.daemon.config.Environment;
+import weave.tools.host.firewall.IpFamily;
+import weave.tools.ipam.IpamOptions;
+import weave.tools.ipam.IpamSettings;
+import weave.tools.kubernetes.ClusterSafeguards;
+import weave.tools.kubernetes.KubernetesOptions;
+import weave.tools.kubernetes.KubernetesService;
+import weave.tools.kubernetes.KubernetesSettings;
+import weave.tools.kubernetes.PodNetwork;
+
+/** Adds the flags that a Kubernetes cluster supplies to those of the command line. */
+final class ClusterFlags {
+    private final Flags given;
+    private final List<String> arguments;
+    private final Optional<ClusterSafeguards> safeguards;
+    private final Optional<PodNetwork> pods;
+
+    /**
+     * The settings for one run of the node.
+     *
+     * @param outdated completes if they are provisional and the cluster turns out to differ
+     */
+    record Choice(Flags flags, DaemonConfig config, CompletableFuture<Void> outdated) {}
+
+    ClusterFlags(DaemonConfig config, Flags given, List<String> arguments) throws IOException {
+        this.given = given;
+        this.arguments = arguments;
+        this.safeguards =
+                config.of(KubernetesOptions.class)
+                        .flatMap(cluster -> ClusterSafeguards.of(cluster, config.node()));
+        // An empty value counts too: it turns IPv6 off.
+        boolean hasPrefix =
+                arguments.stream().anyMatch(one -> one.startsWith(PodNetwork.PREFIX_FLAG));
+        this.pods = hasPrefix ? Optional.empty() : podNetwork(config);
+    }
+
+    private static Optional<PodNetwork> podNetwork(DaemonConfig config) throws IOException {
+        Optional<KubernetesSettings> cluster = config.of(KubernetesOptions.class);
+        Optional<IpamSettings> ipam = config.of(IpamOptions.class);
+        if (cluster.isEmpty() || ipam.isEmpty() || !IpFamily.IPV6.isInKernel()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new PodNetwork(
+                        KubernetesService.client(cluster.get()),
+                        ipam.get().range(),
+                        NodeState.look(config.node().databasePrefix())));
+    }
+
+    boolean isEmpty() {
+        return safeguards.isEmpty() && pods.isEmpty();
+    }
+
+    /** The last of a repeated flag counts, so the operator's override the cluster's. */
+    Choice choose(Environment environment) throws InterruptedException {
+        ClusterSafeguards.Choice recorded =
+                safeguards.isEmpty()
+                        ? new ClusterSafeguards.Choice(List.of(), new CompletableFuture<>())
+                        : safeguards.get().choose();
+        PodNetwork.Choice network = pods.isEmpty() ? PodNetwork.Choice.none() : pods.get().choose();
+        List<String> all = new ArrayList<>(recorded.flags());
+        all.addAll(network.flags());
+        all.addAll(arguments);
+        Flags flags = all.equals(arguments) ? given : Flags.parse(all.toArray(String[]::new));
+        return new Choice(
+                flags,
+                flags.config(environment).with(network),
+                recorded.outdated().runAfterEither(network.outdated(), () -> {}));
+    }
+}
