@@ -9,8 +9,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.ChannelPromise;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -23,7 +21,6 @@ import java.lang.System.Logger.Level;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -37,15 +34,6 @@ public final class NettyTransport implements Transport {
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(30);
     private static final ChannelOption<Integer> TCP_MAXSEG =
             new IntegerUnixChannelOption("TCP_MAXSEG", 6, 2);
-    private static final ChannelOption<Integer> IP_TTL =
-            new IntegerUnixChannelOption("IP_TTL", 0, 2);
-    private static final ChannelOption<Integer> IP_MINTTL =
-            new IntegerUnixChannelOption("IP_MINTTL", 0, 21);
-    private static final ChannelOption<Integer> IPV6_UNICAST_HOPS =
-            new IntegerUnixChannelOption("IPV6_UNICAST_HOPS", 41, 16);
-    private static final ChannelOption<Integer> IPV6_MINHOPCOUNT =
-            new IntegerUnixChannelOption("IPV6_MINHOPCOUNT", 41, 73);
-    private static final int SYSTEM_TTL = -1;
 
     /** Fits a path MTU of 1280, so gossip passes where routers drop long packets without ICMP. */
     private static final int SEGMENT_LENGTH_MAX = 1200;
@@ -162,15 +150,8 @@ public final class NettyTransport implements Transport {
             int firstTtl,
             Runnable sent,
             DialHandler handler) {
-        boolean isIpv6 = destination.getAddress() instanceof Inet6Address;
-        ChannelOption<Integer> ttl = isIpv6 ? IPV6_UNICAST_HOPS : IP_TTL;
-        Bootstrap bootstrap =
-                dialler(DIAL_TIMEOUT).handler(new FirstSyn(handing(wire -> {}), ttl, sent));
-        if (firstTtl > 0) {
-            // ICMP's "time exceeded" would abort the attempt. It quotes a TTL of 0 or 1, and the
-            // kernel ignores errors whose quoted TTL is below the minimum.
-            bootstrap.option(ttl, firstTtl).option(isIpv6 ? IPV6_MINHOPCOUNT : IP_MINTTL, 2);
-        }
+        FirstSyn first = new FirstSyn(handing(wire -> {}), firstTtl, () -> loop.execute(sent));
+        Bootstrap bootstrap = dialler(DIAL_TIMEOUT).handler(first);
         ChannelFuture attempt = dial(bootstrap, source, destination, handler);
         return () -> {
             if (!attempt.isSuccess()) {
@@ -220,37 +201,6 @@ public final class NettyTransport implements Transport {
                 loop.execute(() -> taker.accept(wire));
             }
         };
-    }
-
-    /** Restores the system's TTL once the first SYN has left, and reports that. */
-    private final class FirstSyn extends ChannelOutboundHandlerAdapter {
-        private final ChannelHandler next;
-        private final ChannelOption<Integer> ttl;
-        private final Runnable sent;
-
-        FirstSyn(ChannelHandler next, ChannelOption<Integer> ttl, Runnable sent) {
-            this.next = next;
-            this.ttl = ttl;
-            this.sent = sent;
-        }
-
-        @Override
-        public void handlerAdded(ChannelHandlerContext context) {
-            context.pipeline().addLast(next);
-        }
-
-        @Override
-        public void connect(
-                ChannelHandlerContext context,
-                SocketAddress remote,
-                SocketAddress local,
-                ChannelPromise promise) {
-            context.connect(remote, local, promise);
-            if (context.channel().isOpen()) {
-                context.channel().config().setOption(ttl, SYSTEM_TTL);
-                loop.execute(sent);
-            }
-        }
     }
 
     /**
