@@ -7,6 +7,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -14,6 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
@@ -337,18 +339,26 @@ final class AttachmentManager {
     }
 
     /**
-     * Takes over an attachment that an earlier daemon created, and confirms its addresses. The DNS
-     * service has kept its names. The port scan may have found more: a MAC that a chained plugin
-     * has changed, and addresses outside the range, which the pool does not keep.
+     * Takes over attachments that an earlier daemon created, and confirms their addresses. The DNS
+     * service has kept their names. An interface shows what the pool does not keep: which twins it
+     * has, addresses outside the range, and a MAC that a chained plugin has changed.
      */
-    void adopt(Attachment attachment, Link port) {
+    void adopt(Map<Attachment, Link> ports) {
+        Map<Integer, Workload.Interface> read =
+                registry.read(ports.values().stream().map(Link::index).collect(Collectors.toSet()));
+        ports.forEach((attachment, port) ->
+                adopt(attachment, port, Optional.ofNullable(read.get(port.index()))));
+    }
+
+    private void adopt(Attachment attachment, Link port, Optional<Workload.Interface> read) {
         List<Cidr> addresses = pool.all(attachment.ident());
         addresses.forEach(cidr -> pool.adopt(attachment.ident(), cidr));
         Optional<Workload.Interface> scanned =
                 registry.snapshot().localAt(port.index()).stream()
                         .flatMap(one -> one.interfaces().stream())
                         .filter(one -> one.port() == port.index())
-                        .findFirst();
+                        .findFirst()
+                        .or(() -> read);
         List<Cidr> observed = scanned.map(Workload.Interface::addresses).orElse(List.of());
         List<Cidr> allocated = pool.twins().asConfigured(addresses, observed);
         Stream<Cidr> outside = observed.stream().filter(this::isOutsideRange);

@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,6 +66,7 @@ final class AttachmentReconciler {
         try (Links present = new Links()) {
             present.all().forEach(link -> links.put(link.name(), link));
         }
+        Map<Attachment, Link> inherited = new LinkedHashMap<>();
         for (Attachment attachment : all) {
             Link port = links.get(attachment.port());
             if (port == null) {
@@ -72,8 +74,11 @@ final class AttachmentReconciler {
                 attachments.deleteIfPortIsGone(
                         attachment, () -> LOG.log(Level.INFO, name + " is gone"));
             } else if (!hasAdopted) {
-                attachments.adopt(attachment, port);
+                inherited.put(attachment, port);
             }
+        }
+        if (!inherited.isEmpty()) {
+            attachments.adopt(inherited);
         }
     }
 

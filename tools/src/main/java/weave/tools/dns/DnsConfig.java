@@ -1,9 +1,11 @@
 package weave.tools.dns;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 
 /**
@@ -26,4 +28,20 @@ public record DnsConfig(
         List<InetSocketAddress> upstream,
         Duration upstreamTimeout,
         Path resolvConf,
-        List<Cidr> allowed) {}
+        List<Cidr> allowed) {
+    /** The same for containers with addresses of this IPv6 block: by default, in both families. */
+    public DnsConfig servingIpv6(Cidr block) {
+        InetSocketAddress both =
+                new InetSocketAddress(InetAddress.ofLiteral("::"), address.getPort());
+        return new DnsConfig(
+                enabled,
+                addressGiven ? address : both,
+                addressGiven,
+                domain,
+                ttlSeconds,
+                upstream,
+                upstreamTimeout,
+                resolvConf,
+                Stream.concat(allowed.stream(), Stream.of(block)).toList());
+    }
+}

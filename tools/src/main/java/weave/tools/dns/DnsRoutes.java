@@ -55,10 +55,13 @@ public final class DnsRoutes {
                 .add("DELETE", "/name/{container}/{ip}", dns::remove);
         address.ifPresent(text ->
                 routes.add("GET", "/dns-address-port", _ -> answered(text))
-                        .add(
-                                "GET",
-                                "/dns-address",
-                                _ -> answered(text.substring(0, text.lastIndexOf(':')))));
+                        .add("GET", "/dns-address", _ -> answered(host(text))));
+    }
+
+    /** Without port and brackets. Clients recognise a server on all addresses by 0.0.0.0. */
+    private static String host(String address) {
+        String host = address.substring(0, address.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
+        return host.equals("::") ? "0.0.0.0" : host;
     }
 
     private CompletionStage<Response> addAddress(Request request) {

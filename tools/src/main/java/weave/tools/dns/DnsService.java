@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import weave.gossip.dns.FileNameStore;
 import weave.gossip.dns.Nameserver;
@@ -37,6 +38,7 @@ import weave.tools.host.DockerBridge;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
+import weave.tools.workload.AddressTwins;
 import weave.tools.workload.EndpointListener;
 import weave.tools.workload.Liveness;
 import weave.tools.workload.NameRegistry;
@@ -50,6 +52,7 @@ public final class DnsService implements Service {
 
     private final Nameserver names;
     private final DnsConfig config;
+    private final Supplier<AddressTwins> twins;
     private final Liveness liveness;
     private final ClientTracker clients;
     private final String dockerBridge;
@@ -73,6 +76,7 @@ public final class DnsService implements Service {
             DnsConfig config,
             NodeConfig node,
             Optional<Cidr> range,
+            Supplier<AddressTwins> twins,
             MeshRouter mesh,
             NettyControlLoop loop,
             StateStore store,
@@ -92,6 +96,7 @@ public final class DnsService implements Service {
                         new FileNameStore(store, loop));
         names.join(mesh);
         this.config = config;
+        this.twins = twins;
         this.liveness = liveness;
         List<Cidr> allowed = new ArrayList<>(config.allowed());
         range.ifPresent(allowed::add);
@@ -142,13 +147,7 @@ public final class DnsService implements Service {
     private DnsServer listen(UpstreamServers upstream) throws IOException {
         List<Integer> sockets = inherited.take(Resource.DNS);
         if (sockets.isEmpty()) {
-            return DnsServer.listenWithViews(
-                    config.address(),
-                    config.domain(),
-                    names.index(),
-                    upstream,
-                    config.upstreamTimeout(),
-                    clients::view);
+            return listenAt(config.address(), upstream);
         }
         DnsServer adopted =
                 DnsServer.adopt(
@@ -162,6 +161,26 @@ public final class DnsService implements Service {
         // Until then the other hosts' names are unknown, and clients would cache NXDOMAIN.
         inherited.rejoined().thenRun(adopted::resume);
         return adopted;
+    }
+
+    /** Another server on an IPv6 address must not cost IPv4 containers the default listener. */
+    private DnsServer listenAt(InetSocketAddress address, UpstreamServers upstream)
+            throws IOException {
+        try {
+            return DnsServer.listenWithViews(
+                    address,
+                    config.domain(),
+                    names.index(),
+                    upstream,
+                    config.upstreamTimeout(),
+                    clients::view);
+        } catch (IOException taken) {
+            if (config.addressGiven() || address.getAddress() instanceof Inet4Address) {
+                throw taken;
+            }
+            LOG.log(Level.WARNING, taken.getMessage() + "; trying IPv4 only");
+            return listenAt(new InetSocketAddress("0.0.0.0", address.getPort()), upstream);
+        }
     }
 
     @Override
@@ -250,7 +269,10 @@ public final class DnsService implements Service {
         try {
             List<InetAddress> addresses = addressesVia(gateways);
             if (!addresses.isEmpty()) {
-                return Response.text(Response.OK, addresses.getFirst().getHostAddress());
+                InetAddress first = addresses.getFirst();
+                Optional<InetAddress> twin =
+                        twins.get().ipv6(first).filter(_ -> twins.get().isIpv6Only());
+                return Response.text(Response.OK, Cidr.text(twin.orElse(first)));
             }
         } catch (UncheckedIOException e) {
             return Response.refusal(Response.INTERNAL_SERVER_ERROR, e.getMessage());

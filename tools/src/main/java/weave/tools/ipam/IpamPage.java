@@ -27,10 +27,20 @@ public final class IpamPage {
           DefaultSubnet: %s
         """
                         .formatted(state(ipam), ipam.range(), ipam.defaultSubnet())
+                + (ipam.ipv6() == null ? "" : ipv6(ipam.ipv6()))
                 + (ipam.conflicts().isEmpty()
                         ? ""
                         : "      Conflicts: %d (see weave ipam check)\n"
                                 .formatted(ipam.conflicts().size()));
+    }
+
+    private static String ipv6(IpamReport.Ipv6 ipv6) {
+        return "     IPv6Prefix: %s (%s, %s)\n      IPv6Range: %s\n"
+                .formatted(
+                        ipv6.prefix(),
+                        ipv6.only() ? "IPv6-only" : "dual-stack",
+                        ipv6.masquerade() ? "masqueraded" : "routed",
+                        ipv6.range());
     }
 
     /** A line for each peer that owns addresses, ours first; then what is wrong. */

@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import weave.gossip.ipam.IpamStatus;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.tools.daemon.report.FindingLines;
 import weave.tools.daemon.report.ReportSection;
+import weave.tools.workload.Ipv6Settings;
 
 /**
  * Address management, named and ordered as Weave Net's report has it. What the original does not
@@ -18,6 +20,7 @@ import weave.tools.daemon.report.ReportSection;
  * @param paxos {@code null} unless an election is going on
  * @param waiting what pending operations wait for
  * @param trouble why nothing can be saved
+ * @param ipv6 {@code null} without a prefix
  */
 @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
 public record IpamReport(
@@ -31,7 +34,8 @@ public record IpamReport(
         List<String> pendingAllocates,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Waiting> waiting,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Conflict> conflicts,
-        @JsonInclude(JsonInclude.Include.NON_NULL) String trouble)
+        @JsonInclude(JsonInclude.Include.NON_NULL) String trouble,
+        @JsonProperty("IPv6") @JsonInclude(JsonInclude.Include.NON_NULL) Ipv6 ipv6)
         implements ReportSection {
     @Override
     public String key() {
@@ -41,6 +45,22 @@ public record IpamReport(
     @Override
     public String overview(FindingLines findings) {
         return IpamPage.overview(this);
+    }
+
+    /**
+     * The IPv6 settings.
+     *
+     * @param range the twins of the allocation range
+     */
+    @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
+    public record Ipv6(String prefix, String range, boolean only, boolean masquerade) {
+        private static Ipv6 of(Ipv6Settings settings, Ipv6Mapping mapping) {
+            return new Ipv6(
+                    mapping.prefix().toString(),
+                    mapping.block().toString(),
+                    settings.isOnly(),
+                    settings.isMasqueraded());
+        }
     }
 
     /** An election. */
@@ -79,7 +99,7 @@ public record IpamReport(
     /**
      * @param names what people call those who have, or wait for, addresses
      */
-    public static IpamReport of(IpamStatus status, UnaryOperator<String> names) {
+    public static IpamReport of(Ipv6Settings ipv6, IpamStatus status, UnaryOperator<String> names) {
         List<Waiting> waiting =
                 Stream.concat(status.claims().stream(), status.allocations().stream())
                         .map(w -> new Waiting(names.apply(w.ident()), w.cidr(), w.reason()))
@@ -105,7 +125,10 @@ public record IpamReport(
                 status.conflicts().stream()
                         .map(c -> new Conflict(c.peer(), c.reason(), c.ranges()))
                         .toList(),
-                status.trouble());
+                status.trouble(),
+                ipv6.mapping(status.universe())
+                        .map(mapping -> Ipv6.of(ipv6, mapping))
+                        .orElse(null));
     }
 
     private static Entry entry(IpamStatus.Entry entry) {

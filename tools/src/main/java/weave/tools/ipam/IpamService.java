@@ -183,7 +183,7 @@ public final class IpamService implements Service {
 
     @Override
     public Report addTo(Report report) {
-        return report.with(IpamReport.of(ipam.allocator().status(), names));
+        return report.with(IpamReport.of(ipv6, ipam.allocator().status(), names));
     }
 
     @Override

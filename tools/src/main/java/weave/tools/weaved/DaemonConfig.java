@@ -10,6 +10,9 @@ import weave.tools.daemon.config.NodeConfig;
 import weave.tools.datapath.DatapathConfig;
 import weave.tools.datapath.DatapathOptions;
 import weave.tools.datapath.TuningOptions;
+import weave.tools.dns.DnsConfig;
+import weave.tools.dns.DnsOptions;
+import weave.tools.host.firewall.IpFamily;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.ipam.IpamSettings;
 import weave.tools.kubernetes.PodNetwork;
@@ -59,6 +62,15 @@ public final class DaemonConfig {
             throw new IllegalArgumentException(group + " is not a mixin of WeavedOptions");
         }
         return (S) settings.get(group);
+    }
+
+    DnsConfig dns() {
+        DnsConfig dns = of(DnsOptions.class);
+        return of(IpamOptions.class)
+                .flatMap(ipam -> ipam.ipv6().mapping(ipam.range()))
+                .filter(_ -> IpFamily.IPV6.isInKernel())
+                .map(mapping -> dns.servingIpv6(mapping.block()))
+                .orElse(dns);
     }
 
     DatapathConfig datapath() {

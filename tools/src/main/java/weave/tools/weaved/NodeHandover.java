@@ -20,7 +20,6 @@ import weave.tools.daemon.Services;
 import weave.tools.datapath.DatapathSettings;
 import weave.tools.datapath.HostSide;
 import weave.tools.dns.DnsConfig;
-import weave.tools.dns.DnsOptions;
 
 /**
  * Takes a running node down for a successor. A node that forwards in user space goes on forwarding
@@ -50,7 +49,7 @@ record NodeHandover(
             terms.put(Resource.TAP, choice + " " + tuning.queues() + " " + tuning.offloads());
         }
         terms.put(Resource.MESH, config.node().host() + " " + config.node().port());
-        DnsConfig dns = config.of(DnsOptions.class);
+        DnsConfig dns = config.dns();
         if (dns.enabled()) {
             terms.put(Resource.DNS, dns.address().toString());
         }

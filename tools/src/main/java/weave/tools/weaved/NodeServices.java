@@ -31,7 +31,6 @@ import weave.tools.discovery.DiscoveryOptions;
 import weave.tools.discovery.DiscoveryService;
 import weave.tools.discovery.ReclaimService;
 import weave.tools.dns.DnsConfig;
-import weave.tools.dns.DnsOptions;
 import weave.tools.dns.DnsService;
 import weave.tools.docker.DockerClient;
 import weave.tools.docker.DockerLiveness;
@@ -51,6 +50,7 @@ import weave.tools.host.SwitchPorts;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.ipam.IpamService;
 import weave.tools.ipam.IpamSettings;
+import weave.tools.ipam.Ipv6Service;
 import weave.tools.ipam.RangesOptions;
 import weave.tools.ipam.RangesService;
 import weave.tools.kubernetes.ApiClient;
@@ -136,7 +136,7 @@ final class NodeServices {
         this.loop = loop;
         ipamSettings = config.of(IpamOptions.class);
         range = ipamSettings.map(IpamSettings::range);
-        dnsSettings = Optional.of(config.of(DnsOptions.class)).filter(DnsConfig::enabled);
+        dnsSettings = Optional.of(config.dns()).filter(DnsConfig::enabled);
         domain = dnsSettings.map(DnsConfig::domain);
         // A rehearsal has no datapath, and must leave Docker alone.
         Optional<DockerClient> docker =
@@ -164,9 +164,10 @@ final class NodeServices {
         services.add(ReclaimService.NAME, () -> ipam.flatMap(own -> reclaim(discovery, own)));
         services.add(RangesService.NAME, () -> ipam.flatMap(this::ranges));
         AddressPool pool = ipam.map(IpamService::pool).orElse(AddressPool.none());
+        services.add(Ipv6Service.NAME, () -> ipam.map(_ -> new Ipv6Service(pool, node, mesh)));
         Optional<Supplier<IpamStatus>> ring = ipam.map(service -> service::status);
         var findings = new NodeFindings(mesh, loop, services, isReady, neighbours, ring);
-        var dns = services.add("dns", () -> dns(inherited));
+        var dns = services.add("dns", () -> dns(pool, inherited));
         NameRegistry names = dns.map(DnsService::registry).orElse(NameRegistry.none());
         services.add("directory", this::directory);
         services.add(DirectRoutingService.NAME, this::directRouting);
@@ -257,12 +258,13 @@ final class NodeServices {
                 : BridgeInventory.EMPTY;
     }
 
-    private Optional<DnsService> dns(Inheritance inherited) {
+    private Optional<DnsService> dns(AddressPool pool, Inheritance inherited) {
         return dnsSettings.map(settings ->
                 new DnsService(
                         settings,
                         node,
                         range,
+                        pool::twins,
                         mesh,
                         loop,
                         store,

@@ -5,9 +5,11 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -117,6 +119,16 @@ public final class WorkloadRegistry {
     /** Reports an interface as read from inside its container, which may have reconfigured it. */
     void observed(String id, String name, Interface found) {
         report(id, name, () -> restricted(found));
+    }
+
+    /** Reads the interfaces behind ports from the kernel, {@link #restricted}, by port. Blocks. */
+    public Map<Integer, Interface> read(Set<Integer> ports) {
+        Map<Integer, Interface> interfaces = new HashMap<>();
+        for (AttachedContainers.Attached one : AttachedContainers.behind(ports)) {
+            var found = new Interface(Source.DISCOVERED, one.port(), one.mac(), one.addresses());
+            interfaces.put(one.port(), restricted(found));
+        }
+        return interfaces;
     }
 
     /** The interface without the addresses that its port is known not to own. */

@@ -1,5 +1,6 @@
 package weave.tools.hosts;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -7,6 +8,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import weave.testkit.NetworkNamespace;
 
 /**
@@ -59,7 +62,7 @@ final class AddressChecker {
         return byAddress;
     }
 
-    /** Every IPv4 address but those of the loopback interfaces and the underlay. */
+    /** Every global address but the underlay's. An IPv6 address counts as its IPv4 twin. */
     List<Holder> holders() {
         List<Holder> holders = new ArrayList<>();
         for (HistoryHost host : hosts) {
@@ -67,7 +70,9 @@ final class AddressChecker {
             StringBuilder script = new StringBuilder("set -e");
             for (NetworkNamespace namespace : host.namespaces()) {
                 namespaces.put(namespace.name(), namespace);
-                script.append("; echo %1$s; ip -n %1$s -o -4 addr".formatted(namespace.name()));
+                script.append(
+                        "; echo %1$s; ip -n %1$s -o addr show scope global"
+                                .formatted(namespace.name()));
             }
             String listing = host.namespace().run("sh", "-c", script.toString()).orFail();
             NetworkNamespace current = host.namespace();
@@ -79,10 +84,18 @@ final class AddressChecker {
                 // 7: ethwe    inet 10.32.0.1/12 brd ...
                 String[] fields = line.split("[ /]+", -1);
                 if (!fields[1].equals("lo") && !fields[3].equals(host.address())) {
-                    holders.add(new Holder(host, current, fields[1], fields[3]));
+                    holders.add(new Holder(host, current, fields[1], asIpv4(fields[3])));
                 }
             }
         }
-        return holders;
+        return holders.stream().distinct().toList();
+    }
+
+    /** The last 32 bits of an address. */
+    private static String asIpv4(String address) {
+        byte[] bytes = InetAddress.ofLiteral(address).getAddress();
+        return IntStream.range(bytes.length - Integer.BYTES, bytes.length)
+                .mapToObj(i -> String.valueOf(Byte.toUnsignedInt(bytes[i])))
+                .collect(Collectors.joining("."));
     }
 }

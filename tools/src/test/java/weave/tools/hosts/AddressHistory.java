@@ -17,7 +17,7 @@ import weave.tools.hosts.AddressChecker.Holder;
 import weave.tools.hosts.HistoryMesh.Side;
 
 /**
- * Runs steps against real daemons with default flags, and checks for duplicate addresses after
+ * Runs steps against real daemons with an IPv6 prefix, and checks for duplicate addresses after
  * each. At most one member is absent at a time. The seed fixes the kinds of step and their hosts;
  * which requests are served before they are cancelled also depends on timing.
  */

@@ -18,6 +18,7 @@ import weave.testkit.NetworkNamespace;
 final class HistoryHost implements AutoCloseable {
     static final String DEFAULT_RANGE = "10.32.0.0/12";
 
+    private static final String IPV6_PREFIX = "fd48::/64";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Long enough for a peer to grant a range, as a rule. */
@@ -36,6 +37,8 @@ final class HistoryHost implements AutoCloseable {
 
     private final Host host;
     private final List<NetworkNamespace> containers = new ArrayList<>();
+
+    private int launches;
 
     HistoryHost(Host host) {
         this.host = host;
@@ -64,12 +67,17 @@ final class HistoryHost implements AutoCloseable {
         return all;
     }
 
-    /** Starts the daemon under the name of {@code as}, without waiting. */
+    /**
+     * Starts the daemon under the name of {@code as}, without waiting. Every other run is
+     * IPv6-only.
+     */
     void launch(HistoryHost as, String range, List<HistoryHost> peers) {
         List<String> flags = new ArrayList<>(List.of("--name=" + as.host.peerName()));
         if (!range.equals(DEFAULT_RANGE)) {
             flags.add("--ipalloc-range=" + range);
         }
+        flags.add("--ipv6-prefix=" + IPV6_PREFIX);
+        flags.add("--ipv6-only=" + (launches++ % 2 == 0));
         peers.forEach(peer -> flags.add(peer.address()));
         host.launch(flags.toArray(String[]::new));
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -44,6 +45,12 @@ class Ipv6AddressesIT {
     private void startIpv6OnlyHost() {
         only.start(PREFIX, "--ipv6-only", dual.address());
         only.awaitConnectedTo(dual);
+    }
+
+    /** A pod's gateway must not be an address that an earlier test has exposed. */
+    @AfterEach
+    void hideHosts() {
+        List.of(dual, only).forEach(host -> host.http("POST", "/hide", ""));
     }
 
     @Test
@@ -165,6 +172,67 @@ class Ipv6AddressesIT {
                 onlyRuntime.call("weave-net", "ADD", pod, configuration).stdout());
         JsonNode result = CniRuntime.json(dualRuntime.call("weave-net", "ADD", pod, configuration));
         assertEquals(List.of("0.0.0.0/0"), result.findValuesAsText("dst"));
+    }
+
+    @Test
+    void shouldResolveOnlyConfiguredAddressesWhenAnIpv6OnlyContainerQueries() {
+        Box client = new Box(lab, "resolver");
+        only.weave("attach", "10.33.8.2/24", client.name(), "-h", "six.weave.local").orFail();
+        only.weave("expose", "10.33.8.1/24", "-h", "gate.weave.local").orFail();
+        String server = "fd48::a21:801";
+        client.awaitReaches(server);
+
+        assertEquals("fd48::a21:802\n", dig(client, server, "six.weave.local AAAA"));
+        assertEquals("", dig(client, server, "six.weave.local A"));
+        assertEquals("six.weave.local.\n", dig(client, server, "+tcp -x fd48::a21:802"));
+        assertEquals("10.33.8.1\nfd48::a21:801\n", only.weave("dns-lookup", "gate").orFail());
+        assertContains("fd48::a2", only.weave("dns-args").orFail());
+    }
+
+    @Test
+    void shouldRespondFromTheQueriedIpv4AddressWhenTheListenerIsDualStack() {
+        Box client = new Box(lab, "asker");
+        attach(dual, "10.33.9.9/24", client);
+        dual.weave("expose", "10.33.9.1/24").orFail();
+        dual.weave("expose", "10.33.9.2/24", "-h", "second.weave.local").orFail();
+        client.awaitReaches("fd48::a21:902");
+
+        assertEquals("10.33.9.2\n", dig(client, "10.33.9.2", "second.weave.local"));
+    }
+
+    @Test
+    void shouldLeaveContainersAloneAndReportDifferencesWhenIpv6IsEnabledLater() {
+        Host late = lab.host("late");
+        Host odd = lab.host("odd");
+        lab.cable(late, odd);
+        odd.start("--ipv6-prefix=fd49::/64", "--mtu=1279");
+        late.start(odd.address());
+        CniRuntime runtime = new CniRuntime(late);
+        Box old = new Box(lab, "old");
+        String address = CniRuntime.address(runtime.add(old));
+        awaitFinding(late, "has the IPv6 prefix fd49::/64, and this host has none");
+        awaitFinding(odd, "the MTU is 1279, and IPv6 needs 1280");
+
+        late.terminate();
+        late.start(PREFIX, odd.address());
+
+        awaitFinding(odd, "has the IPv6 prefix fd48::/64, and this host has fd49::/64");
+        assertContains("IPv6Prefix: fd48::/64 (dual-stack, masq", late.weave("status").stdout());
+        Box added = new Box(lab, "added");
+        added.awaitReaches(CniRuntime.json(runtime.add(added)).at("/ips/1/gateway").asText());
+        added.awaitReaches(address);
+        check(runtime, old).orFail();
+        assertEquals("", old.namespace().ip("-6 addr show scope global"));
+    }
+
+    private static void awaitFinding(Host host, String message) {
+        Await.until(message, Host.SOON, () -> host.get("/report").contains(message));
+    }
+
+    private static String dig(Box client, String server, String query) {
+        return client.namespace()
+                .run(("dig +short +tries=1 +time=20 @" + server + " " + query).split(" "))
+                .orFail();
     }
 
     private String natRules() {

@@ -12,6 +12,7 @@ import weave.tools.daemon.report.Report;
 import weave.tools.daemon.report.ReportJson;
 import weave.tools.daemon.report.Samples;
 import weave.tools.daemon.report.StatusPage;
+import weave.tools.workload.Ipv6Settings;
 
 class IpamPageTest {
     private static final Cidr RANGE = Cidr.parse("10.32.0.0/12");
@@ -42,6 +43,7 @@ class IpamPageTest {
                 Samples.busy()
                         .with(
                                 IpamReport.of(
+                                        Ipv6Settings.NONE,
                                         status(null, thirds(true), List.of(), List.of()),
                                         name -> name));
         assertEquals(
@@ -83,7 +85,9 @@ class IpamPageTest {
                 Samples.busy()
                         .with(
                                 IpamReport.of(
-                                        status(null, List.of(), waiting, conflicts), name -> name));
+                                        Ipv6Settings.NONE,
+                                        status(null, List.of(), waiting, conflicts),
+                                        name -> name));
         assertEquals(
                 "conflict: two says so; held back here: 10.32.0.0/30\n"
                         + "waiting: c1 (10.32.0.0/12) for space from two\n",
@@ -99,6 +103,7 @@ class IpamPageTest {
                 Samples.busy()
                         .with(
                                 IpamReport.of(
+                                        Ipv6Settings.NONE,
                                         status(null, thirds(true), List.of(), List.of()),
                                         name -> name));
         String json = ReportJson.render(report);
@@ -129,7 +134,7 @@ class IpamPageTest {
     }
 
     private static void assertState(String expected, IpamStatus status) {
-        String section = IpamPage.overview(IpamReport.of(status, name -> name));
+        String section = IpamPage.overview(IpamReport.of(Ipv6Settings.NONE, status, name -> name));
         assertEquals(
                 """
 

@@ -354,10 +354,8 @@ public final class DnsServer implements AutoCloseable {
                                 channel.closeFuture().addListener(_ -> sources.close());
                             }
                         });
-        if (address.getAddress() instanceof Inet4Address) {
-            // Then the recipient of a datagram is the address that was asked.
-            bootstrap.option(EpollChannelOption.IP_RECVORIGDSTADDR, true);
-        }
+        // Then the recipient of an IPv4 datagram is the address that was asked.
+        bootstrap.option(EpollChannelOption.IP_RECVORIGDSTADDR, true);
         udpListener = listening(address, bootstrap);
         // Not earlier, or two servers for all addresses would go unnoticed.
         udpListener.config().setOption(ChannelOption.SO_REUSEADDR, true);

@@ -8,6 +8,7 @@ import io.netty.channel.socket.DatagramPacket;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 
 /** Answers what comes to one UDP socket. Answers to a batch of queries leave as a batch. */
@@ -81,7 +82,8 @@ final class UdpQueries extends ChannelInboundHandlerAdapter {
             int length) {
         ByteBuf bytes = channel.alloc().directBuffer(length).writeBytes(message, 0, length);
         DatagramPacket answer = new DatagramPacket(bytes, sender);
-        if (sources == null) {
+        // Netty reports no recipient for IPv6; the kernel prefers a source in the client's subnet.
+        if (sources == null || sender.getAddress() instanceof Inet6Address) {
             channel.write(answer, channel.voidPromise());
         } else {
             sources.send(recipient.getAddress(), answer);

@@ -164,7 +164,16 @@ public final class ReportClient {
                                         conflict.field("Peer").text(),
                                         conflict.field("Reason").text(),
                                         conflict.field("Ranges").list(Json::text))),
-                ipam.field("Trouble").isNull() ? null : ipam.field("Trouble").text());
+                ipam.field("Trouble").isNull() ? null : ipam.field("Trouble").text(),
+                ipam.field("IPv6").isNull() ? null : ipv6(ipam.field("IPv6")));
+    }
+
+    private static IpamReport.Ipv6 ipv6(Json ipv6) {
+        return new IpamReport.Ipv6(
+                ipv6.field("Prefix").text(),
+                ipv6.field("Range").text(),
+                ipv6.field("Only").isTrue(),
+                ipv6.field("Masquerade").isTrue());
     }
 
     private static IpamReport.Entry entry(Json entry) {

@@ -114,10 +114,11 @@ final class AttachInterceptor implements Interceptor {
     }
 
     private static void show(Workload.Interface attached, ObjectNode settings) {
-        Optional<Cidr> address = attached.addresses().stream().filter(Cidr::isIpv4).findFirst();
-        if (address.isPresent()) {
-            settings.put("IPAddress", address.get().addressText());
-            settings.put("IPPrefixLen", address.get().prefixLength());
+        // In reverse, so that the first address of each family remains.
+        for (Cidr address : attached.addresses().reversed()) {
+            String family = address.isIpv4() ? "IP" : "GlobalIPv6";
+            settings.put(family + "Address", address.addressText());
+            settings.put(family + "PrefixLen", address.prefixLength());
             // A peer name has the format of a MAC.
             settings.put("MacAddress", new PeerName(attached.mac()).toString());
         }

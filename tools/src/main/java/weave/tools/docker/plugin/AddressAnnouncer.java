@@ -16,7 +16,7 @@ import weave.tools.workload.ContainerInterface;
 import weave.tools.workload.HostEnds;
 
 /**
- * Sends a gratuitous ARP once Docker has configured a container's interface, because another
+ * Announces an address once Docker has configured a container's interface, because another
  * container may have had the address a moment ago. It polls: Docker's first event comes only after
  * the container's program has started.
  */
@@ -86,6 +86,9 @@ final class AddressAnnouncer {
             if (!addresses.isEmpty()) {
                 namespace.call(() -> {
                     InterfaceSettings.ofMember(name.get());
+                    if (!addresses.stream().allMatch(Cidr::isIpv4)) {
+                        InterfaceSettings.withIpv6(name.get());
+                    }
                     return null;
                 });
                 host.awaitReady(port);

@@ -9,7 +9,6 @@ import weave.gossip.ipam.Cidr;
 /**
  * A network as Docker lists it.
  *
- * @param subnets those of IPv4
  * @param reserved its gateways and auxiliary addresses
  */
 record DockerNetwork(
@@ -25,7 +24,7 @@ record DockerNetwork(
         List<Cidr> subnets = new ArrayList<>();
         List<Cidr> reserved = new ArrayList<>();
         for (JsonNode config : network.path("IPAM").path("Config")) {
-            ipv4(config.path("Subnet").asText())
+            cidr(config.path("Subnet").asText())
                     .ifPresent(subnet -> {
                         subnets.add(subnet.network());
                         reserved.addAll(reserved(config, subnet.network()));
@@ -47,15 +46,15 @@ record DockerNetwork(
         config.path("AuxiliaryAddresses").forEach(addresses::add);
         return addresses.stream()
                 .map(address -> address.asText().replaceFirst("/.*", ""))
-                .flatMap(address -> ipv4(address + "/" + subnet.prefixLength()).stream())
+                .flatMap(address -> cidr(address + "/" + subnet.prefixLength()).stream())
                 .filter(address -> !address.equals(subnet))
                 .toList();
     }
 
-    /** Parses an IPv4 address with a prefix length; empty for any other text. */
-    static Optional<Cidr> ipv4(String text) {
+    /** Parses an address with a prefix length; empty for any other text. */
+    static Optional<Cidr> cidr(String text) {
         try {
-            return Optional.of(Cidr.parseIpv4(text));
+            return Optional.of(text.contains(":") ? Cidr.parse(text) : Cidr.parseIpv4(text));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }

@@ -1,6 +1,7 @@
 package weave.tools.docker.plugin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -62,13 +63,21 @@ final class DockerNetworks {
         docker.ask("POST", NETWORKS + network.id() + "/disconnect", request);
     }
 
-    /** Creates the {@link #DEFAULT} network and returns its id. */
-    String createDefault(String driver, Cidr subnet) throws IOException {
+    /**
+     * Creates the {@link #DEFAULT} network and returns its id.
+     *
+     * @param isIpv6Only Docker before 28 ignores it, and uses the IPv4 subnet
+     */
+    String createDefault(String driver, List<Cidr> subnets, boolean isIpv6Only) throws IOException {
         ObjectNode request = JsonNodeFactory.instance.objectNode();
         request.put("Name", DEFAULT).put("CheckDuplicate", true).put("Driver", driver);
         request.putObject("Options").put(NetworkOptions.MULTICAST, "true");
         ObjectNode ipam = request.putObject("IPAM").put("Driver", driver);
-        ipam.putArray("Config").addObject().put("Subnet", subnet.toString());
+        ArrayNode config = ipam.putArray("Config");
+        subnets.forEach(subnet -> config.addObject().put("Subnet", subnet.toString()));
+        if (!subnets.stream().allMatch(Cidr::isIpv4)) {
+            request.put("EnableIPv6", true).put("EnableIPv4", !isIpv6Only);
+        }
         return docker.ask("POST", NETWORKS + "create", request).path("Id").asText();
     }
 

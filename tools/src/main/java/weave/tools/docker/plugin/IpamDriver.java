@@ -14,7 +14,9 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.Claims;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.tools.workload.AddressPool;
+import weave.tools.workload.AddressTwins;
 import weave.tools.workload.AddressesInUse;
 import weave.tools.workload.AttachException;
 
@@ -24,7 +26,8 @@ import weave.tools.workload.AttachException;
  *
  * <p>Docker does not name the container in a request, so each address is filed under an ident made
  * from the address. Gateways and auxiliary addresses are the same on every host of a network, and
- * are filed under {@link Claims#EXCLUDED}.
+ * are filed under {@link Claims#EXCLUDED}. For the same reason an IPv6 address is an allocation of
+ * its own, which is filed as its IPv4 twin.
  */
 final class IpamDriver {
     private static final String ADDRESS_TYPE = "RequestAddressType";
@@ -65,6 +68,38 @@ final class IpamDriver {
         return pool.defaultSubnet().orElseThrow();
     }
 
+    private Cidr defaultSubnet(boolean isIpv6) {
+        return isIpv6
+                ? mapping()
+                        .toIpv6(defaultSubnet())
+                        .filter(twin -> twin.isWithin(mapping().block()))
+                        .orElse(mapping().block())
+                : defaultSubnet();
+    }
+
+    /** The subnets of the network {@code weave}, for interfaces with this MTU. */
+    List<Cidr> defaultSubnets(int mtu) {
+        return pool.mapping().isPresent() && AddressTwins.obstacle(mtu).isEmpty()
+                ? List.of(defaultSubnet(), defaultSubnet(true))
+                : List.of(defaultSubnet());
+    }
+
+    private Ipv6Mapping mapping() {
+        String reason =
+                "IPv6 allocation requires weaved's --ipv6-prefix: set it, or create the network"
+                        + " without --ipv6";
+        return pool.mapping().orElseThrow(() -> new PluginException(reason));
+    }
+
+    /** Nothing would keep the addresses of another IPv6 subnet unique. */
+    private void requireMapped(Cidr subnet) {
+        if (!subnet.isIpv4() && !subnet.isWithin(mapping().block())) {
+            throw new PluginException(
+                    "cannot allocate in %s: create the network with a subnet of %s"
+                            .formatted(subnet, mapping().block()));
+        }
+    }
+
     /** The ident of a container's address, which is also its key in {@link RecentRequests}. */
     static String ident(Cidr address) {
         return AddressPool.DOCKER + address.addressText();
@@ -99,18 +134,18 @@ final class IpamDriver {
     }
 
     private JsonNode requestPool(JsonNode request) {
-        if (request.path("V6").asBoolean()) {
-            throw new PluginException(name + " does not allocate IPv6 addresses: omit --ipv6");
-        }
+
         String wanted = request.path("Pool").asText("");
         countRequest(wanted.isEmpty());
-        Cidr subnet = wanted.isEmpty() ? defaultSubnet() : subnet(wanted);
+        Cidr subnet =
+                wanted.isEmpty() ? defaultSubnet(request.path("V6").asBoolean()) : subnet(wanted);
         String part = request.path("SubPool").asText("");
         Cidr range = part.isEmpty() ? subnet : subnet(part);
         if (!range.isWithin(subnet)) {
             throw new PluginException("the range " + range + " is not within " + subnet);
         }
-        if (range.size() < SUBNET_MIN) {
+        requireMapped(subnet);
+        if (pool.twins().inRing(range).size() < SUBNET_MIN) {
             throw new PluginException(
                     range + " is too small: use at least " + SUBNET_MIN + " addresses");
         }
@@ -140,31 +175,33 @@ final class IpamDriver {
     }
 
     private static Cidr subnet(String text) {
-        return DockerNetwork.ipv4(text)
+        return DockerNetwork.cidr(text)
                 .orElseThrow(() -> new PluginException("invalid CIDR address: " + text))
                 .network();
     }
 
     private static Cidr address(PoolId id, String text) {
-        return DockerNetwork.ipv4(text + "/" + id.subnet().prefixLength())
+        return DockerNetwork.cidr(text + "/" + id.subnet().prefixLength())
                 .orElseThrow(() -> new PluginException("invalid address: " + text));
     }
 
     private JsonNode requestAddress(JsonNode request) {
         countRequest(false);
         PoolId id = PoolId.parse(request.path("PoolID").asText(""), defaultSubnet());
+        requireMapped(id.subnet());
         String wanted = request.path("Address").asText("");
         boolean isGateway =
                 request.path("Options").path(ADDRESS_TYPE).asText("").endsWith("network.gateway");
         Cidr address = wanted.isEmpty() ? allocate(id) : address(id, wanted);
         // The subnet's own address is the placeholder for a network without a gateway.
         if (!wanted.isEmpty() && !address.equals(id.subnet())) {
-            address.objection()
+            Cidr filed = pool.twins().inRing(address);
+            filed.objection()
                     .ifPresent(reason -> {
                         throw new PluginException(reason);
                     });
             if (isGateway || isAuxiliary(id.subnet())) {
-                exclude(address);
+                exclude(filed);
             } else {
                 claim(address);
             }
@@ -174,7 +211,7 @@ final class IpamDriver {
 
     private Cidr allocate(PoolId id) {
         Cidr all = pool.range().orElseThrow();
-        if (!id.range().isWithin(all)) {
+        if (!pool.twins().inRing(id.range()).isWithin(all)) {
             throw new PluginException(
                     "%s is outside --ipalloc-range: use a subnet of %s, or give each container --ip"
                             .formatted(id.range(), all));
@@ -182,8 +219,9 @@ final class IpamDriver {
         String temporary = AddressPool.DOCKER + UUID.randomUUID();
         requests.add(temporary);
         Cidr address = pool.allocate(temporary, Optional.of(id.range()));
-        requests.add(ident(address));
-        pool.handOver(temporary, ident(address), address);
+        String ident = ident(pool.twins().inRing(address));
+        requests.add(ident);
+        pool.handOver(temporary, ident, address);
         requests.remove(temporary);
         return new Cidr(address.address(), id.subnet().prefixLength());
     }
@@ -193,11 +231,15 @@ final class IpamDriver {
      * claimed again at once.
      */
     private void claim(Cidr address) {
-        String ident = ident(address);
+        Cidr filed = pool.twins().inRing(address);
+        String ident = ident(filed);
         if (!pool.all(ident).isEmpty()
-                && (requests.contains(ident) || AddressesInUse.now().contains(address.address()))) {
+                && (requests.contains(ident) || pool.hasAny(ident, AddressesInUse.now()))) {
             throw new PluginException(
-                    address.addressText() + " is in use by another container of this host");
+                    address.isIpv4()
+                            ? address.addressText() + " is in use by another container of this host"
+                            : "%s or its twin %s is in use on this host: choose another --ip6"
+                                    .formatted(address.addressText(), filed.addressText()));
         }
         requests.add(ident);
         pool.claim(ident, address);
@@ -245,10 +287,11 @@ final class IpamDriver {
      *
      * @throws PluginException if a network reserves the address
      */
-    void checkEndpoint(Cidr address) {
+    void checkEndpoint(Cidr configured) {
+        Cidr address = pool.twins().inRing(configured);
         if (isExcluded(address.address())) {
             throw new PluginException(
-                    address.addressText() + " is reserved by a Docker network: try again");
+                    configured.addressText() + " is reserved by a Docker network: try again");
         }
         // If the previous daemon granted it, it is filed but does not count as in use.
         pool.all(ident(address)).forEach(filed -> pool.adopt(ident(address), filed));
@@ -265,7 +308,7 @@ final class IpamDriver {
         for (DockerNetwork network : listed) {
             try {
                 if (network.ipamDriver().equals(name)) {
-                    network.reserved().forEach(this::restoreExclusion);
+                    pool.twins().inRing(network.reserved()).forEach(this::restoreExclusion);
                 }
             } catch (AttachException refused) {
                 refusal = Optional.of("network " + network.name() + ": " + refused.getMessage());
@@ -279,7 +322,7 @@ final class IpamDriver {
             return;
         }
         if (pool.all(ident(address)).isEmpty()
-                || AddressesInUse.now().contains(address.address())) {
+                || pool.hasAny(ident(address), AddressesInUse.now())) {
             pool.claim(Claims.EXCLUDED, address);
         } else {
             pool.handOver(ident(address), Claims.EXCLUDED, address);
@@ -288,17 +331,16 @@ final class IpamDriver {
 
     private JsonNode releaseAddress(JsonNode request) {
         PoolId id = PoolId.parse(request.path("PoolID").asText(""), defaultSubnet());
-        Cidr address = address(id, request.path("Address").asText(""));
+        Cidr address = pool.twins().inRing(address(id, request.path("Address").asText("")));
         if (!pool.all(ident(address)).isEmpty()) {
             requests.remove(ident(address));
             pool.free(ident(address), address.address());
         } else if (isExcluded(address.address())) {
             // Docker no longer lists the network that it is deleting.
-            Predicate<Cidr> isSame = other -> other.address().equals(address.address());
-            if (!mayHaveNetwork(network -> network.reserved().stream().anyMatch(isSame))) {
+            if (!mayHaveNetwork(one -> !pool.twins().among(one.reserved(), address).isEmpty())) {
                 pool.free(Claims.EXCLUDED, address.address());
             }
-        } else if (!address.equals(id.subnet())) {
+        } else if (id.subnet().isIpv4() && !address.equals(id.subnet())) {
             // Weave Net's wording.
             throw new PluginException(
                     "400 Bad Request: Delete: no addresses for " + address.addressText() + "\n");

@@ -6,13 +6,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.kernel.link.VethEnd;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
+import weave.tools.workload.AddressTwins;
 import weave.tools.workload.Cable;
 import weave.tools.workload.EndpointListener;
 import weave.tools.workload.HostEnds;
@@ -112,17 +115,27 @@ final class NetworkDriver {
 
     private JsonNode createNetwork(Scope scope, JsonNode request) {
         String network = request.path(NETWORK).asText("");
-        for (JsonNode ipv4 : request.path("IPv4Data")) {
-            DockerNetwork.ipv4(ipv4.path("Pool").asText())
+        List<JsonNode> pools =
+                Stream.of("IPv4Data", "IPv6Data")
+                        .flatMap(key -> request.path(key).valueStream())
+                        .toList();
+        for (JsonNode pool : pools) {
+            DockerNetwork.cidr(pool.path("Pool").asText())
                     .ifPresent(subnet -> ipam.ifPresent(driver -> driver.networkCreated(subnet)));
-            if (scope == Scope.LOCAL
-                    && !ipv4.path("AddressSpace").asText("").equals(ADDRESS_SPACE)) {
-                LOG.log(
-                        Level.WARNING,
-                        "network {0} uses Docker''s IPAM, which allocates the same addresses on"
-                                + " every host: create it with --ipam-driver=weavemesh",
-                        Identity.shown(network));
-            }
+        }
+        Optional<String> obstacle = AddressTwins.obstacle(mtu);
+        if (!request.path("IPv6Data").isEmpty() && obstacle.isPresent()) {
+            throw new PluginException(obstacle.get() + ": omit --ipv6");
+        }
+        if (scope == Scope.LOCAL
+                && !pools.stream()
+                        .allMatch(
+                                pool -> pool.path("AddressSpace").asText().equals(ADDRESS_SPACE))) {
+            LOG.log(
+                    Level.WARNING,
+                    "network {0} uses Docker''s IPAM, which allocates the same addresses on"
+                            + " every host: create it with --ipam-driver=weavemesh",
+                    Identity.shown(network));
         }
         options.add(network, request.path("Options"));
         return object();
@@ -140,8 +153,9 @@ final class NetworkDriver {
                     "Not supported: creating an interface from within CreateEndpoint");
         }
         Endpoint endpoint = endpoint(request);
-        DockerNetwork.ipv4(wanted.path("Address").asText())
-                .ifPresent(address -> ipam.ifPresent(driver -> driver.checkEndpoint(address)));
+        Stream.of("Address", "AddressIPv6")
+                .flatMap(key -> DockerNetwork.cidr(wanted.path(key).asText()).stream())
+                .forEach(address -> ipam.ifPresent(driver -> driver.checkEndpoint(address)));
         String mac = wanted.path(MAC).asText("");
         VethEnd member = new VethEnd(endpoint.containerEnd());
         if (!mac.isEmpty()) {

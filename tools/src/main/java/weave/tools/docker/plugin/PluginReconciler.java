@@ -49,7 +49,8 @@ final class PluginReconciler implements ContainerRuntime.Listener, AutoCloseable
      *
      * @param ipam empty if this host allocates no addresses; it then has no default network
      */
-    record MeshDriver(String name, Optional<IpamDriver> ipam, Optional<DiscoveryFile> file) {}
+    record MeshDriver(
+            String name, Optional<IpamDriver> ipam, Optional<DiscoveryFile> file, int mtu) {}
 
     /**
      * @param mesh empty in a swarm, which creates networks and restarts containers itself
@@ -160,13 +161,13 @@ final class PluginReconciler implements ContainerRuntime.Listener, AutoCloseable
                     "Docker's network weave has the driver %s, not %s: run docker network rm weave"
                             .formatted(present.get().driver(), driver.name()));
         }
-        Cidr subnet = pool.defaultSubnet().orElseThrow();
+        List<Cidr> subnets = driver.ipam().orElseThrow().defaultSubnets(driver.mtu());
         String id;
         try {
             id =
                     present.isPresent()
                             ? present.get().id()
-                            : networks.createDefault(driver.name(), subnet);
+                            : networks.createDefault(driver.name(), subnets, pool.ipv6().isOnly());
         } catch (IOException refused) {
             return Optional.of("cannot create the network weave: " + refused.getMessage());
         }

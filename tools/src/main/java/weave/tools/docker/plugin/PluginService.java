@@ -81,15 +81,15 @@ public final class PluginService implements Service {
                                 pool,
                                 options,
                                 new StaleResources(networks.orElseThrow(), pool, host, requests),
-                                meshDriver()));
+                                meshDriver(target.mtu())));
     }
 
-    private Optional<PluginReconciler.MeshDriver> meshDriver() {
+    private Optional<PluginReconciler.MeshDriver> meshDriver(int mtu) {
         return settings.meshSocket()
                 .filter(_ -> !settings.isManaged())
                 .map(path ->
                         new PluginReconciler.MeshDriver(
-                                PluginSettings.driver(path), ipam, DiscoveryFile.of(path)));
+                                PluginSettings.driver(path), ipam, DiscoveryFile.of(path), mtu));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package weave.tools.docker.plugin;
 
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.gossip.ipam.Cidr;
@@ -26,12 +27,10 @@ record PoolId(Cidr subnet, Cidr range) {
         }
         Matcher parts = TEXT.matcher(text);
         if (parts.matches()) {
-            try {
-                return new PoolId(
-                        Cidr.parseIpv4(parts.group(1)).network(),
-                        Cidr.parseIpv4(parts.group(2)).network());
-            } catch (IllegalArgumentException _) {
-                // Refused like any other text.
+            Optional<Cidr> subnet = DockerNetwork.cidr(parts.group(1));
+            Optional<Cidr> range = DockerNetwork.cidr(parts.group(2));
+            if (subnet.isPresent() && range.isPresent()) {
+                return new PoolId(subnet.get().network(), range.get().network());
             }
         }
         throw new PluginException("Unrecognized pool ID: " + text);

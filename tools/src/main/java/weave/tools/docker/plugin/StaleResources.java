@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.Claims;
 import weave.kernel.link.Link;
@@ -60,8 +61,10 @@ final class StaleResources {
         if (!ports.isEmpty() || !idents.isEmpty()) {
             for (JsonNode endpoint : networks.endpoints()) {
                 ports.remove(new Endpoint("", endpoint.path("EndpointID").asText()).port());
-                DockerNetwork.ipv4(endpoint.path("IPv4Address").asText())
-                        .ifPresent(address -> idents.remove(IpamDriver.ident(address)));
+                Stream.of("IPv4Address", "IPv6Address")
+                        .flatMap(key -> DockerNetwork.cidr(endpoint.path(key).asText()).stream())
+                        .map(pool.twins()::inRing)
+                        .forEach(address -> idents.remove(IpamDriver.ident(address)));
             }
         }
         boolean isPending = false;
@@ -77,15 +80,14 @@ final class StaleResources {
             return false;
         }
         for (DockerNetwork network : networks.list()) {
-            for (Cidr reserved : network.reserved()) {
+            for (Cidr reserved : pool.twins().inRing(network.reserved())) {
                 idents.remove(IpamDriver.ident(reserved));
                 excluded.removeIf(one -> one.address().equals(reserved.address()));
             }
         }
         if (!idents.isEmpty()) {
             Set<InetAddress> used = AddressesInUse.now();
-            idents.removeIf(
-                    ident -> pool.all(ident).stream().map(Cidr::address).anyMatch(used::contains));
+            idents.removeIf(ident -> pool.hasAny(ident, used));
         }
         if (since - startNanos < 0) {
             return !idents.isEmpty() || !excluded.isEmpty();

@@ -30,9 +30,10 @@ class ReportClientTest {
                     List.of("c2"),
                     List.of(new IpamReport.Waiting("c2", "10.32.0.0/12", "space from \"two\"")),
                     List.of(new IpamReport.Conflict("two", "says so", List.of("10.32.0.0/30"))),
-                    "No space left on device");
+                    "No space left on device",
+                    new IpamReport.Ipv6("fd48::/64", "fd48::a20:0/108", true, false));
     private static final IpamReport FRESH =
-            new IpamReport(null, "", 0, 0, "", null, null, null, List.of(), List.of(), null);
+            new IpamReport(null, "", 0, 0, "", null, null, null, List.of(), List.of(), null, null);
 
     @TempDir private Path folder;
 
