@@ -52,6 +52,7 @@ public final class AttachService implements Service {
         this.type = target.type();
         this.bridgeWatch = bridgeWatch;
         this.firewall = firewall(config);
+        pool.ipv6().prefix().ifPresent(_ -> firewall.enableIpv6());
         if (showsCallers) {
             firewall.showCallersTo(
                     () -> pool.twins().both(pool.own()).stream().map(Cidr::toString).toList());
