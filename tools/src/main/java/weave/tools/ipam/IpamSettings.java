@@ -26,10 +26,6 @@ public record IpamSettings(
         return init.mode() == IpamInit.Mode.CONSENSUS && init.count() == 0;
     }
 
-    public IpamSettings with(Ipv6Settings other) {
-        return new IpamSettings(range, chosen, defaultSubnet, init, showsCallers, other);
-    }
-
     public IpamConfig config(PeerName name, String nickname) {
         return new IpamConfig(name, nickname, range, defaultSubnet, init);
     }

@@ -17,13 +17,6 @@ public record Ipv6Settings(Optional<Cidr> prefix, boolean isOnly, Optional<Boole
 
     private static final Cidr UNIQUE_LOCAL = Cidr.parse("fc00::/7");
 
-    /** These settings with a cluster's pod network, unless they have a prefix already. */
-    public Ipv6Settings withCluster(Cidr podPrefix, boolean hasNoIpv4) {
-        return prefix.isPresent()
-                ? this
-                : new Ipv6Settings(Optional.of(podPrefix), isOnly || hasNoIpv4, masquerade);
-    }
-
     /** Empty without a prefix, or if the range does not fit into it. */
     public Optional<Ipv6Mapping> mapping(Cidr range) {
         return prefix.filter(own -> Ipv6Mapping.objection(own, range).isEmpty())
