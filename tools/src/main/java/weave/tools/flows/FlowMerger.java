@@ -125,7 +125,7 @@ final class FlowMerger {
                     flow.withEnds(
                             flow.source(),
                             flow.destination(),
-                            Optional.of(received.getFirst().source()));
+                            Optional.of(masqueradingHost(received)));
             viewsOf(sent).sent.add(sent);
             unmask(sent, received).forEach(this::addReceived);
         } else {
@@ -134,6 +134,19 @@ final class FlowMerger {
                 received.forEach(this::addReceived);
             }
         }
+    }
+
+    /** With all addresses that the server has seen: a dual-stack host has one in each family. */
+    private static FlowEnd masqueradingHost(List<Flow> received) {
+        FlowEnd first = received.getFirst().source();
+        List<String> addresses =
+                received.stream()
+                        .flatMap(flow -> flow.source().addresses().stream())
+                        .distinct()
+                        .toList();
+        return addresses.equals(first.addresses())
+                ? first
+                : FlowEnd.of(first.kind(), first.name(), addresses);
     }
 
     /**

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.Direction;
 import weave.core.policy.NamespacePolicy;
@@ -79,7 +80,10 @@ public final class FlowReplay {
         return denial(flow, flow.destination(), Direction.INGRESS, List.of(client));
     }
 
-    /** Empty if any of the remote ends is allowed, as for the backends of a service. */
+    /**
+     * Empty if any of the remote ends is allowed, as for the backends of a service. Flows do not
+     * record their address family, so that must hold in each one that both ends have.
+     */
     private Optional<Flow> denial(
             Flow flow, FlowEnd subject, Direction direction, List<FlowEnd> remotes) {
         Side side =
@@ -87,9 +91,17 @@ public final class FlowReplay {
                         .computeIfAbsent(
                                 inventory.workload(subject), one -> policies.side(one, direction));
         PortSet port = Observation.ports(flow);
-        if (remotes.stream()
-                .flatMap(this::remotes)
-                .anyMatch(remote -> side.judge(remote, port).isAllowed())) {
+        Map<Boolean, Boolean> isAllowedByFamily =
+                remotes.stream()
+                        .flatMap(this::remotes)
+                        .collect(
+                                Collectors.toMap(
+                                        remote -> remote.address().isIpv4(),
+                                        remote -> side.judge(remote, port).isAllowed(),
+                                        Boolean::logicalOr));
+        if (isAllowedByFamily.containsValue(true)
+                && inventory.workload(subject).addresses().stream()
+                        .allMatch(own -> isAllowedByFamily.getOrDefault(own.isIpv4(), true))) {
             return Optional.empty();
         }
         Flow.Verdict verdict =

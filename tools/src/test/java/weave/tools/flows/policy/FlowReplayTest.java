@@ -74,4 +74,16 @@ class FlowReplayTest {
         assertEquals(
                 List.of(81, 80), blocked("egress: [{to: [" + team + "], ports: [{port: http}]}]"));
     }
+
+    @Test
+    void shouldRequireBothFamiliesWhenBothEndsAreDualStack() throws IOException {
+        mesh.isDualStack = true;
+        FlowEnd client = mesh.pod("front/client", "app=client");
+        mesh.call(client, web, 1);
+        mesh.call(client, mesh.pod("shop/db", "app=db"), 2);
+        String ipv4 = "ingress: [{from: [{ipBlock: {cidr: 10.32.0.0/12}}";
+
+        assertEquals(List.of(2), blocked(ipv4 + "]}]"));
+        assertEquals(List.of(), blocked(ipv4 + ", {ipBlock: {cidr: 'fd00::/64'}}]}]"));
+    }
 }

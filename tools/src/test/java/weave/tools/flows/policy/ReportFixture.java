@@ -39,6 +39,7 @@ public final class ReportFixture {
     final List<FlowEnd> running = new ArrayList<>();
     final List<FlowReport.Gap> gaps = new ArrayList<>();
     final Map<String, Map<String, String>> namespaces = new HashMap<>();
+    boolean isDualStack;
     private int count;
 
     /** Adds a replica of {@code namespace/workload}, with labels as {@code key=value}. */
@@ -61,7 +62,9 @@ public final class ReportFixture {
                         "",
                         parts[1] + "-" + count,
                         "one",
-                        List.of("10.32.0." + count),
+                        isDualStack
+                                ? List.of("10.32.0." + count, "fd00::" + count)
+                                : List.of("10.32.0." + count),
                         Stream.of(labels)
                                 .map(label -> label.split("=", 2))
                                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])),
