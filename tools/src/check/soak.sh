@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
 # Part of tools/check: the parts of --soak. A part is a function soak_NAME; most select tests by tags.
 
-SOAK_PARTS=(seeds long timing policy chart oldest sid released kernels nics install)
+SOAK_PARTS=(seeds long timing policy chart oldest families sid released kernels nics install)
 SID_PACKAGES=(containerd containernetworking-plugins docker.io docker-compose)
 WITH_SOAK=-Dexcluded.tests=kernel-lab
 # The release that peers of this version must work with.
@@ -37,6 +37,14 @@ soak_chart() { serial_tests "$WITH_SOAK" '-Dalone.tests=soak&chart' -Dsurefire.r
 
 soak_oldest() {
     WEAVED_KUBERNETES=oldest serial_tests "$WITH_SOAK" '-Dalone.tests=cluster&oldest' -Dsurefire.reportNameSuffix=oldest
+}
+
+soak_families() {
+    local families
+    for families in ipv6,ipv4 ipv6 ipv4; do
+        WEAVED_FAMILIES=$families serial_tests '-Dalone.tests=cluster&!soak' \
+            "-Dsurefire.reportNameSuffix=${families/,/-}" || return
+    done
 }
 
 soak_sid() {

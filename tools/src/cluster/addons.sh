@@ -35,6 +35,8 @@ weaved_is_ready() {
 }
 
 install_weaved() {
+    kubectl -n kube-system create configmap kubeadm-config >/dev/null \
+        "--from-literal=ClusterConfiguration=networking: {podSubnet: '$POD_RANGE', serviceSubnet: '$SERVICE_RANGE'}"
     kubectl apply -f "$state/images/weave.yaml" >/dev/null
     wait_for "weaved on every node" weaved_is_ready "$(node_numbers | wc -l)"
 }

@@ -28,7 +28,7 @@ apiVersion: v1
 kind: Config
 current-context: weaved
 contexts: [{name: weaved, context: {cluster: weaved, user: $1}}]
-clusters: [{name: weaved, cluster: {server: "https://$API_ADDRESS:6443", certificate-authority: ca.crt}}]
+clusters: [{name: weaved, cluster: {server: "$API_URL", certificate-authority: ca.crt}}]
 users: [{name: $1, user: {client-certificate: $1.crt, client-key: $1.key}}]
 KUBECONFIG
 }
@@ -47,6 +47,11 @@ make_certificates() {
 
 spawn_control() { spawn "$1" nsenter "--net=/run/netns/$name" env -i "$state/bin/$1" "${@:2}"; }
 
+# address_commands HOST DEVICE: prints the lines for `ip -batch` that add a host's addresses.
+address_commands() {
+    by_family "address add $NODE_NETWORK_4$1/24 dev $2" "address add $NODE_NETWORK_6$1/64 dev $2 nodad" | tr , '\n'
+}
+
 start_api_server() {
     local pki=$state/pki
     make_certificates
@@ -54,7 +59,7 @@ start_api_server() {
     ip -n "$name" -batch - <<COMMANDS
 link set lo up
 link add lan up type bridge
-address add $API_ADDRESS/24 dev lan
+$(address_commands 1 lan)
 COMMANDS
     spawn_control etcd --data-dir "$state/etcd" --unsafe-no-fsync --name default \
         --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379 \

@@ -22,16 +22,17 @@ start_nodes() {
     local number node
     for number in $(seq "$1"); do
         node=node$number
-        issue "$node" "/O=system:nodes/CN=system:node:$node" "IP:$NODE_NETWORK.1$number,DNS:$node"
+        issue "$node" "/O=system:nodes/CN=system:node:$node" "IP:${NODE_NETWORK}1$number,DNS:$node"
         ip netns add "$name-$node"
         ip -n "$name" link add "$node" master lan up type veth peer name eth0 netns "$name-$node"
         ip -n "$name-$node" -batch - <<COMMANDS
 link set lo up
 link set eth0 up
-address add $NODE_NETWORK.1$number/24 dev eth0
-route add default via $API_ADDRESS
+$(address_commands "1$number" eth0)
+$(by_family "route add default via ${NODE_NETWORK_4}1" "route add ::/0 via ${NODE_NETWORK_6}1" | tr , '\n')
 COMMANDS
-        spawn "$node" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin "$top/tools/src/cluster/node" "$state" "$number"
+        spawn "$node" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin "WEAVED_FAMILIES=$FAMILIES" \
+            "$top/tools/src/cluster/node" "$state" "$number"
     done
     for number in $(seq "$1"); do wait_for "containerd on node$number" node_is_up "$number"; done
 }

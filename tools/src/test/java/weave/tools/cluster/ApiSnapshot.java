@@ -56,7 +56,12 @@ final class ApiSnapshot {
     }
 
     private Pod withAddress(Pod pod) {
-        return pod.at(named("Pod", pod.name()).at("/status/podIP").asText());
+        return pod.at(
+                desired.family()
+                        .among(
+                                named("Pod", pod.name())
+                                        .at("/status/podIPs")
+                                        .findValuesAsText("ip")));
     }
 
     private Service withAllocation(Service service) {
@@ -67,7 +72,9 @@ final class ApiSnapshot {
                 nodePorts.put(transport(port), port.get("nodePort").asInt());
             }
         }
-        Allocation allocation = new Allocation(spec.path("clusterIP").asText(), nodePorts);
+        List<String> addresses =
+                spec.path("clusterIPs").valueStream().map(JsonNode::asText).toList();
+        Allocation allocation = new Allocation(desired.family().among(addresses), nodePorts);
         return service.with(service.routing(), allocation);
     }
 
@@ -87,8 +94,10 @@ final class ApiSnapshot {
 
     private Set<SliceEntry> endpoints(Service service) {
         String owner = "/metadata/labels/kubernetes.io~1service-name";
+        String type = desired.family().choose("IPv4", "IPv6");
         List<JsonNode> slices =
                 all("EndpointSlice")
+                        .filter(slice -> slice.path("addressType").asText().equals(type))
                         .filter(slice -> slice.at(owner).asText().equals(service.name()))
                         .toList();
         Set<SliceEntry> entries = new HashSet<>();

@@ -21,9 +21,6 @@ import weave.tools.packaged.BuiltPackage;
 final class Cluster implements AutoCloseable {
     static final String IMAGE = "localhost/busybox:1";
 
-    /** The API server's address, outside the nodes. */
-    static final String OUTSIDE_ADDRESS = "192.0.2.1";
-
     static final List<Integer> NODES = List.of(1, 2, 3);
 
     private static final String PROGRAM = "../tools/cluster";
@@ -61,10 +58,6 @@ final class Cluster implements AutoCloseable {
         if (isOwn) {
             System.out.print(run("", "up", "--package=" + BuiltPackage.find()).orFail());
         }
-    }
-
-    static String nodeAddress(int node) {
-        return "192.0.2.1" + node;
     }
 
     /** Runs kubectl with arguments that blanks separate; returns its output or fails. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,6 +39,7 @@ class ClusterFlowsIT {
     private SyncMarker marker;
     private ThreeTierShop shop;
     private Endpoint outside;
+    private int connections;
 
     @BeforeAll
     void deploy(Cluster shared) throws Exception {
@@ -64,28 +66,37 @@ class ClusterFlowsIT {
         }
     }
 
+    /** Each pair's connections alternate between the cluster's families. */
     private void useTheShop() {
         int nodePort = shop.webService.nodePort();
-        connect(3, outside, Cluster.nodeAddress(3), nodePort, "web");
-        connect(7, shop.client, Cluster.nodeAddress(1), nodePort, "web");
-        connect(200, shop.web, shop.apiService.address(), TCP_PORT, "api");
+        connect(3, outside, () -> shop.space.nodeAddress(3), nodePort, "web");
+        connect(7, shop.client, () -> shop.space.nodeAddress(1), nodePort, "web");
+        connect(200, shop.web, shop.apiService::address, TCP_PORT, "api");
         for (Endpoint api : shop.apis) {
-            connect(11, api, shop.dbService.address(), TCP_PORT, "db");
-            connect(5, api, shop.db.address(), TCP_PORT, "db");
+            connect(11, api, shop.dbService::address, TCP_PORT, "db");
+            connect(5, api, shop.db::address, TCP_PORT, "db");
         }
         String response =
                 shop.space.kubectl("exec " + shop.web.name() + " -- nc -w 60 rest " + TCP_PORT);
         assertTrue(response.startsWith("api"), response);
     }
 
-    private static void connect(int times, Endpoint client, String address, int port, String tier) {
+    private void useNextFamily() {
+        List<Family> families = Family.ofCluster();
+        shop.space.use(families.get(connections++ % families.size()));
+    }
+
+    private void connect(
+            int times, Endpoint client, Supplier<String> address, int port, String tier) {
         for (int i = 0; i < times; i++) {
-            String response = client.tcp(address, port, TIMEOUT_MILLIS);
+            useNextFamily();
+            String response = client.tcp(address.get(), port, TIMEOUT_MILLIS);
             assertTrue(response.startsWith(tier), client.name() + " to " + tier + ": " + response);
         }
     }
 
-    private static void assertBlocked(Endpoint client, Endpoint server) {
+    private void assertBlocked(Endpoint client, Endpoint server) {
+        useNextFamily();
         assertEquals(
                 NO_RESPONSE,
                 client.tcp(server.address(), TCP_PORT, DENIED_TIMEOUT_MILLIS),

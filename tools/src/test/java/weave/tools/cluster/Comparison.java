@@ -69,13 +69,16 @@ final class Comparison {
                 prediction.neverPasses()
                         ? "blocked"
                         : prediction.alwaysPasses() ? "allowed" : "mixed";
-        counts.merge(probe.kind() + " " + verdict, 1, Integer::sum);
+        String family = Family.of(probe.address()) + " ";
+        counts.merge(family + probe.kind() + " " + verdict, 1, Integer::sum);
         prediction
                 .servers()
                 .forEach((server, isAllowed) -> {
                     if (server.startsWith(probe.client().address() + ":")) {
                         counts.merge(
-                                HAIRPIN + (isAllowed ? " allowed" : " blocked"), 1, Integer::sum);
+                                family + HAIRPIN + (isAllowed ? " allowed" : " blocked"),
+                                1,
+                                Integer::sum);
                     }
                 });
     }
@@ -83,8 +86,11 @@ final class Comparison {
     /** Fails if the scenarios never allowed, or never blocked, some kind of connection. */
     void assertEveryKindWasCompared() {
         System.out.println("compared: " + counts);
-        List<String> kinds = new ArrayList<>(List.of(HAIRPIN));
-        List.of(Kind.values()).forEach(kind -> kinds.add(kind.name()));
+        List<String> kinds = new ArrayList<>();
+        for (Family family : Family.ofCluster()) {
+            kinds.add(family + " " + HAIRPIN);
+            List.of(Kind.values()).forEach(kind -> kinds.add(family + " " + kind));
+        }
         for (String kind : kinds) {
             assertTrue(
                     counts.containsKey(kind + " allowed") && counts.containsKey(kind + " blocked"),

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import weave.testkit.Await;
 
-/** Opens 50 connections a second between pods, and empties their ARP caches in turn. */
+/** Opens 50 connections a second between pods, and empties their neighbour caches in turn. */
 final class ConnectionChurn implements AutoCloseable {
     private static final int INTERVAL_MILLIS = 20;
 

@@ -2,6 +2,7 @@ package weave.tools.cluster;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,15 +21,16 @@ import weave.tools.cluster.Scenario.Service;
 
 /** Takes the cluster from one scenario to the next, and runs servers on all its hosts. */
 final class Deployment implements AutoCloseable {
-    private static final List<String> ROUTED_RANGES =
-            List.of(Scenario.POD_RANGE, Scenario.SERVICE_RANGE, Scenario.EXTERNAL_RANGE);
 
     private final Cluster cluster;
     private final ProbeServers servers;
     private final List<Workspace> spaces = new ArrayList<>();
-    private final List<Node> nodes = new ArrayList<>();
+    private final Map<Family, List<Node>> nodes = new EnumMap<>(Family.class);
     private final Map<String, NetworkNamespace> namespaces = new HashMap<>();
+
+    /** Each pod once for each family. */
     private List<Pod> pods = List.of();
+
     private List<Service> services = List.of();
     private List<PolicyModel.Policy> policies = List.of();
 
@@ -37,17 +39,26 @@ final class Deployment implements AutoCloseable {
         this.servers = servers;
         spaces.add(new Workspace(cluster, hint + "-a"));
         spaces.add(new Workspace(cluster, hint + "-b"));
-        serve(Outside.HOST, "outside", List.of(Scenario.HOST_PORT));
-        for (int number : Cluster.NODES) {
-            String bridge = cluster.onNode(number, "ip -4 -brief address show weave");
-            Node node =
-                    new Node(
-                            "node" + number,
-                            Cluster.nodeAddress(number),
-                            bridge.replaceAll("(?s).*?([0-9.]+)/.*", "$1"));
-            nodes.add(node);
-            serve(node, node.name(), List.of(Scenario.HOST_PORT));
+        for (Family family : Family.ofCluster()) {
+            serve(Outside.in(family), "outside", List.of(Scenario.HOST_PORT));
+            nodes.put(family, Cluster.NODES.stream().map(number -> node(number, family)).toList());
+            for (Node node : nodes.get(family)) {
+                serve(node, node.name(), List.of(Scenario.HOST_PORT));
+            }
         }
+    }
+
+    private Node node(int number, Family family) {
+        String bridge =
+                cluster.onNode(
+                        number,
+                        "ip "
+                                + family.choose("-4", "-6")
+                                + " -brief address show weave scope global");
+        return new Node(
+                "node" + number,
+                family.node(number),
+                bridge.replaceAll("(?s).*?([0-9a-f.:]+)/.*", "$1"));
     }
 
     List<String> namespaceNames() {
@@ -55,36 +66,48 @@ final class Deployment implements AutoCloseable {
     }
 
     List<Node> nodes() {
-        return List.copyOf(nodes);
+        return nodes.get(Family.primary());
     }
 
     NetworkNamespace networkNamespace(Host host) {
         return namespaces.get(host.name());
     }
 
-    /** Applies all but the policies, and returns the scenario with its addresses. */
-    Scenario applyWorkloads(Scenario desired) throws Exception {
+    /** Applies all but the policies, and returns the scenario with its addresses in each family. */
+    List<Scenario> applyWorkloads(Scenario desired) throws Exception {
         for (Pod pod : missing(pods, desired.pods(), Pod::name)) {
             servers.stop(pod.address());
-            namespaces.remove(pod.name()).close();
-            delete(pod.namespace(), "pod/" + pod.name());
+            if (Family.of(pod.address()) == Family.primary()) {
+                namespaces.remove(pod.name()).close();
+                delete(pod.namespace(), "pod/" + pod.name());
+            }
         }
         for (Service service : missing(services, desired.services(), Service::name)) {
             delete(service.namespace(), "service/" + service.name());
         }
         cluster.applyOnServer(Manifests.workloads(desired));
         missing(desired.services(), services, Service::name).forEach(this::assignLoadBalancer);
-        for (String range : ROUTED_RANGES) {
-            String gateway = desired.gateway().address();
-            networkNamespace(Outside.HOST).ip("route replace " + range + " via " + gateway);
-        }
-        Scenario actual = awaitSettled(desired);
-        for (Pod pod : missing(actual.pods(), pods, Pod::name)) {
+        List<Scenario> actual =
+                Family.ofCluster().stream()
+                        .map(family -> awaitSettled(desired.on(nodes.get(family))))
+                        .toList();
+        actual.forEach(one -> route("replace", one.family(), " via " + one.gateway().address()));
+        List<Pod> running = actual.stream().flatMap(one -> one.pods().stream()).toList();
+        for (Pod pod : missing(running, pods, Pod::name)) {
             serve(pod, pod.namespace() + "/" + pod.name(), Scenario.POD_PORTS);
         }
-        pods = actual.pods();
-        services = actual.services();
+        pods = running;
+        services = actual.getFirst().services();
         return actual;
+    }
+
+    /** Changes the outside's routes into the cluster. */
+    private void route(String verb, Family family, String nextHop) {
+        for (String range :
+                List.of(family.podRange(), family.serviceRange(), family.externalRange())) {
+            networkNamespace(Outside.in(family))
+                    .ip(family.choose("-4", "-6") + " route " + verb + " " + range + nextHop);
+        }
     }
 
     void applyPolicies(Scenario scenario) {
@@ -96,7 +119,7 @@ final class Deployment implements AutoCloseable {
 
     private void assignLoadBalancer(Service service) {
         if (service.exposure() == Exposure.LOAD_BALANCER) {
-            String status = Manifests.loadBalancerStatus(service.externalAddress().orElseThrow());
+            String status = Manifests.loadBalancerStatus(service.externalAddresses());
             cluster.kubectl(
                     "-n %s patch service/%s --subresource=status -p %s"
                             .formatted(service.namespace(), service.name(), status));
@@ -116,7 +139,7 @@ final class Deployment implements AutoCloseable {
     }
 
     private void serve(Host host, String where, List<Integer> ports) throws Exception {
-        namespaces.put(host.name(), cluster.namespace(where));
+        namespaces.computeIfAbsent(host.name(), _ -> cluster.namespace(where));
         servers.start(networkNamespace(host), host.address(), ports);
     }
 
@@ -132,9 +155,7 @@ final class Deployment implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (String range : ROUTED_RANGES) {
-            networkNamespace(Outside.HOST).ip("route flush " + range);
-        }
+        Family.ofCluster().forEach(family -> route("flush", family, ""));
         namespaces.values().forEach(NetworkNamespace::close);
         for (Workspace space : spaces) {
             space.kubectl("delete pods,services --all --wait=false");

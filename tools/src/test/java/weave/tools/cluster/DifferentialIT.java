@@ -11,7 +11,8 @@ import weave.testkit.Soak;
 
 /**
  * Real connections, {@code weave policy explain} and an independent model must agree. Each round
- * changes pods and services, replaces the policies, and compares random connections.
+ * changes pods and services. For each address family it then replaces the policies and compares
+ * random connections.
  */
 @InCluster
 @Tag("policy")
@@ -38,7 +39,7 @@ class DifferentialIT {
     @Timeout(3600)
     void shouldAgreeWithExplainAndTheModelWhenThereAre20000Connections(Cluster cluster)
             throws Exception {
-        compare(cluster, "soak", Seed.rounds(10), false);
+        compare(cluster, "soak", Seed.rounds(10 / Family.ofCluster().size()), false);
     }
 
     @Soak
@@ -65,20 +66,23 @@ class DifferentialIT {
                 cluster.useProxyMode(setup.proxyMode());
                 daemons.useTranslation(setup.isTranslating());
                 for (int round = 1; round <= roundsPerSetup; round++) {
-                    Scenario scenario = deployment.applyWorkloads(next);
-                    scenario = scenario.withPolicies(new RandomPolicies(dice, scenario).create());
-                    deployment.applyPolicies(scenario);
-                    marker.await();
-                    if (isDirect) {
-                        daemons.awaitFastestPath();
+                    List<Scenario> byFamily = deployment.applyWorkloads(next);
+                    for (Scenario deployed : byFamily) {
+                        Scenario scenario =
+                                deployed.withPolicies(new RandomPolicies(dice, deployed).create());
+                        deployment.applyPolicies(scenario);
+                        marker.await();
+                        if (isDirect) {
+                            daemons.awaitFastestPath();
+                        }
+                        List<Probe> probes =
+                                new RandomProbes(dice, scenario).create(CONNECTIONS_PER_ROUND);
+                        comparison.check(setup + ", round " + round, scenario, probes);
                     }
-                    List<Probe> probes =
-                            new RandomProbes(dice, scenario).create(CONNECTIONS_PER_ROUND);
-                    comparison.check(setup + ", round " + round, scenario, probes);
                     assertTrue(
                             !isDirect || daemons.bytesRoutedDirectly() > 0,
                             "no packet was routed directly");
-                    next = workloads.next(scenario);
+                    next = workloads.next(byFamily.getFirst());
                 }
             }
             comparison.assertEveryKindWasCompared();

@@ -2,6 +2,7 @@ package weave.tools.cluster;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.netty.util.NetUtil;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 
@@ -35,11 +37,11 @@ final class Endpoint implements AutoCloseable {
     private static final int DATAGRAM_MAX = 65_535;
 
     private final String name;
-    private final String address;
+    private final Supplier<String> address;
     private final NetworkNamespace namespace;
     private final List<Closeable> servers = new ArrayList<>();
 
-    Endpoint(String name, String address, NetworkNamespace namespace) {
+    Endpoint(String name, Supplier<String> address, NetworkNamespace namespace) {
         this.name = name;
         this.address = address;
         this.namespace = namespace;
@@ -49,8 +51,9 @@ final class Endpoint implements AutoCloseable {
         return name;
     }
 
+    /** In the family that its workspace uses. */
     String address() {
-        return address;
+        return address.get();
     }
 
     NetworkNamespace namespace() {
@@ -90,7 +93,7 @@ final class Endpoint implements AutoCloseable {
     }
 
     private byte[] response(InetAddress client) {
-        return (name + " " + client.getHostAddress()).getBytes(US_ASCII);
+        return (name + " " + NetUtil.toAddressString(client)).getBytes(US_ASCII);
     }
 
     /** Makes one TCP connection; returns the response or {@link #NO_RESPONSE}. */

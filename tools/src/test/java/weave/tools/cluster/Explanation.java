@@ -8,7 +8,7 @@ import weave.tools.cluster.ConnectionModel.Prediction;
 /** The output of {@code weave policy explain} for one port. */
 record Explanation(String text) {
     private static final Pattern ALLOWED_BACKEND =
-            Pattern.compile("(?m)^  backend (?:.* \\()?([0-9.]+)\\)?, \\w+/(\\d+): passes$");
+            Pattern.compile("(?m)^  backend (?:.* \\()?([0-9a-f.:]+)\\)?, \\w+/(\\d+): passes$");
 
     boolean passes() {
         return hasVerdict("passes");

@@ -31,8 +31,11 @@ final class Manifests {
         return list(scenario.policies().stream().map(Manifests::policy).toList());
     }
 
-    static String loadBalancerStatus(String address) {
-        return "{\"status\":{\"loadBalancer\":{\"ingress\":[{\"ip\":\"" + address + "\"}]}}}";
+    static String loadBalancerStatus(List<String> addresses) {
+        Object ingress = addresses.stream().map(one -> Map.of("ip", one)).toList();
+        return JSON.valueToTree(
+                        Map.of("status", Map.of("loadBalancer", Map.of("ingress", ingress))))
+                .toString();
     }
 
     /** One line for each item, so that a failure's output is readable. */
@@ -79,6 +82,7 @@ final class Manifests {
                     case NODE_PORT -> "NodePort";
                     case LOAD_BALANCER -> "LoadBalancer";
                 });
+        spec.put("ipFamilyPolicy", "PreferDualStack");
         spec.put("selector", Map.of("app", routing.app()));
         spec.put(
                 "ports",
@@ -89,7 +93,7 @@ final class Manifests {
             spec.put("externalTrafficPolicy", routing.isExternalLocal() ? "Local" : "Cluster");
         }
         if (service.exposure() == Exposure.EXTERNAL_IP) {
-            spec.put("externalIPs", List.of(service.externalAddress().orElseThrow()));
+            spec.put("externalIPs", service.externalAddresses());
         }
         Object metadata = Map.of("namespace", service.namespace(), "name", service.name());
         return object("v1", "Service", metadata, spec);

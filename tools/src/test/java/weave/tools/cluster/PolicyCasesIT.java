@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static weave.tools.cluster.Endpoint.NO_RESPONSE;
 import static weave.tools.cluster.Endpoint.TCP_PORT;
+import static weave.tools.cluster.PolicyModel.IpBlock.range;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -17,16 +18,25 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 import weave.testkit.Await;
 import weave.tools.cluster.Scenario.Transport;
 
 /** Network policy where it meets services, nodes, forged sources and the life cycle of pods. */
 @InCluster
+@ParameterizedClass
+@MethodSource("weave.tools.cluster.Family#ofCluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PolicyCasesIT {
     private static final String DB = "db .*";
     private static final int OTHER_PORT = 5000;
     private static final int TIMEOUT_MILLIS = (int) Endpoint.SOON.toMillis();
+
+    @Parameter Family family;
 
     private Daemons daemons;
     private Workspace space;
@@ -44,16 +54,29 @@ class PolicyCasesIT {
         space.createPod("db", 1, "");
         space.createPod("web", 2, "");
         space.createPod("other", 3, "");
-        dbService = space.createService("db", "db", "Cluster").address();
+        space.createService("db", "db", "Cluster");
         db = space.pod("db");
         web = space.pod("web");
         other = space.pod("other");
         node2 = space.node(2);
         node3 = space.node(3);
         node3.serve();
+    }
+
+    @BeforeParameterizedClassInvocation
+    void useFamily() {
+        space.use(family);
+        dbService = space.clusterIp("db").get();
         for (Endpoint client : List.of(db, web, other)) {
             client.awaitTcp(dbService, TCP_PORT, DB);
         }
+    }
+
+    @AfterParameterizedClassInvocation
+    void removeObjects() {
+        space.kubectl(
+                "delete --ignore-not-found pod/draining pod/hooked svc/balanced svc/plain"
+                        + " svc/sticky");
     }
 
     @AfterEach
@@ -108,11 +131,12 @@ class PolicyCasesIT {
         try (DatagramSocket server = db.namespace().call(() -> new DatagramSocket(OTHER_PORT))) {
             // The first exchange resolves db's MAC; the second follows the forged datagram.
             other.awaitUdp(db.address(), 1, DB);
-            other.namespace().ip("address add " + web.address() + "/32 dev lo");
+            other.namespace()
+                    .ip("address add " + web.address() + " dev lo" + family.choose("", " nodad"));
             try {
                 sendToDb(other, web.address(), "forged");
             } finally {
-                other.namespace().ip("address del " + web.address() + "/32 dev lo");
+                other.namespace().ip("address del " + range(web.address(), 32) + " dev lo");
             }
             other.awaitUdp(db.address(), 1, DB);
 
@@ -146,8 +170,8 @@ class PolicyCasesIT {
     @Test
     void shouldAllowAnotherNodeWhenAnIpBlockNamesItsAddress() {
         applyPolicy(
-                "podSelector: {}\ningress: [{from: [{ipBlock: {cidr: %s/32}}]}]"
-                        .formatted(node2.address()));
+                "podSelector: {}\ningress: [{from: [{ipBlock: {cidr: '%s'}}]}]"
+                        .formatted(range(node2.address(), 32)));
         awaitExplanation(node3, 1, db.address(), TCP_PORT, false);
 
         node2.awaitTcp(db.address(), TCP_PORT, DB);
@@ -162,19 +186,24 @@ class PolicyCasesIT {
                 apiVersion: v1
                 kind: Service
                 metadata: {name: balanced}
-                spec: {type: LoadBalancer, selector: {app: db}, ports: [{port: %d, targetPort: 80}]}
+                spec:
+                  type: LoadBalancer
+                  ipFamilyPolicy: PreferDualStack
+                  selector: {app: db}
+                  ports: [{port: %d, targetPort: 80}]
                 """
                         .formatted(OTHER_PORT));
         space.kubectl(
                 "patch service balanced --subresource=status -p "
-                        + Manifests.loadBalancerStatus(node3.address()));
+                        + Manifests.loadBalancerStatus(List.of(node3.address())));
         web.awaitTcp(node3.address(), OTHER_PORT, DB);
         applyPolicy(
                 """
                 podSelector: {matchLabels: {app: web}}
                 policyTypes: [Egress]
-                egress: [{to: [{ipBlock: {cidr: 0.0.0.0/0, except: [10.32.0.0/12]}}]}]
-                """);
+                egress: [{to: [{ipBlock: {cidr: "%s", except: ["%s"]}}]}]
+                """
+                        .formatted(family.everything(), family.podRange()));
         awaitExplanation(web, 2, node3.address(), OTHER_PORT, false);
 
         web.awaitTcp(node3.address(), TCP_PORT, "node3 .*");
@@ -235,11 +264,12 @@ class PolicyCasesIT {
                 metadata: {name: %s}
                 spec:
                   sessionAffinity: %s
+                  ipFamilyPolicy: PreferDualStack
                   selector: {app: draining}
                   ports: [{name: short, port: %d}, {name: long, port: %d}]
                 """
                         .formatted(name, affinity, TCP_PORT, OTHER_PORT));
-        return space.kubectl("get service " + name + " -o jsonpath={.spec.clusterIP}");
+        return space.clusterIp(name).get();
     }
 
     private void setServing(String status) {

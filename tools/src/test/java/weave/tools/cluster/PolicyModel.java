@@ -1,7 +1,7 @@
 package weave.tools.cluster;
 
-import java.net.Inet4Address;
-import java.nio.ByteBuffer;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,14 +123,21 @@ final class PolicyModel {
 
         private static boolean isIn(String cidr, String address) {
             String[] parts = cidr.split("/");
-            return range(address, Integer.parseInt(parts[1])).equals(cidr);
+            return Family.of(cidr) == Family.of(address)
+                    && network(address, Integer.parseInt(parts[1])).equals(cidr);
         }
 
-        /** The range of that prefix length around an address, such as {@code 10.32.0.4/30}. */
-        static String range(String address, int length) {
-            int bits = ByteBuffer.wrap(Inet4Address.ofLiteral(address).getAddress()).getInt();
-            long first = Integer.toUnsignedLong(bits) & (-1L << (Integer.SIZE - length));
-            return Inet4Address.ofLiteral(Long.toString(first)).getHostAddress() + "/" + length;
+        /** The range around an address that is as large as an IPv4 network of that length. */
+        static String range(String address, int ipv4Length) {
+            return network(address, ipv4Length + Family.of(address).choose(0, 96));
+        }
+
+        private static String network(String address, int length) {
+            byte[] bytes = InetAddress.ofLiteral(address).getAddress();
+            for (int bit = length; bit < bytes.length * Byte.SIZE; bit++) {
+                bytes[bit / Byte.SIZE] &= (byte) ~(0x80 >> (bit % Byte.SIZE));
+            }
+            return NetUtil.bytesToIpAddress(bytes) + "/" + length;
         }
 
         @Override

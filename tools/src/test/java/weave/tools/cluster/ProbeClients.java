@@ -129,17 +129,20 @@ final class ProbeClients {
     private static Void open(List<Attempt> attempts, Selector selector) throws IOException {
         for (Attempt attempt : attempts) {
             InetSocketAddress local = new InetSocketAddress(attempt.sourcePort);
+            StandardProtocolFamily family =
+                    Family.of(attempt.probe.address())
+                            .choose(StandardProtocolFamily.INET, StandardProtocolFamily.INET6);
             SelectionKey key;
             if (attempt.probe.transport() == Transport.TCP) {
                 key =
-                        SocketChannel.open(StandardProtocolFamily.INET)
+                        SocketChannel.open(family)
                                 .setOption(StandardSocketOptions.SO_REUSEADDR, true)
                                 .bind(local)
                                 .configureBlocking(false)
                                 .register(selector, SelectionKey.OP_CONNECT, attempt);
             } else {
                 key =
-                        DatagramChannel.open(StandardProtocolFamily.INET)
+                        DatagramChannel.open(family)
                                 .bind(local)
                                 .configureBlocking(false)
                                 .register(selector, SelectionKey.OP_READ, attempt);

@@ -23,7 +23,6 @@ import weave.tools.cluster.Scenario.Transport;
 
 /** Creates random policies for a scenario whose pods have their addresses. */
 final class RandomPolicies {
-    private static final String NODE_RANGE = range(Cluster.OUTSIDE_ADDRESS, 24);
 
     private final Dice dice;
     private final Scenario scenario;
@@ -97,24 +96,26 @@ final class RandomPolicies {
     }
 
     private IpBlock ipBlock() {
+        Family family = scenario.family();
+        String nodeRange = range(family.outside(), 24);
         String pod = dice.pick(scenario.pods()).address();
         String node = range(dice.pick(scenario.nodes()).address(), 32);
-        String outside = range(Cluster.OUTSIDE_ADDRESS, 32);
+        String outside = range(family.outside(), 32);
         return switch (dice.below(9)) {
             case 0 -> block(range(pod, 32));
             case 1 -> block(range(pod, dice.pick(List.of(16, 30))));
-            case 2 -> block(Scenario.POD_RANGE, range(pod, 32), range(pod, 16));
+            case 2 -> block(family.podRange(), range(pod, 32), range(pod, 16));
             case 3 -> block(node);
             case 4 -> block(outside);
-            case 5, 6 -> block(NODE_RANGE, node, outside);
+            case 5, 6 -> block(nodeRange, node, outside);
             // A service's own address must not open its backends.
-            case 7 -> block(dice.pick(List.of(Scenario.SERVICE_RANGE, Scenario.EXTERNAL_RANGE)));
+            case 7 -> block(dice.pick(List.of(family.serviceRange(), family.externalRange())));
             default ->
                     block(
-                            "0.0.0.0/0",
-                            Scenario.POD_RANGE,
-                            Scenario.SERVICE_RANGE,
-                            NODE_RANGE,
+                            family.everything(),
+                            family.podRange(),
+                            family.serviceRange(),
+                            nodeRange,
                             node,
                             range(pod, 32));
         };

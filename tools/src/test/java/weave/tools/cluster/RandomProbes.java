@@ -48,8 +48,8 @@ final class RandomProbes {
             case 2 -> direct(client, Kind.HOST, transport, nodeOrOutside(), Scenario.HOST_PORT);
             case 3, 4 -> nodePort(client, transport);
             case 5, 6 -> {
-                Service service = service(one -> one.externalAddress().isPresent());
-                String address = service.externalAddress().orElseThrow();
+                Service service = service(one -> one.externalHost().isPresent());
+                String address = scenario.family().among(service.externalAddresses());
                 yield virtual(client, Kind.EXTERNAL, transport, service, address);
             }
             default -> {
@@ -61,7 +61,7 @@ final class RandomProbes {
     }
 
     private Host nodeOrOutside() {
-        return dice.oneIn(3) ? Outside.HOST : dice.pick(scenario.nodes());
+        return dice.oneIn(3) ? Outside.in(scenario.family()) : dice.pick(scenario.nodes());
     }
 
     private Service service(Predicate<Service> condition) {

@@ -96,13 +96,13 @@ final class RandomWorkloads {
     private Service service(Exposure exposure) {
         int number = serviceCount++;
         boolean hasAddress = exposure == Exposure.EXTERNAL_IP || exposure == Exposure.LOAD_BALANCER;
-        String address = "198.51.100." + (1 + number % EXTERNAL_ADDRESSES);
+
         return new Service(
                 dice.pick(namespaces),
                 "service" + number,
                 exposure,
                 dice.pick(List.of(80, 443, 8080)),
-                hasAddress ? Optional.of(address) : Optional.empty(),
+                hasAddress ? Optional.of(1 + number % EXTERNAL_ADDRESSES) : Optional.empty(),
                 routing(exposure),
                 Allocation.PENDING);
     }

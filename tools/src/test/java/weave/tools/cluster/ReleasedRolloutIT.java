@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,7 +33,7 @@ class ReleasedRolloutIT {
         cluster.load(Path.of(folder, "image.tar"));
         String current = currentManifest(cluster);
         try (Daemons daemons = new Daemons(cluster);
-                PolicedPods pods = new PolicedPods(cluster, "released")) {
+                PolicedPods pods = new PolicedPods(cluster, "released", List.of(Family.IPV4))) {
             pods.underStream(() -> {
                 cluster.kubectl(SET + "SERVICE_TRANSLATION=0");
                 daemons.awaitRollout();

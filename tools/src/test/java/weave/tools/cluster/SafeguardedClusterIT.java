@@ -45,7 +45,9 @@ class SafeguardedClusterIT {
         try (Workspace space = new Workspace(cluster, "annotations")) {
             createPod(space, "outside", "198.51.100.7/24");
             createPod(space, "inside", "10.47.200.7");
-            assertEquals("10.47.200.7", space.pod("inside").address());
+            assertEquals(
+                    Family.primary().choose("10.47.200.7", "fd00:10::a2f:c807"),
+                    space.pod("inside").address());
             Await.until(
                     () -> "an event gives the reason: " + space.kubectl("get events"),
                     Endpoint.SOON,

@@ -6,7 +6,7 @@ import java.util.Optional;
 import weave.tools.cluster.PolicyModel.Policy;
 
 /**
- * The cluster's objects in one round of {@link DifferentialIT}.
+ * The cluster's objects in one round of {@link DifferentialIT}, with their addresses in one family.
  *
  * @param namespaces the labels of each namespace
  * @param gateway the node through which the outside reaches pod, service and external addresses
@@ -23,10 +23,6 @@ record Scenario(
 
     /** Nodes and the outside serve this one. */
     static final int HOST_PORT = 9100;
-
-    static final String POD_RANGE = "10.32.0.0/12";
-    static final String SERVICE_RANGE = "10.96.0.0/16";
-    static final String EXTERNAL_RANGE = "198.51.100.0/24";
 
     enum Transport {
         TCP,
@@ -46,7 +42,9 @@ record Scenario(
     }
 
     record Outside(String name, String address) implements Host {
-        static final Outside HOST = new Outside("outside", Cluster.OUTSIDE_ADDRESS);
+        static Outside in(Family family) {
+            return new Outside("outside", family.outside());
+        }
     }
 
     record Node(String name, String address, String bridgeAddress) implements Host {}
@@ -65,6 +63,10 @@ record Scenario(
             implements Host {
         Pod at(String newAddress) {
             return new Pod(namespace, name, node, labels, namedPorts, isReady, newAddress);
+        }
+
+        Pod on(Node newNode) {
+            return new Pod(namespace, name, newNode, labels, namedPorts, isReady, address);
         }
 
         Pod labelled(Map<String, String> newLabels) {
@@ -103,12 +105,18 @@ record Scenario(
             String name,
             Exposure exposure,
             int port,
-            Optional<String> externalAddress,
+            Optional<Integer> externalHost,
             Routing routing,
             Allocation allocation) {
+        List<String> externalAddresses() {
+            return Family.ofCluster().stream()
+                    .map(family -> family.external(externalHost.orElseThrow()))
+                    .toList();
+        }
+
         Service with(Routing newRouting, Allocation newAllocation) {
             return new Service(
-                    namespace, name, exposure, port, externalAddress, newRouting, newAllocation);
+                    namespace, name, exposure, port, externalHost, newRouting, newAllocation);
         }
     }
 
@@ -135,5 +143,17 @@ record Scenario(
 
     Scenario withPolicies(List<Policy> newPolicies) {
         return new Scenario(namespaces, nodes, pods, services, newPolicies, gateway);
+    }
+
+    Family family() {
+        return Family.of(gateway.address());
+    }
+
+    /** With the same nodes in another family. Pods and services still need their addresses. */
+    Scenario on(List<Node> twins) {
+        List<Pod> moved =
+                pods.stream().map(pod -> pod.on(twins.get(nodes.indexOf(pod.node())))).toList();
+        return new Scenario(
+                namespaces, twins, moved, services, policies, twins.get(nodes.indexOf(gateway)));
     }
 }

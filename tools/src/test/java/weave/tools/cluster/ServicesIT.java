@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -16,13 +17,14 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import weave.testkit.Await;
 
 /** Pods on three real nodes, directly and through kube-proxy's services in both of its modes. */
 @InCluster
 @ParameterizedClass
-@ValueSource(strings = {"iptables", "nftables"})
+@MethodSource("setups")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ServicesIT {
     private static final int HOST_PORT = 8080;
@@ -31,7 +33,11 @@ class ServicesIT {
     private static final String DIRECT_BYTES = "weave_bypass_received_bytes_total{path=\"direct\"}";
     private static final String TRANSLATED_BYTES = "weave_service_translated_bytes_total";
 
-    @Parameter String proxyMode;
+    @Parameter(0)
+    String proxyMode;
+
+    @Parameter(1)
+    Family family;
 
     private Cluster cluster;
     private Workspace space;
@@ -43,6 +49,11 @@ class ServicesIT {
     private List<Endpoint> clients;
     private Workspace.Service service;
     private Workspace.Service localService;
+
+    static Stream<Arguments> setups() {
+        return Stream.of("iptables", "nftables")
+                .flatMap(mode -> Family.ofCluster().stream().map(one -> Arguments.of(mode, one)));
+    }
 
     @BeforeAll
     void deploy(Cluster shared) {
@@ -65,13 +76,14 @@ class ServicesIT {
     /** Waits until the service's rules are this mode's alone, on every node. */
     @BeforeParameterizedClassInvocation
     void switchProxyMode() {
+        space.use(family);
         cluster.useProxyMode(proxyMode);
         String modesWithRules =
                 """
-                if iptables-save | grep -qF -- '-d %1$s/32'; then echo iptables; fi
-                if nft list table ip kube-proxy 2>&1 | grep -qF '%1$s . tcp'; then echo nftables; fi
+                if %2$stables-save | grep -qF -- '-d %1$s/'; then echo iptables; fi
+                if nft list table %2$s kube-proxy 2>&1 | grep -qF '%1$s . '; then echo nftables; fi
                 """
-                        .formatted(service.address());
+                        .formatted(service.address(), family.choose("ip", "ip6"));
         for (int node : List.of(1, 2, 3)) {
             Await.until(
                     "node" + node + " has rules of " + proxyMode + " only",
@@ -121,18 +133,18 @@ class ServicesIT {
     @Test
     void shouldReachTheBackendWhenAnyClientUsesANodePortOrHostPort() {
         for (Endpoint client : clients) {
-            client.awaitTcp(Cluster.nodeAddress(1), service.nodePort(), WEB);
-            client.awaitTcp(Cluster.nodeAddress(2), service.nodePort(), WEB);
-            client.awaitTcp(Cluster.nodeAddress(1), localService.nodePort(), WEB);
-            client.awaitTcp(Cluster.nodeAddress(1), HOST_PORT, WEB);
+            client.awaitTcp(space.nodeAddress(1), service.nodePort(), WEB);
+            client.awaitTcp(space.nodeAddress(2), service.nodePort(), WEB);
+            client.awaitTcp(space.nodeAddress(1), localService.nodePort(), WEB);
+            client.awaitTcp(space.nodeAddress(1), HOST_PORT, WEB);
         }
     }
 
     @Test
     void shouldShowTheOutsideClientWhenTrafficStaysOnTheNode() {
-        outside.awaitTcp(Cluster.nodeAddress(1), localService.nodePort(), response(web, outside));
-        outside.awaitTcp(Cluster.nodeAddress(1), HOST_PORT, response(web, outside));
-        assertEquals(NO_RESPONSE, outside.tcp(Cluster.nodeAddress(2), localService.nodePort()));
+        outside.awaitTcp(space.nodeAddress(1), localService.nodePort(), response(web, outside));
+        outside.awaitTcp(space.nodeAddress(1), HOST_PORT, response(web, outside));
+        assertEquals(NO_RESPONSE, outside.tcp(space.nodeAddress(2), localService.nodePort()));
     }
 
     @Test
@@ -184,12 +196,18 @@ class ServicesIT {
 
     @Test
     void shouldReachTheApiServerWhenAPodUsesItsService() {
+        String address = Family.primary().choose("10.96.0.1", "[fd00:96::1]");
         far.await(
                 "the API server",
                 "(?s).*\"major\".*",
                 () ->
                         far.namespace()
-                                .run("curl", "-skm5", "--noproxy", "*", "https://10.96.0.1/version")
+                                .run(
+                                        "curl",
+                                        "-skm5",
+                                        "--noproxy",
+                                        "*",
+                                        "https://" + address + "/version")
                                 .stdout());
     }
 
@@ -197,12 +215,14 @@ class ServicesIT {
     void shouldReachAServiceWhenAPodsOwnProgramUsesItsName() {
         far.awaitTcp(service.address(), TCP_PORT, WEB);
         String response = space.kubectl("exec far -- nc -w 60 web " + TCP_PORT);
-        assertTrue(response.matches(response(web, far)), response);
+        // The name has an address in each family.
+        String addresses = space.kubectl("get pod far -o jsonpath={.status.podIPs[*].ip}");
+        assertTrue(response.matches("web (" + addresses.replace(' ', '|') + ")"), response);
     }
 
     @Test
     void shouldMoveAUdpSocketWhenItsBackendIsDeleted() {
-        String pod = "old-" + proxyMode;
+        String pod = "old-" + proxyMode + family.choose("4", "6");
         space.createPod(pod, 1, "");
         Workspace.Service moving = space.createService(pod, pod, "Cluster");
         Endpoint old = space.pod(pod);

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
+import java.util.function.Supplier;
 import weave.testkit.Await;
 import weave.tools.cluster.Scenario.Transport;
 
@@ -24,7 +25,7 @@ final class SyncMarker implements AutoCloseable {
     private final Workspace space;
     private final List<Endpoint> nodes;
     private Endpoint pod;
-    private String serviceAddress;
+    private Supplier<String> serviceAddress;
     private int port = FIRST_PORT;
 
     SyncMarker(Cluster cluster, Daemons daemons, String hint) {
@@ -42,24 +43,30 @@ final class SyncMarker implements AutoCloseable {
         cluster.applyOnServer(objects(space.name(), ++port));
         space.kubectl("label --overwrite pod marker mark=" + port);
         if (serviceAddress == null) {
-            serviceAddress = space.kubectl("get service marker -o jsonpath={.spec.clusterIP}");
+            serviceAddress = space.clusterIp("marker");
         }
         try (ServerSocket _ = pod.namespace().call(() -> new ServerSocket(port))) {
-            for (Endpoint node : nodes) {
-                Await.until(
-                        () -> "weaved on " + node.name() + " is current: " + explain(node),
-                        Endpoint.SOON,
-                        () -> explain(node).passes());
-                Await.until(
-                        "kube-proxy on " + node.name() + " is current",
-                        Endpoint.SOON,
-                        () -> connects(node));
+            for (Family family : Family.ofCluster()) {
+                space.use(family);
+                nodes.forEach(this::awaitCurrent);
             }
         }
     }
 
+    private void awaitCurrent(Endpoint node) {
+        Await.until(
+                () -> "weaved on " + node.name() + " is current: " + explain(node),
+                Endpoint.SOON,
+                () -> explain(node).passes());
+        Await.until(
+                "kube-proxy on " + node.name() + " is current",
+                Endpoint.SOON,
+                () -> connects(node));
+    }
+
     private Explanation explain(Endpoint node) {
-        return daemons.explain(node.name(), pod.address(), serviceAddress, Transport.TCP, port);
+        return daemons.explain(
+                node.name(), pod.address(), serviceAddress.get(), Transport.TCP, port);
     }
 
     private boolean connects(Endpoint node) {
@@ -67,7 +74,8 @@ final class SyncMarker implements AutoCloseable {
             return node.namespace()
                     .call(() -> {
                         try (Socket socket = new Socket()) {
-                            InetSocketAddress to = new InetSocketAddress(serviceAddress, port);
+                            InetSocketAddress to =
+                                    new InetSocketAddress(serviceAddress.get(), port);
                             socket.connect(to, CONNECT_TIMEOUT_MILLIS);
                             return true;
                         }
@@ -103,7 +111,10 @@ final class SyncMarker implements AutoCloseable {
         apiVersion: v1
         kind: Service
         metadata: {namespace: %1$s, name: marker}
-        spec: {selector: {app: marker}, ports: [{name: "p%2$d", port: %2$d}]}
+        spec:
+          ipFamilyPolicy: PreferDualStack
+          selector: {app: marker}
+          ports: [{name: "p%2$d", port: %2$d}]
         """
                 .formatted(namespace, mark);
     }

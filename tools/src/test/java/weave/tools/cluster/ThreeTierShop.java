@@ -71,8 +71,8 @@ final class ThreeTierShop implements AutoCloseable {
         Await.until(
                 () -> "backends of " + service + ":\n" + space.kubectl("get pods"),
                 Endpoint.SOON,
-                () -> readyPods(service).size() == count);
-        return readyPods(service).stream().map(space::pod).toList();
+                () -> readyPods(service).size() == count * Family.ofCluster().size());
+        return readyPods(service).stream().distinct().map(space::pod).toList();
     }
 
     private List<String> readyPods(String service) {

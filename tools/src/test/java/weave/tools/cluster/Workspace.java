@@ -1,8 +1,11 @@
 package weave.tools.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 
@@ -11,6 +14,7 @@ final class Workspace implements AutoCloseable {
     private final Cluster cluster;
     private final String name;
     private final List<Endpoint> endpoints = new ArrayList<>();
+    private Family family = Family.primary();
 
     Workspace(Cluster cluster, String hint) {
         this.cluster = cluster;
@@ -24,6 +28,28 @@ final class Workspace implements AutoCloseable {
 
     String name() {
         return name;
+    }
+
+    /** Selects the family in which all its endpoints and services give their addresses. */
+    void use(Family selected) {
+        family = selected;
+    }
+
+    String nodeAddress(int node) {
+        return family.node(node);
+    }
+
+    Supplier<String> clusterIp(String service) {
+        return addresses("service/" + service, "{.spec.clusterIPs[*]}");
+    }
+
+    private Supplier<String> addresses(String object, String path) {
+        List<String> all = List.of(kubectl("get " + object + " -o jsonpath=" + path).split(" "));
+        return () -> {
+            String address = family.among(all);
+            assertFalse(address.isEmpty(), object + " has only " + all);
+            return address;
+        };
     }
 
     String kubectl(String arguments) {
@@ -60,28 +86,32 @@ final class Workspace implements AutoCloseable {
     /** Waits until the pod is ready, and starts its server. */
     Endpoint pod(String pod) {
         kubectl("wait --for=condition=Ready --timeout=180s pod/" + pod);
-        String address = kubectl("get pod " + pod + " -o jsonpath={.status.podIP}");
+        Supplier<String> address = addresses("pod/" + pod, "{.status.podIPs[*].ip}");
         Endpoint endpoint = endpoint(pod, address, name + "/" + pod);
         endpoint.serve();
         return endpoint;
     }
 
     Endpoint node(int node) {
-        return endpoint("node" + node, Cluster.nodeAddress(node), "node" + node);
+        return endpoint("node" + node, () -> nodeAddress(node), "node" + node);
     }
 
     Endpoint outside() {
-        return endpoint("outside", Cluster.OUTSIDE_ADDRESS, "outside");
+        return endpoint("outside", () -> family.outside(), "outside");
     }
 
-    private Endpoint endpoint(String label, String address, String where) {
+    private Endpoint endpoint(String label, Supplier<String> address, String where) {
         Endpoint endpoint = new Endpoint(label, address, cluster.namespace(where));
         endpoints.add(endpoint);
         return endpoint;
     }
 
     /** A service's cluster IP, and the node port of its TCP port. */
-    record Service(String address, int nodePort) {}
+    record Service(Supplier<String> clusterIp, int nodePort) {
+        String address() {
+            return clusterIp.get();
+        }
+    }
 
     /**
      * Creates a NodePort service for the pods with the label {@code app=<app>}.
@@ -96,15 +126,16 @@ final class Workspace implements AutoCloseable {
                 metadata: {name: %s}
                 spec:
                   type: NodePort
+                  ipFamilyPolicy: PreferDualStack
                   externalTrafficPolicy: %s
                   selector: {app: %s}
                   ports: [{name: tcp, port: %d}, {name: udp, port: %d, protocol: UDP}]
                 """
                         .formatted(
                                 service, trafficPolicy, app, Endpoint.TCP_PORT, Endpoint.UDP_PORT));
-        String fields = "{.spec.clusterIP},{.spec.ports[0].nodePort}";
-        String[] found = kubectl("get service " + service + " -o jsonpath=" + fields).split(",");
-        return new Service(found[0], Integer.parseInt(found[1]));
+        String nodePort =
+                kubectl("get service " + service + " -o jsonpath={.spec.ports[0].nodePort}");
+        return new Service(clusterIp(service), Integer.parseInt(nodePort));
     }
 
     /** Returns when the pods are gone, so that the next test finds their host ports free. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -202,5 +203,15 @@ class NodeWatchTest {
             assertTrue(looks < 2000, "waited in vain");
             Thread.sleep(10);
         }
+    }
+
+    @Test
+    void shouldChooseASharedFamilyWhenNodesDiffer() {
+        var dual = new ClusterNode("dual", List.of("10.0.0.1", "fd00::1"), Optional.empty(), true);
+        var six = new ClusterNode("six", List.of("fd00::2"), Optional.empty(), true);
+
+        assertEquals(Optional.of("10.0.0.1"), dual.addressFor(Optional.of(dual)));
+        assertEquals(Optional.of("fd00::1"), dual.addressFor(Optional.of(six)));
+        assertEquals(Optional.of("fd00::2"), six.addressFor(Optional.empty()));
     }
 }

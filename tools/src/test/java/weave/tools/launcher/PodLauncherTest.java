@@ -116,4 +116,13 @@ class PodLauncherTest {
         String output = run(Map.of("ENCRYPTION_TRANSITION", "1"));
         assertTrue(output.contains("--encryption-transition=1"), output);
     }
+
+    @Test
+    void shouldPassTheIpv6SettingsWhenTheyAreSet() throws Exception {
+        assertFalse(run(Map.of()).contains("--ipv6"));
+        assertTrue(run(Map.of("IPV6_PREFIX", "none")).contains(" --ipv6-prefix= "));
+        assertTrue(
+                run(Map.of("IPV6_PREFIX", "fd00::/56", "IPV6_ONLY", "1"))
+                        .contains(" --ipv6-prefix=fd00::/56 --ipv6-only=1 "));
+    }
 }

@@ -3,6 +3,7 @@ package weave.tools.policy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,5 +115,27 @@ class ConnectionExplainerTest {
         assertEquals(
                 said,
                 assertThrows(PolicyException.class, () -> explain(from, to, port)).getMessage());
+    }
+
+    @Test
+    void shouldExplainBothFamiliesOnlyWhenTheirVerdictsDiffer() {
+        String spec = "{podSelector: {}, ingress: [{from: [{ipBlock: {cidr: 10.0.0.0/8}}]}]}";
+        var explainer =
+                new ConnectionExplainer(
+                        Texts.state(
+                                Texts.policies(Texts.file("old", "four", spec)),
+                                WEB,
+                                Texts.workload("old", "db", "10.32.0.2", "fd00::2")));
+
+        assertEquals(
+                List.of(
+                        "shop/web (10.32.0.1) -> old/db (10.32.0.2), TCP/80: passes",
+                        "shop/web (fd00::1) -> old/db (fd00::2), TCP/80: does not pass"),
+                explainer
+                        .explain("web", "db", "80")
+                        .lines()
+                        .filter(line -> line.contains("->"))
+                        .toList());
+        assertEquals(3, explainer.explain("db", "web", "80").lines().count());
     }
 }

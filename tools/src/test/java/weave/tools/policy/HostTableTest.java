@@ -8,12 +8,15 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import weave.core.peer.PeerName;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Node;
+import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.Ipv6Mapping;
 import weave.gossip.store.StateStore;
 import weave.tools.policy.HostTable.Peers;
 import weave.tools.policy.HostTable.Range;
@@ -130,5 +133,17 @@ class HostTableTest {
                     NodeJoin.of(List.of(List.of(object), List.of(node("two", BRIDGE)))));
         }
         assertEquals(2, NodeJoin.of(List.of(List.of(node("two"), node("two")))).size());
+    }
+
+    @Test
+    void shouldKeepAnAbsentHostsIpv6AddressWhenItOwnsTheTwin() {
+        var mapping = new Ipv6Mapping(Cidr.parse("fd00::/64"), Cidr.parse("10.32.0.0/12"));
+        Range range = new Range(0x0A2C_0000L, 0x0A2F_FFFFL, Optional.of(mapping));
+        HostTable table =
+                new HostTable(Map.of(PEER, node("two", ip("fd00::a2c:0"), ip("fd00::a20:1"))), 0);
+
+        table.update(new Peers(Map.of(), Map.of(), Map.of(PEER, List.of(range))), Map.of(), LATER);
+
+        assertEquals(List.of(ip("fd00::a2c:0")), table.bridgeAddresses(PEER));
     }
 }

@@ -202,4 +202,33 @@ class StandardRulesTest {
         }
         assertEquals(0, updates.exitValue());
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldStopTranslationWhenKubeProxyMasqueradesIpv6Pods(int callsIp6tables)
+            throws Exception {
+        host.restore("iptables", resource(KUBE));
+        host.restore(
+                "ip6tables",
+                """
+                *nat
+                :MASQ -
+                :SVC -
+                :SEP -
+                -A PREROUTING -d fd96::1 -p tcp --dport 80 -m comment --comment "a/b cluster IP" \
+                -j SVC
+                -A MASQ -j MARK --or-mark 0x4000
+                -A SVC ! -s fd10::/56 -d fd96::1 -j MASQ
+                -A SVC -j SEP
+                -A SEP -s fd10::a20:2 -j MASQ
+                -A SEP -p tcp -j DNAT --to-destination [fd10::a20:2]:80
+                COMMIT
+                """);
+        host.run("sysctl -qw net.bridge.bridge-nf-call-ip6tables=" + callsIp6tables);
+        host.run("ip addr add fd10::a20:1/108 dev weave nodad");
+        assertStandard();
+
+        host.run("ip6tables -t nat -R SVC 1 ! -s fd11::/56 -d fd96::1 -j MASQ");
+        assertOnlyTranslationStops("--ipv6-prefix", "another cluster CIDR");
+    }
 }
