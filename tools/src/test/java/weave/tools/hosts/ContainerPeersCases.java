@@ -39,6 +39,8 @@ abstract class ContainerPeersCases {
     private static final String FLAG = "--refuse-container-peers";
     private static final String BRIDGE_ADDRESS = "172.30.0.1";
     private static final String INSIDE_ADDRESS = "172.30.0.2";
+    private static final String BRIDGE_IPV6 = "fd30::1";
+    private static final String INSIDE_IPV6 = "fd30::2";
 
     /** A UDP port that is not refused. */
     private static final int OTHER_PORT = OVERLAY_PORT + 2;
@@ -59,8 +61,8 @@ abstract class ContainerPeersCases {
 
     @BeforeAll
     void startHosts() throws IOException {
-        one = lab.host("one");
-        two = lab.host("two");
+        one = lab.host("one", Lab.Stack.DUAL);
+        two = lab.host("two", Lab.Stack.DUAL);
         inside = lab.host("inside");
         lab.cable(one, two);
         one.namespace().run("sysctl", "-qw", "net.ipv4.ip_forward=1").orFail();
@@ -75,8 +77,23 @@ abstract class ContainerPeersCases {
         one.namespace().ip("link set inside0 mtu " + Lab.CONTAINER_MTU + " master weave");
         inside.namespace().ip("addr add fe80::2/64 dev inside0 nodad");
         inside.namespace().ip("route add default via " + BRIDGE_ADDRESS);
+        routeIpv6();
         onDocker = onNewBridge("docker0", "172.31.0");
-        inside.start("--datapath=sleeve", BRIDGE_ADDRESS, one.address(), two.address());
+        inside.start(
+                "--datapath=sleeve",
+                BRIDGE_ADDRESS,
+                one.address(),
+                two.address(),
+                BRIDGE_IPV6,
+                two.ipv6Address());
+    }
+
+    private void routeIpv6() {
+        run(one, "sysctl -qw net.ipv6.conf.all.forwarding=1");
+        one.namespace().ip("addr add " + BRIDGE_IPV6 + "/64 dev weave nodad");
+        inside.address(INSIDE_IPV6, "inside0", Lab.CONTAINER_MTU);
+        inside.namespace().ip("route add default via " + BRIDGE_IPV6);
+        two.namespace().ip("route add " + INSIDE_IPV6 + " via " + one.ipv6Address());
     }
 
     private void startOne(String flag) {
@@ -204,6 +221,9 @@ abstract class ContainerPeersCases {
         }
         String index = inside.namespace().ip("-o link show inside0").split(":")[0];
         assertRefused(inside.namespace(), one, "fe80::1%" + index);
+        assertRefused(inside.namespace(), one, BRIDGE_IPV6);
+        assertRefused(inside.namespace(), one, one.ipv6Address());
+        assertRefused(inside.namespace(), two, two.ipv6Address());
         assertInsideNeverJoined();
     }
 
@@ -238,9 +258,11 @@ abstract class ContainerPeersCases {
     @Test
     @Order(4)
     void shouldNotConnectToAContainerWhenToldToDialIt() {
-        one.weave("connect", INSIDE_ADDRESS).orFail();
-        one.awaitConnection("failed", "172.30.0.2 is a container on weave", Host.SOON);
-        one.weave("forget", INSIDE_ADDRESS).orFail();
+        for (String address : List.of(INSIDE_ADDRESS, INSIDE_IPV6)) {
+            one.weave("connect", address).orFail();
+            one.awaitConnection("failed", address + " is a container on weave", Host.SOON);
+            one.weave("forget", address).orFail();
+        }
         assertInsideNeverJoined();
     }
 

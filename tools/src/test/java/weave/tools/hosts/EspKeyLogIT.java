@@ -7,8 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import weave.testkit.Await;
 import weave.testkit.InKernelLab;
 import weave.testkit.Soak;
@@ -21,10 +22,11 @@ class EspKeyLogIT {
 
     @RegisterExtension final Lab lab = Lab.vxlan();
 
-    @Test
-    void shouldShowFramesInEspWhenKeysAreLogged() throws IOException {
-        Host one = lab.host("one");
-        Host two = lab.host("two");
+    @ParameterizedTest
+    @EnumSource(names = {"IPV4", "IPV6"})
+    void shouldShowFramesInEspWhenKeysAreLogged(Lab.Stack stack) throws IOException {
+        Host one = lab.host("one", stack);
+        Host two = lab.host("two", stack);
         lab.cable(one, two);
         Path keys = one.folder().resolve("keys.log");
         one.start(PASSWORD, "--key-log=" + keys);
@@ -51,7 +53,7 @@ class EspKeyLogIT {
         List<String> arguments = new ArrayList<>(List.of("-Y", "esp && icmp"));
         arguments.addAll(List.of("-o", "esp.enable_encryption_decode:TRUE"));
         Files.readAllLines(keys).stream()
-                .filter(line -> line.startsWith("\"IPv4\""))
+                .filter(line -> line.startsWith("\"IPv"))
                 .forEach(line -> arguments.addAll(List.of("-o", "uat:esp_sa:" + line)));
         return Tshark.read(capture, arguments.toArray(String[]::new));
     }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
 
@@ -25,10 +25,11 @@ class KeyLogIT {
     @RegisterExtension final Lab lab = Lab.sleeve();
 
     @ParameterizedTest
-    @ValueSource(strings = {"auto", "aes-256-gcm", "secretbox"})
-    void shouldShowWhatIsEncryptedWhenKeysAreLogged(String cipher) throws IOException {
-        Host one = lab.host("one");
-        Host two = lab.host("two");
+    @CsvSource({"auto, IPV4", "aes-256-gcm, IPV6", "secretbox, IPV4"})
+    void shouldShowWhatIsEncryptedWhenKeysAreLogged(String cipher, Lab.Stack stack)
+            throws IOException {
+        Host one = lab.host("one", stack);
+        Host two = lab.host("two", stack);
         lab.cable(one, two);
         Path capture = Tshark.capture(one, "eth0");
         Path keys = one.folder().resolve("keys.log");

@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.kernel.xfrm.XfrmTunnels;
 import weave.testkit.Await;
@@ -31,6 +32,7 @@ class PlaintextIT {
     private Host one;
     private Host two;
     private String datapath;
+    private Lab.Stack stack = Lab.Stack.IPV4;
     private Path capture;
     private Container sender;
     private Container receiver;
@@ -47,11 +49,28 @@ class PlaintextIT {
         restarts(name);
     }
 
+    @Test
+    void shouldSendNoPlaintextWhenTheUnderlayIsIpv6() throws Exception {
+        stack = Lab.Stack.IPV6;
+        restarts("vxlan");
+    }
+
+    @Soak
+    @ParameterizedTest
+    @ValueSource(strings = {"sleeve", "xdp"})
+    void shouldSendNoPlaintextWhenUserSpaceCarriesFramesOverIpv6(String name) throws Exception {
+        stack = Lab.Stack.IPV6;
+        restarts(name);
+    }
+
     /** The kernel forwards by the entries of the last run until the new daemon removes them. */
     @Soak
-    @Test
-    void shouldSendNoPlaintextWhenASubnetIsNoLongerTrusted() throws Exception {
-        beginInClear("vxlan", PASSWORD, "--trusted-subnets=10.99.0.0/24");
+    @ParameterizedTest
+    @CsvSource({"IPV4, 10.99.0.0/24", "IPV6, fd99:1::/64"})
+    void shouldSendNoPlaintextWhenASubnetIsNoLongerTrusted(Lab.Stack family, String subnet)
+            throws Exception {
+        stack = family;
+        beginInClear("vxlan", PASSWORD, "--trusted-subnets=" + subnet);
         restartWithoutTrust();
     }
 
@@ -109,8 +128,8 @@ class PlaintextIT {
 
     private void beginInClear(String name, String... flags) {
         datapath = name;
-        one = lab.host("one");
-        two = lab.host("two");
+        one = lab.host("one", stack);
+        two = lab.host("two", stack);
         lab.network(Lab.ETHERNET_MTU, one, two);
         start(one, flags);
         start(two, flags);

@@ -1,5 +1,6 @@
 package weave.tools.hosts;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static weave.tools.hosts.PasswordFiles.awaitStatus;
 import static weave.tools.hosts.PasswordFiles.change;
@@ -8,6 +9,7 @@ import static weave.tools.hosts.PasswordFiles.write;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,11 +55,24 @@ class ReleasedPeerIT {
         awaitStatus(current, ".*\\(released\\) +unencrypted +-");
     }
 
+    @Test
+    void shouldConnectOnlyOverIpv4WhenGivenBothFamilies() {
+        makeHosts();
+        released.start();
+        current.start(released.ipv6Address());
+        current.awaitLog("cannot carry frames over IPv6|connection reset by peer", Host.SOON);
+
+        current.weave("connect", released.address()).orFail();
+
+        awaitTraffic();
+        assertFalse(released.get("/status/peers").contains("["), released.get("/status/peers"));
+    }
+
     private void makeHosts() {
         String distribution = System.getenv("WEAVED_RELEASED");
         assertNotNull(distribution, "run this with tools/check --soak released");
-        current = lab.host("current");
-        released = lab.host("released").by(distribution + "/bin/weaved");
+        current = lab.host("current", Lab.Stack.DUAL);
+        released = lab.host("released", Lab.Stack.DUAL).by(distribution + "/bin/weaved");
         lab.cable(current, released);
     }
 

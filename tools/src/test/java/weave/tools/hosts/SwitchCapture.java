@@ -12,7 +12,8 @@ import weave.testkit.Await;
 
 /** Runs {@code weave capture} on a host, and reads the pings that it has written. */
 final class SwitchCapture {
-    private static final String PINGS = "icmp.type == 8 || icmp.type == 0";
+    private static final String PINGS =
+            "icmp.type == 8 || icmp.type == 0 || icmpv6.type == 128 || icmpv6.type == 129";
 
     private SwitchCapture() {}
 
@@ -25,8 +26,8 @@ final class SwitchCapture {
                         "-Tfields",
                         "-Eseparator=|",
                         "-eframe.interface_name",
-                        "-eip.src",
-                        "-eip.dst")
+                        "-e_ws.col.Source",
+                        "-e_ws.col.Destination")
                 .lines()
                 .toList();
     }
