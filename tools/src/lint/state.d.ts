@@ -30,6 +30,7 @@ declare namespace Wire {
     interface Links {
         missing?: number[];
         only?: number[];
+        apart?: number[];
         pending?: number[];
         sleeve?: number[];
         clear?: number[];

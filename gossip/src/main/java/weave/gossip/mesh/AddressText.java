@@ -78,7 +78,7 @@ public final class AddressText {
     }
 
     /** Whether {@code ip:port} has an IPv6 address. */
-    static boolean isIpv6(String text) {
+    public static boolean isIpv6(String text) {
         return text.startsWith("[");
     }
 }

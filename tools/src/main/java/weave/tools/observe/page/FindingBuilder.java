@@ -209,6 +209,7 @@ final class FindingBuilder {
                 .forEach(host -> {
                     BitSet lacking = (BitSet) checkedHosts.clone();
                     lacking.andNot(links.mutual(host));
+                    lacking.andNot(links.apart(host));
                     lacking.clear(0, host + 1);
                     lacking.stream()
                             .filter(other -> host != self || !covered.get(other))

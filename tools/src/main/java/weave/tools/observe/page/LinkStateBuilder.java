@@ -63,6 +63,7 @@ final class LinkStateBuilder {
         return new PageJson.Links(
                 isSparse ? List.of() : list(missing),
                 isSparse ? list(links.reported(host)) : List.of(),
+                list(links.apart(host)),
                 list(links.pending(host)),
                 summary == null ? List.of() : summary.sleeve(),
                 summary == null ? List.of() : summary.clear(),

@@ -12,7 +12,8 @@ import weave.gossip.topology.Connections;
  */
 final class LinkTable {
     static final LinkTable NONE =
-            new LinkTable(List.of(), new BitSet(), new BitSet[0], new BitSet[0]);
+            new LinkTable(
+                    List.of(), new BitSet(), new BitSet[0], new BitSet[0], new HostFamilies());
 
     private final List<DaemonSnapshot.Host> hosts;
     private final BitSet present;
@@ -24,16 +25,19 @@ final class LinkTable {
     private final BitSet[] established;
 
     private final BitSet[] mutual;
+    private final HostFamilies families;
 
     private LinkTable(
             List<DaemonSnapshot.Host> hosts,
             BitSet present,
             BitSet[] reported,
-            BitSet[] established) {
+            BitSet[] established,
+            HostFamilies families) {
         this.hosts = hosts;
         this.present = present;
         this.reported = reported;
         this.established = established;
+        this.families = families;
         this.mutual = new BitSet[established.length];
         present.stream().forEach(host -> mutual[host] = both(host));
     }
@@ -58,14 +62,16 @@ final class LinkTable {
         }
         BitSet[] allReported = new BitSet[presentIds.length()];
         BitSet[] allEstablished = new BitSet[presentIds.length()];
+        HostFamilies allFamilies = new HostFamilies();
         for (int host = 0; host < ids.length; host++) {
+            allFamilies.add(ids[host], now.get(host).connections());
             BitSet ownReported = new BitSet(presentIds.length());
             BitSet ownEstablished = new BitSet(presentIds.length());
             read(now, ids, now.get(host).connections(), ownReported, ownEstablished);
             allReported[ids[host]] = ownReported;
             allEstablished[ids[host]] = ownEstablished;
         }
-        return new LinkTable(now, presentIds, allReported, allEstablished);
+        return new LinkTable(now, presentIds, allReported, allEstablished, allFamilies);
     }
 
     /** {@link Connections} are immutable, so comparing references detects every change. */
@@ -115,6 +121,13 @@ final class LinkTable {
         missing.andNot(reported(host));
         missing.clear(host);
         return missing;
+    }
+
+    /** Those of {@link #missing} with which a host has no address family in common. */
+    BitSet apart(int host) {
+        BitSet apart = families.disjointFrom(host);
+        apart.andNot(reported(host));
+        return apart;
     }
 
     /** The hosts to which a host reports a connection that has not received a frame yet. */

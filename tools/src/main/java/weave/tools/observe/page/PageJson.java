@@ -55,6 +55,7 @@ final class PageJson {
      * A host's abnormal connections.
      *
      * @param only the connected hosts, sent instead of {@code missing} when that list is longer
+     * @param apart the unconnected hosts with which it has no address family in common
      * @param why the reason for a connection's state, by host ID
      * @param partial whether only {@code missing} and {@code pending} are known
      * @param limited whether it is expected to have fewer connections than a full mesh
@@ -62,6 +63,7 @@ final class PageJson {
     record Links(
             List<Integer> missing,
             List<Integer> only,
+            List<Integer> apart,
             List<Integer> pending,
             List<Integer> sleeve,
             List<Integer> clear,

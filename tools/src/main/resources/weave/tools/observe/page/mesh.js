@@ -157,6 +157,7 @@ function fillRow(cells, row, size, places, told) {
     mark(told?.clear, CLEAR);
     mark(told?.pending, PENDING);
     mark(told?.missing, MISSING);
+    mark(told?.apart, APART);
 }
 
 /**

@@ -50,6 +50,9 @@ final class FakeMesh {
     /** What others tell of their links. */
     final Map<PeerName, LinkExchange.Heard> heard = new HashMap<>();
 
+    /** The hosts whose connections use IPv6. */
+    final Set<Integer> ipv6Only = new HashSet<>();
+
     boolean discovery = true;
     long bytes;
 
@@ -165,6 +168,9 @@ final class FakeMesh {
                 List<Integer> link = List.of(from, to);
                 if (from != to && !cut.contains(link)) {
                     String address = "10.0." + to / 250 + "." + (to % 250 + 1) + ":6783";
+                    if (ipv6Only.contains(from) || ipv6Only.contains(to)) {
+                        address = "[fd00::" + to + "]:6783";
+                    }
                     boolean isEstablished = !pending.contains(link);
                     connections.add(
                             new ConnectionRecord(name(to), address, from < to, isEstablished));

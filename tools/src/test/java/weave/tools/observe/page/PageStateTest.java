@@ -77,6 +77,20 @@ class PageStateTest {
     }
 
     @Test
+    void shouldReportNoMissingLinkWhenTwoHostsShareNoFamily() {
+        mesh.ipv6Only.add(4);
+        mesh.cut(3, 4);
+        mesh.cut(4, 3);
+        tell();
+
+        Map<String, Object> now = tellLater(SETTLED);
+
+        assertTrue(json(now, "links/" + name(3)).contains("\"apart\":[4]"));
+        assertTrue(json(now, "links/" + name(4)).contains("\"apart\":[3]"));
+        assertEquals(List.of(), texts(tellLater(SETTLED), "finding/"));
+    }
+
+    @Test
     void shouldTellWhereFramesGoTheSlowWay() {
         tell();
         mesh.overlays.put(3, "sleeve");
