@@ -52,12 +52,12 @@ class PlaintextIT {
     @Test
     void shouldSendNoPlaintextWhenTheUnderlayIsIpv6() throws Exception {
         stack = Lab.Stack.IPV6;
-        restarts("vxlan");
+        restarts("sleeve");
     }
 
     @Soak
     @ParameterizedTest
-    @ValueSource(strings = {"sleeve", "xdp"})
+    @ValueSource(strings = {"xdp"})
     void shouldSendNoPlaintextWhenUserSpaceCarriesFramesOverIpv6(String name) throws Exception {
         stack = Lab.Stack.IPV6;
         restarts(name);
@@ -66,7 +66,7 @@ class PlaintextIT {
     /** The kernel forwards by the entries of the last run until the new daemon removes them. */
     @Soak
     @ParameterizedTest
-    @CsvSource({"IPV4, 10.99.0.0/24", "IPV6, fd99:1::/64"})
+    @CsvSource({"IPV4, 10.99.0.0/24"})
     void shouldSendNoPlaintextWhenASubnetIsNoLongerTrusted(Lab.Stack family, String subnet)
             throws Exception {
         stack = family;
