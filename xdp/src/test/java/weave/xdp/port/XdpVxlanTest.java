@@ -42,6 +42,7 @@ import weave.core.tuning.Tuning;
 import weave.core.udp.NextHopTable;
 import weave.core.udp.NextHops;
 import weave.core.udp.NextHops.NextHop;
+import weave.core.udp.UdpAddress;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
@@ -62,13 +63,15 @@ import weave.xdp.socket.CopyMode;
 @Timeout(180)
 @ParameterizedClass
 @CsvSource({
-    "true, DRIVER, 1, 1, noudpcsum",
-    "true, DRIVER, 4, 1, udpcsum",
-    "true, DRIVER, 4, 2, noudpcsum",
-    "true, GENERIC, 1, 1, noudpcsum",
-    "true, GENERIC, 1, 1, udpcsum",
-    "false, , 1, 1, noudpcsum",
-    "false, , 1, 2, udpcsum"
+    "true, DRIVER, 1, 1, noudpcsum, false",
+    "true, DRIVER, 4, 1, udpcsum, false",
+    "true, DRIVER, 4, 2, noudpcsum, false",
+    "true, GENERIC, 1, 1, noudpcsum, false",
+    "true, GENERIC, 1, 1, udpcsum, false",
+    "true, DRIVER, 1, 1, udpcsum, true",
+    "true, GENERIC, 1, 1, udpcsum, true",
+    "false, , 1, 1, noudpcsum, false",
+    "false, , 1, 2, udpcsum, false"
 })
 class XdpVxlanTest implements OverlayListener {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -88,6 +91,9 @@ class XdpVxlanTest implements OverlayListener {
     private final boolean hasUplink;
     private final XdpMode mode;
     private final int nicQueues;
+    private final boolean isIpv6;
+    private final InetAddress leftIp;
+    private final InetAddress rightIp;
 
     /** Whether the kernel computes checksums of VXLAN, as {@code ip} says it. */
     private final String checksums;
@@ -103,12 +109,21 @@ class XdpVxlanTest implements OverlayListener {
     private OverlayConnection connection;
     private volatile boolean established;
 
-    XdpVxlanTest(boolean hasUplink, XdpMode mode, int nicQueues, int queues, String checksums) {
+    XdpVxlanTest(
+            boolean hasUplink,
+            XdpMode mode,
+            int nicQueues,
+            int queues,
+            String checksums,
+            boolean isIpv6) {
         tuning = Tuning.builder().queues(queues).build();
         this.hasUplink = hasUplink;
         this.mode = mode;
         this.nicQueues = nicQueues;
         this.checksums = checksums;
+        this.isIpv6 = isIpv6;
+        leftIp = InetAddress.ofLiteral(isIpv6 ? "fd99::1" : "10.99.0.1");
+        rightIp = InetAddress.ofLiteral(isIpv6 ? "fd99::2" : "10.99.0.2");
     }
 
     @BeforeEach
@@ -116,10 +131,13 @@ class XdpVxlanTest implements OverlayListener {
         String queues = " numrxqueues " + nicQueues + " numtxqueues " + nicQueues;
         String end = right.name() + queues;
         left.ip("link add eth0" + queues + " type veth peer name eth0 netns " + end);
-        left.ip("addr add 10.99.0.1/24 dev eth0");
-        right.ip("addr add 10.99.0.2/24 dev eth0");
+        String onLink = (isIpv6 ? "/64 nodad" : "/24") + " dev eth0";
+        left.ip("addr add " + leftIp.getHostAddress() + onLink);
+        right.ip("addr add " + rightIp.getHostAddress() + onLink);
         left.ip("link set eth0 up");
         right.ip("link set eth0 up");
+        left.awaitUp("eth0");
+        right.awaitUp("eth0");
         kernelVxlan();
         dataplane();
         control.submit(
@@ -136,7 +154,10 @@ class XdpVxlanTest implements OverlayListener {
 
     /** A device for each direction, as one of Linux knows one identifier; nothing goes back. */
     private void kernelVxlan() {
-        vxlanDevice("out0", VxlanLayout.tunnelId(RIGHT_ID, LEFT_ID), "remote 10.99.0.1 df set");
+        vxlanDevice(
+                "out0",
+                VxlanLayout.tunnelId(RIGHT_ID, LEFT_ID),
+                "df set remote " + leftIp.getHostAddress());
         vxlanDevice("in0", VxlanLayout.tunnelId(LEFT_ID, RIGHT_ID), "");
         right.ip("link add br0 mtu " + INNER_MTU + " type bridge");
         for (String device : List.of("out0", "in0")) {
@@ -153,7 +174,9 @@ class XdpVxlanTest implements OverlayListener {
                         + name
                         + " type vxlan id "
                         + tunnelId
-                        + " local 10.99.0.2 dstport "
+                        + " local "
+                        + rightIp.getHostAddress()
+                        + " dstport "
                         + (PORT + VxlanLayout.PORT_OFFSET)
                         + " nolearning "
                         + checksums
@@ -194,8 +217,8 @@ class XdpVxlanTest implements OverlayListener {
                 NextHops.builder()
                         .add(
                                 new NextHop(
-                                        0x0A63_0002,
-                                        0x0A63_0001,
+                                        UdpAddress.of(rightIp, 0),
+                                        UdpAddress.of(leftIp, 0),
                                         Uplink.mac(left),
                                         Uplink.mac(right),
                                         MTU))
@@ -218,20 +241,20 @@ class XdpVxlanTest implements OverlayListener {
                         64,
                         Limits.SEND_BLOCK_LENGTH);
         XdpUplink opened = left.call(() -> XdpUplink.open(config, nextHops));
-        opened.addresses(Set.of(InetAddress.getByName("10.99.0.1")));
+        opened.addresses(Set.of(leftIp));
         return opened;
     }
 
-    private static OverlayRequest request() throws Exception {
+    private OverlayRequest request() {
         return new OverlayRequest(
                 new PeerName(RIGHT_ID),
                 "peer",
                 CONNECTION_UID,
                 true,
-                new InetSocketAddress(InetAddress.getByName("10.99.0.1"), PORT),
-                new InetSocketAddress(InetAddress.getByName("10.99.0.2"), PORT),
+                new InetSocketAddress(leftIp, PORT),
+                new InetSocketAddress(rightIp, PORT),
                 null,
-                Map.of());
+                isIpv6 ? Map.of("WeavedFastdp", "ipv6") : Map.of());
     }
 
     @AfterEach
@@ -281,9 +304,8 @@ class XdpVxlanTest implements OverlayListener {
         UnsafeBuffer buffer = new UnsafeBuffer(heartbeat);
         VxlanLayout.write(buffer, 0, VxlanLayout.tunnelId(RIGHT_ID, LEFT_ID));
         FastHeartbeat.write(buffer, VxlanLayout.HEADER_LENGTH, 14 + INNER_MTU, CONNECTION_UID);
-        InetAddress to = InetAddress.getByName("10.99.0.1");
         try (DatagramSocket socket = right.call(() -> new DatagramSocket())) {
-            socket.send(new DatagramPacket(heartbeat, heartbeat.length, to, PORT + 1));
+            socket.send(new DatagramPacket(heartbeat, heartbeat.length, leftIp, PORT + 1));
             Await.until(
                     "it is confirmed",
                     LONG,
