@@ -26,6 +26,8 @@ import weave.linux.bpf.BpfMapDescription;
  *                             | link or 0 (4) | own IPv4 (4) | next hop's (4) | UDP port (4) |
  *                             | frame length max (4) | sum of the constant IPv4 header (4) |
  *   traffic     [short id]    | sent: frames (8) | bytes (8) | received: frames (8) | bytes (8) |
+ *   ipv6        [index]       | neighbour's IPv6 address (16) | own (16) | in network order
+ *   senders     {IPv6}        | 0 (4) | for each neighbour's address in that map
  *   dscp        [0]           see {@link OuterClass}
  *   flood       [0]           see {@link FloodList}
  *   host        [0]           | peer name (8) | state in probe responses (4) | password (4) |
@@ -139,6 +141,18 @@ final class DatapathMaps implements AutoCloseable {
     static final int NEIGHBOUR_SUM = 36;
     static final int NEIGHBOUR_LENGTH = 40;
 
+    /**
+     * In place of an IPv4 address. After a rollback, earlier programs send the frames for such a
+     * neighbour to 0.0.0.0, so they do not leave the host.
+     */
+    static final int OVER_IPV6 = 0;
+
+    /** Where the entry of a neighbour {@link #OVER_IPV6} has its index in {@link #ipv6}. */
+    static final int NEIGHBOUR_IPV6_INDEX = NEIGHBOUR_SUM;
+
+    static final int IPV6_LENGTH = 16;
+    static final int IPV6_PAIR_LENGTH = 2 * IPV6_LENGTH;
+
     static final int SENT_FRAMES = 0;
     static final int SENT_BYTES = 8;
     static final int RECEIVED_FRAMES = 16;
@@ -182,7 +196,8 @@ final class DatapathMaps implements AutoCloseable {
     /** Creates the maps that are missing; closes all of them if that fails. */
     private static DatapathMaps complete(Map<String, BpfMap> made) {
         try {
-            Stream.concat(Spec.ALL.stream(), Spec.OF_PROCESS.stream())
+            Stream.of(Spec.REQUIRED, Spec.OF_IPV6, Spec.OF_PROCESS)
+                    .flatMap(List::stream)
                     .forEach(spec -> made.computeIfAbsent(spec.name(), _ -> spec.make()));
             return new DatapathMaps(made);
         } catch (RuntimeException e) {
@@ -206,7 +221,7 @@ final class DatapathMaps implements AutoCloseable {
                 map.close();
             }
         }
-        if (found.size() == Spec.ALL.size()) {
+        if (Spec.REQUIRED.stream().map(Spec::name).allMatch(found::containsKey)) {
             return Optional.of(complete(found));
         }
         found.values().forEach(BpfMap::close);
@@ -259,6 +274,14 @@ final class DatapathMaps implements AutoCloseable {
         return byName.get("neighbours");
     }
 
+    BpfMap ipv6() {
+        return byName.get("ipv6");
+    }
+
+    BpfMap senders() {
+        return byName.get("senders");
+    }
+
     BpfMap traffic() {
         return byName.get("traffic");
     }
@@ -298,7 +321,7 @@ final class DatapathMaps implements AutoCloseable {
 
     /** The properties with which a map is made. */
     private record Spec(String name, int type, int keyLength, int valueLength, int entries) {
-        static final List<Spec> ALL =
+        static final List<Spec> REQUIRED =
                 List.of(
                         array("settings", SETTINGS_LENGTH, 1),
                         new Spec("macs", BPF_MAP_TYPE_HASH, MAC_LENGTH, MAC_ENTRY_LENGTH, MACS_MAX),
@@ -310,6 +333,17 @@ final class DatapathMaps implements AutoCloseable {
                                 Integer.BYTES,
                                 TRAFFIC_LENGTH,
                                 PEERS));
+
+        /** Adopted if the predecessor has them. */
+        static final List<Spec> OF_IPV6 =
+                List.of(
+                        array("ipv6", IPV6_PAIR_LENGTH, NEIGHBOURS),
+                        new Spec(
+                                "senders",
+                                BPF_MAP_TYPE_HASH,
+                                IPV6_LENGTH,
+                                Integer.BYTES,
+                                NEIGHBOURS));
 
         static final List<Spec> OF_PROCESS =
                 List.of(
@@ -349,7 +383,9 @@ final class DatapathMaps implements AutoCloseable {
         }
 
         static Optional<Spec> of(BpfMapDescription map) {
-            return ALL.stream().filter(spec -> spec.fits(map)).findFirst();
+            return Stream.concat(REQUIRED.stream(), OF_IPV6.stream())
+                    .filter(spec -> spec.fits(map))
+                    .findFirst();
         }
 
         private boolean fits(BpfMapDescription map) {

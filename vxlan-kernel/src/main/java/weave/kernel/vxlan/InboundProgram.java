@@ -4,7 +4,6 @@ import static weave.linux.bpf.BpfConstants.BPF_F_INGRESS;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_ktime_get_ns;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_update_elem;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_get_tunnel_key;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
@@ -38,7 +37,6 @@ import weave.linux.bpf.BpfTunnelKey;
  */
 final class InboundProgram {
     private static final int TUNNEL_ID = Snippets.TUNNEL_KEY + BpfTunnelKey.TUNNEL_ID_OFFSET;
-    private static final int REMOTE_IP = Snippets.TUNNEL_KEY + BpfTunnelKey.REMOTE_IPV4_OFFSET;
 
     /**
      * The places on the stack where the tunnel id and the address are saved, as the tunnel key is
@@ -135,18 +133,10 @@ final class InboundProgram {
      * tunnel id and R9 the frame.
      */
     private void identify(int keyLength) {
-        asm.mov(R6, R1)
-                .mov(R2, R10)
-                .add(R2, Snippets.TUNNEL_KEY)
-                .mov(R3, keyLength)
-                .mov(R4, 0)
-                .call(BPF_FUNC_skb_get_tunnel_key)
-                .jumpIf(R0, NOT_EQUAL, 0, "drop");
+        TunnelAddresses.receive(asm.mov(R6, R1), maps, keyLength, "drop");
+        asm.store32(R10, SAVED_REMOTE_IP, R1);
         TaggedEcn.decapsulate(asm);
-        asm.load32(R1, R10, REMOTE_IP)
-                .store32(R10, SAVED_REMOTE_IP, R1)
-                .load32(R7, R10, TUNNEL_ID)
-                .jumpIf(R7, NOT_EQUAL, SteeringProgram.PLAIN_ID, "named");
+        asm.load32(R7, R10, TUNNEL_ID).jumpIf(R7, NOT_EQUAL, SteeringProgram.PLAIN_ID, "named");
         // The packet was steered to the plain device, but somebody has taken its socket away.
         Snippets.steeredSource(asm, R6, R8, "named");
         loadTunnelIdToSelf().label("named").store32(R10, SAVED_TUNNEL_ID, R7);
@@ -256,9 +246,8 @@ final class InboundProgram {
         asm.mov(R9, R0)
                 .load32(R1, R9, DatapathMaps.NEIGHBOUR_CARRIES)
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.CARRYING, "upcall")
-                .load32(R1, R9, DatapathMaps.NEIGHBOUR_IP)
-                .load32(R2, R10, SAVED_REMOTE_IP)
-                .jumpIf(R1, EQUAL, R2, "upcall");
+                .load32(R1, R10, SAVED_REMOTE_IP);
+        TunnelAddresses.jumpIfFrom(asm, maps, R9, "upcall");
         Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "relayed from");
         Snippets.count(asm, maps, R6, R7, DatapathMaps.SENT_FRAMES, "relayed");
         asm.load32(R8, R10, SAVED_TUNNEL_ID);

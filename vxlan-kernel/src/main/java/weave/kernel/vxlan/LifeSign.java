@@ -53,7 +53,7 @@ final class LifeSign implements AutoCloseable {
                 List.of(
                         load("weave_to_tap", toTap(maps)),
                         load("weave_drop", returning(TC_ACT_SHOT)),
-                        load("weave_upcall", UpcallProgram.assemble(maps)),
+                        load("weave_upcall", UpcallProgram.assemble(maps, keyLength)),
                         load("weave_respond", ProbeCode.whileRunning(maps, keyLength)),
                         load("weave_pass", returning(TC_ACT_UNSPEC)));
         calls =

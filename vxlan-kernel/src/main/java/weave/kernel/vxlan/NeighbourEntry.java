@@ -3,12 +3,15 @@ package weave.kernel.vxlan;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import java.lang.foreign.MemorySegment;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import weave.core.udp.UdpAddress;
 
 /** A neighbour that is connected, or was until lately, as {@link PeerEntries} keeps it. */
 final class NeighbourEntry {
     final int index;
-    int ip;
-    int localIp;
+    InetAddress ip;
+    InetAddress localIp;
     int device;
     int mark;
     DirectWay way = DirectWay.NONE;
@@ -35,15 +38,28 @@ final class NeighbourEntry {
     void encode(MemorySegment value, boolean isPlain) {
         boolean isDirect = !isPlain && mark == 0 && !way.equals(DirectWay.NONE);
         DirectWay used = isDirect ? way : DirectWay.NONE;
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_IP, ip);
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_IP, number(ip));
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_MARK, mark);
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_DEVICE, device);
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_CARRIES, carries);
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_LINK, used.link());
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_SOURCE, isDirect ? used.source() : localIp);
+        value.set(
+                JAVA_INT,
+                DatapathMaps.NEIGHBOUR_SOURCE,
+                isDirect ? used.source() : number(localIp));
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_NEXT_HOP, used.nextHop());
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_PORT, used.udpPort());
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_LENGTH_MAX, used.lengthMax());
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_SUM, used.sum(ip));
+        if (ip instanceof Inet4Address) {
+            value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_SUM, used.sum(number(ip)));
+        } else {
+            value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_IPV6_INDEX, index);
+        }
+    }
+
+    private static int number(InetAddress address) {
+        return address instanceof Inet4Address ipv4
+                ? UdpAddress.ipOf(ipv4)
+                : DatapathMaps.OVER_IPV6;
     }
 }

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.net.InetAddress;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +14,6 @@ import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.FrameCounts;
 import weave.core.fastdp.UnattendedPeer;
 import weave.core.overlay.OverlayTraffic;
-import weave.core.udp.UdpAddress;
 
 /**
  * The maps that tell the programs which peers there are and by which neighbours they are reached.
@@ -39,6 +39,7 @@ final class PeerEntries implements AutoCloseable {
     private int lastIndex = NOBODY;
 
     private final PeerMap programmed;
+    private final NeighbourAddresses addresses;
 
     /**
      * The peer that each short id belongs to; {@link ForwardingSnapshot#NONE} if it belongs to
@@ -65,6 +66,7 @@ final class PeerEntries implements AutoCloseable {
         snapshot = first;
         freeIndexes.set(1, DatapathMaps.NEIGHBOURS);
         programmed = new PeerMap(maps, arena);
+        addresses = new NeighbourAddresses(maps, arena);
         adoptNeighbours();
     }
 
@@ -111,14 +113,14 @@ final class PeerEntries implements AutoCloseable {
      * Adds or changes a neighbour. Frames to it go by the VXLAN device until there is a {@link
      * #way}.
      *
-     * @param localIp our address for frames to it, 0 to let the kernel choose
+     * @param localIp our address for frames to it, the wildcard to let the kernel choose
      * @param device the index of the VXLAN device
      * @param mark the packet mark for frames to it; 0 for none
      */
-    void neighbour(long peer, int ip, int localIp, int device, int mark) {
+    void neighbour(long peer, InetAddress ip, InetAddress localIp, int device, int mark) {
         NeighbourEntry neighbour =
                 neighbours.computeIfAbsent(peer, _ -> new NeighbourEntry(freeIndex(ip)));
-        if (neighbour.ip != ip) {
+        if (!ip.equals(neighbour.ip)) {
             neighbour.way = DirectWay.NONE;
         }
         neighbour.ip = ip;
@@ -127,6 +129,7 @@ final class PeerEntries implements AutoCloseable {
         neighbour.mark = mark;
         neighbour.forgotten = false;
         neighbour.awaited = false;
+        addresses.put(neighbour.index, ip, localIp);
         write(neighbour);
         program();
     }
@@ -258,6 +261,7 @@ final class PeerEntries implements AutoCloseable {
             programmed.setPlain(neighbour.index, false);
             neighbour.carries = 0;
             write(neighbour);
+            addresses.remove(neighbour.index);
             freeIndexes.set(neighbour.index);
             program();
         }
@@ -305,16 +309,9 @@ final class PeerEntries implements AutoCloseable {
         int index = programmed.nextHop(shortId);
         Optional<NeighbourEntry> hop = neighbourAt(index);
         if (hop.isPresent()) {
-            return new UnattendedPeer(
-                    name, hop.get().forgotten ? UdpAddress.inetOf(hop.get().ip) : null, false);
+            return new UnattendedPeer(name, hop.get().forgotten ? hop.get().ip : null, false);
         }
-        return new UnattendedPeer(name, UdpAddress.inetOf(addressAt(index)), true);
-    }
-
-    private int addressAt(int index) {
-        key.set(JAVA_INT, 0, index);
-        maps.neighbours().lookup(key, value);
-        return value.get(JAVA_INT, DatapathMaps.NEIGHBOUR_IP);
+        return new UnattendedPeer(name, addresses.at(index), true);
     }
 
     /** Removes the routes that a predecessor has written and that we have not renewed or held. */
@@ -333,6 +330,7 @@ final class PeerEntries implements AutoCloseable {
         for (int index = 1; index < DatapathMaps.NEIGHBOURS; index++) {
             if (!ours[index]) {
                 programmed.setPlain(index, false);
+                addresses.remove(index);
                 freeIndexes.set(index);
             }
         }
@@ -453,8 +451,8 @@ final class PeerEntries implements AutoCloseable {
      * Returns a free index, of which there are as many as peers. It inherits the plain kernel path
      * from an earlier entry with this address, so that a restart loses no frames.
      */
-    private int freeIndex(int ip) {
-        boolean isPlain = programmed.plainHops().anyMatch(index -> addressAt(index) == ip);
+    private int freeIndex(InetAddress ip) {
+        boolean isPlain = programmed.plainHops().anyMatch(index -> addresses.at(index).equals(ip));
         int next = freeIndexes.nextSetBit(lastIndex + 1);
         lastIndex = next < 0 ? freeIndexes.nextSetBit(0) : next;
         freeIndexes.clear(lastIndex);

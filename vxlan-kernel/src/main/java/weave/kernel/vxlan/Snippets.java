@@ -11,13 +11,11 @@ import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
-import static weave.linux.bpf.Register.R4;
 import static weave.linux.bpf.Register.R9;
 
 import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.TrafficClass;
 import weave.linux.bpf.BpfAssembler;
-import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfTunnelKey;
 import weave.linux.bpf.Register;
@@ -178,22 +176,15 @@ final class Snippets {
             asm.store32(R10, TUNNEL_KEY + offset, 0);
         }
         asm.store32(R10, TUNNEL_KEY + BpfTunnelKey.TUNNEL_ID_OFFSET, tunnelId)
-                .load32(R1, neighbour, DatapathMaps.NEIGHBOUR_IP)
-                .store32(R10, TUNNEL_KEY + BpfTunnelKey.REMOTE_IPV4_OFFSET, R1)
                 .store8(R10, TUNNEL_KEY + BpfTunnelKey.TUNNEL_TTL_OFFSET, DirectSending.TTL);
         OuterClass.load(asm, maps, neighbour);
         asm.and(R2, TrafficClass.DSCP_MASK)
                 .store8(R10, TUNNEL_KEY + BpfTunnelKey.TUNNEL_TOS_OFFSET, R2);
-        if (keyLength > BpfTunnelKey.LOCAL_IPV4_OFFSET) {
-            // Older kernels choose the address by the route.
-            asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_SOURCE)
-                    .store32(R10, TUNNEL_KEY + BpfTunnelKey.LOCAL_IPV4_OFFSET, R1);
-        }
+        TunnelAddresses.write(asm, maps, neighbour, keyLength, refused);
         asm.mov(R1, context)
                 .mov(R2, R10)
                 .add(R2, TUNNEL_KEY)
                 .mov(R3, keyLength)
-                .mov(R4, BpfConstants.BPF_F_ZERO_CSUM_TX | BpfConstants.BPF_F_DONT_FRAGMENT)
                 .call(BPF_FUNC_skb_set_tunnel_key)
                 .jumpIf(R0, NOT_EQUAL, 0, refused);
         clearTag(asm, context);

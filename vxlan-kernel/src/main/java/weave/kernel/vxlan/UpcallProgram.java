@@ -2,11 +2,12 @@ package weave.kernel.vxlan;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_change_head;
-import static weave.linux.bpf.Condition.GREATER;
+import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.NetworkOrder.network32;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
+import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R6;
@@ -31,28 +32,15 @@ final class UpcallProgram {
 
     private UpcallProgram() {}
 
-    static BpfCode assemble(DatapathMaps maps) {
-        return new BpfAssembler()
-                .mov(R6, R1)
-                .mov(R2, Upcall.HEADER_LENGTH)
-                .mov(R3, 0)
-                .call(BPF_FUNC_skb_change_head)
-                .jumpIf(R0, NOT_EQUAL, 0, "drop")
-                .load32(R9, R6, SkBuff.DATA_OFFSET)
-                .load32(R3, R6, SkBuff.DATA_END_OFFSET)
-                .mov(R2, R9)
-                .add(R2, Upcall.HEADER_LENGTH)
-                .jumpIf(R2, GREATER, R3, "drop")
-                .store32(R9, 0, network32(Upcall.MAGIC))
-                .load32(R1, R6, TUNNEL_ID)
-                .bigEndian32(R1)
-                .store32(R9, Upcall.TUNNEL_ID_OFFSET, R1)
-                .load32(R1, R6, REMOTE_IP)
-                .bigEndian32(R1)
-                .store32(R9, Upcall.ADDRESS_OFFSET, R1)
-                .load32(R1, R6, UDP_PORT)
-                .bigEndian32(R1)
-                .store32(R9, Upcall.PORT_OFFSET, R1)
+    static BpfCode assemble(DatapathMaps maps, int keyLength) {
+        BpfAssembler asm = new BpfAssembler().mov(R6, R1);
+        asm.load32(R1, R6, REMOTE_IP).jumpIf(R1, EQUAL, DatapathMaps.OVER_IPV6, "IPv6");
+        prepend(asm, Upcall.HEADER_LENGTH, Upcall.MAGIC);
+        asm.jump("written").label("IPv6");
+        TunnelAddresses.readIpv6Key(asm, keyLength, "drop");
+        prepend(asm, Upcall.IPV6_HEADER_LENGTH, Upcall.IPV6_MAGIC);
+        TunnelAddresses.copyIpv6(asm, R10, TunnelAddresses.REMOTE, R9, Upcall.IPV6_ADDRESS_OFFSET);
+        return asm.label("written")
                 .loadMapValue(R1, maps.settings(), 0)
                 .load32(R1, R1, DatapathMaps.UPCALL_DEVICE)
                 .mov(R2, 0)
@@ -62,5 +50,25 @@ final class UpcallProgram {
                 .mov(R0, TC_ACT_SHOT)
                 .exit()
                 .assemble();
+    }
+
+    /** Adds a header with the fields that both forms have, and leaves its address in R9. */
+    private static void prepend(BpfAssembler asm, int length, int magic) {
+        asm.mov(R1, R6)
+                .mov(R2, length)
+                .mov(R3, 0)
+                .call(BPF_FUNC_skb_change_head)
+                .jumpIf(R0, NOT_EQUAL, 0, "drop");
+        Snippets.packet(asm, R6, R9, length, "drop");
+        asm.store32(R9, 0, network32(magic))
+                .load32(R1, R6, TUNNEL_ID)
+                .bigEndian32(R1)
+                .store32(R9, Upcall.TUNNEL_ID_OFFSET, R1)
+                .load32(R1, R6, REMOTE_IP)
+                .bigEndian32(R1)
+                .store32(R9, Upcall.ADDRESS_OFFSET, R1)
+                .load32(R1, R6, UDP_PORT)
+                .bigEndian32(R1)
+                .store32(R9, Upcall.PORT_OFFSET, R1);
     }
 }

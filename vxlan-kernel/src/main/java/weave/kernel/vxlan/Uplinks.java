@@ -3,6 +3,7 @@ package weave.kernel.vxlan;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +35,7 @@ final class Uplinks implements AutoCloseable {
     private final Routes routes = new Routes();
 
     /** A neighbour as the router has told it to us. */
-    private record Target(int ip, int localIp, int udpPort, boolean encrypted) {}
+    private record Target(InetAddress ip, InetAddress localIp, int udpPort, boolean encrypted) {}
 
     private final Map<Long, Target> targets = new HashMap<>();
 
@@ -107,7 +108,7 @@ final class Uplinks implements AutoCloseable {
     }
 
     /** Adds or changes a neighbour. */
-    void neighbour(long peer, int ip, int localIp, int udpPort, boolean encrypted) {
+    void neighbour(long peer, InetAddress ip, InetAddress localIp, int udpPort, boolean encrypted) {
         Target target = new Target(ip, localIp, udpPort, encrypted);
         Target before = targets.put(peer, target);
         if (isEncrypted(target) || isEncrypted(before)) {
@@ -159,13 +160,18 @@ final class Uplinks implements AutoCloseable {
         }
         if (target.encrypted) {
             onLink.put(peer, NeighbourLink.none("the connection is encrypted"));
+        } else if (target.ip instanceof Inet6Address) {
+            // BPF cannot request outer UDP checksums for the segments of a packet that it
+            // encapsulates.
+            lead(peer, DirectWay.NONE, "");
+            onLink.put(peer, NeighbourLink.none("the connection uses IPv6"));
         } else {
             refusals.attempt("look up routes to neighbours", () -> serve(peer, target));
         }
     }
 
     private void serve(long peer, Target target) {
-        Optional<Route> route = routes.to(UdpAddress.inetOf(target.ip), source(target));
+        Optional<Route> route = routes.to(target.ip, source(target));
         Optional<Link> link =
                 route.flatMap(found -> devices.links().byIndex(found.linkIndex()))
                         .filter(Uplinks::isEthernet);
@@ -184,7 +190,7 @@ final class Uplinks implements AutoCloseable {
 
     /** Direct routing skips the IP stack as {@link DirectSending} does, and has no outer header. */
     private NeighbourLink qualify(Target target, Route route, Link link) {
-        NeighbourLink candidate = NeighbourLink.of(route, link, target.ip);
+        NeighbourLink candidate = NeighbourLink.of(route, link, number(target.ip));
         if (!candidate.isUsable()) {
             return candidate;
         }
@@ -206,10 +212,8 @@ final class Uplinks implements AutoCloseable {
     }
 
     /** Our address on the connection, by which some hosts choose the route; empty for any. */
-    private static Optional<Inet4Address> source(Target target) {
-        return target.localIp == 0
-                ? Optional.empty()
-                : Optional.of(UdpAddress.inetOf(target.localIp));
+    private static Optional<InetAddress> source(Target target) {
+        return Optional.of(target.localIp).filter(ip -> !ip.isAnyLocalAddress());
     }
 
     private void steer(Link link) {
@@ -226,7 +230,7 @@ final class Uplinks implements AutoCloseable {
     private boolean mayLead(Target target) {
         return directAllowed
                 && targets.values().stream()
-                        .noneMatch(other -> other.encrypted && other.ip == target.ip);
+                        .noneMatch(other -> other.encrypted && other.ip.equals(target.ip));
     }
 
     /**
@@ -234,16 +238,16 @@ final class Uplinks implements AutoCloseable {
      * kernel names no source address when it was asked for the route of one.
      */
     private static boolean leads(Route route, Target target) {
-        return route.isPlain() && (route.source() != null || target.localIp != 0);
+        return route.isPlain() && (route.source() != null || source(target).isPresent());
     }
 
     private static DirectWay way(Target target, Route route, Link link) {
-        InetAddress nextHop = route.nextHop(UdpAddress.inetOf(target.ip));
+        InetAddress nextHop = route.nextHop(target.ip);
         return DirectWay.by(
                 link.index(),
                 route.mtuBy(link),
                 target.udpPort,
-                target.localIp == 0 ? number(route.source()) : target.localIp,
+                number(source(target).orElse(route.source())),
                 number(nextHop));
     }
 

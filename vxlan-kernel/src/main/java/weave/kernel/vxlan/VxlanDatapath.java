@@ -2,7 +2,6 @@ package weave.kernel.vxlan;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +22,7 @@ import weave.core.fastdp.ProbeListener;
 import weave.core.fastdp.UnattendedPeer;
 import weave.core.fastdp.UpcallPort;
 import weave.core.overlay.OverlayTraffic;
-import weave.core.udp.UdpAddress;
+import weave.core.udp.SocketFamily;
 import weave.kernel.link.Link;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
@@ -79,6 +78,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private final PathMonitor paths;
     private final ProbeSocket probeSocket = new ProbeSocket();
     private final Optional<DirectRouting> routing;
+    private final boolean hasIpv6 = SocketFamily.of(null).hasIpv6();
     private int bridgeTap;
 
     private BridgeFollower follower;
@@ -243,6 +243,11 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     }
 
     @Override
+    public boolean carriesIpv6() {
+        return hasIpv6;
+    }
+
+    @Override
     public boolean hasProbes() {
         return true;
     }
@@ -334,9 +339,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
 
     @Override
     public void neighbour(
-            long peer, InetAddress remote, InetAddress local, int udpPort, boolean encrypted) {
-        int ip = UdpAddress.ipOf((Inet4Address) remote);
-        int localIp = UdpAddress.ipOf((Inet4Address) local);
+            long peer, InetAddress ip, InetAddress localIp, int udpPort, boolean encrypted) {
         int mark = encrypted ? EspKernel.MARK : 0;
         refusals.attempt(
                 receiving(udpPort),

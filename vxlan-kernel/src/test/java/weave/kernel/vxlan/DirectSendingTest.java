@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.core.udp.UdpAddress.inetOf;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -83,7 +84,7 @@ class DirectSendingTest {
     }
 
     private void connect(int ip, int mark) {
-        peers.neighbour(NEIGHBOUR, ip, 0, LOOPBACK_INDEX, mark);
+        peers.neighbour(NEIGHBOUR, inetOf(ip), inetOf(0), LOOPBACK_INDEX, mark);
     }
 
     private void lead(int udpPort, int source) {

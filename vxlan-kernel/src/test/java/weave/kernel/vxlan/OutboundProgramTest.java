@@ -3,6 +3,7 @@ package weave.kernel.vxlan;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static weave.core.udp.UdpAddress.inetOf;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -65,7 +66,7 @@ class OutboundProgramTest {
                         .shortId(PEER, ID_PEER, true)
                         .shortId(NEIGHBOUR, ID_NEIGHBOUR, true)
                         .build());
-        peers.neighbour(NEIGHBOUR, 0xC000_0202, 0, LOOPBACK_INDEX, 0);
+        peers.neighbour(NEIGHBOUR, inetOf(0xC000_0202), inetOf(0), LOOPBACK_INDEX, 0);
         peers.carry(NEIGHBOUR, true);
         macs.putLocal(HERE, DatapathMaps.LOCAL_PEER, LOOPBACK_INDEX);
         macs.putRemote(THERE, ID_PEER, 0);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.core.udp.UdpAddress.inetOf;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -58,7 +59,7 @@ class PeerEntriesTest {
 
     private void begin() {
         peers.routes(routes(NEIGHBOUR).build());
-        peers.neighbour(NEIGHBOUR, IP, 0, DEVICE, 0);
+        peers.neighbour(NEIGHBOUR, inetOf(IP), inetOf(0), DEVICE, 0);
         peers.carry(NEIGHBOUR, true);
     }
 
@@ -120,7 +121,7 @@ class PeerEntriesTest {
         peers.routes(routes(NEIGHBOUR).build());
         assertEquals("no route", programmed(ID_SELF), "known, and never sent to");
         assertEquals("no route", programmed(ID_PEER));
-        peers.neighbour(NEIGHBOUR, IP, 0, DEVICE, 0);
+        peers.neighbour(NEIGHBOUR, inetOf(IP), inetOf(0), DEVICE, 0);
         assertEquals("c0000202 by 7 not yet", programmed(ID_PEER));
         peers.carry(NEIGHBOUR, true);
         assertEquals("c0000202 by 7", programmed(ID_PEER));
@@ -134,7 +135,7 @@ class PeerEntriesTest {
     @Test
     void shouldFollowANeighbourToAnotherAddress() {
         begin();
-        peers.neighbour(NEIGHBOUR, IP + 1, 0, DEVICE + 1, 0);
+        peers.neighbour(NEIGHBOUR, inetOf(IP + 1), inetOf(0), DEVICE + 1, 0);
         assertEquals("c0000203 by 8", programmed(ID_PEER));
     }
 
@@ -165,7 +166,7 @@ class PeerEntriesTest {
     @Test
     void shouldTakeAnotherRouteAtOnceWhenAConnectionIsGone() {
         begin();
-        peers.neighbour(OTHER, OTHER_IP, 0, DEVICE, 0);
+        peers.neighbour(OTHER, inetOf(OTHER_IP), inetOf(0), DEVICE, 0);
         peers.carry(OTHER, true);
         peers.forget(NEIGHBOUR);
         peers.routes(routes(OTHER).build());
@@ -175,7 +176,7 @@ class PeerEntriesTest {
     @Test
     void shouldGoOnStraightToANeighbourThatLeavesOthersLater() {
         begin();
-        peers.neighbour(OTHER, OTHER_IP, 0, DEVICE, 0);
+        peers.neighbour(OTHER, inetOf(OTHER_IP), inetOf(0), DEVICE, 0);
         peers.carry(OTHER, true);
         int times = peers.forget(NEIGHBOUR);
         ForwardingSnapshot.Builder byOther = new ForwardingSnapshot.Builder(1, SELF);
@@ -198,7 +199,7 @@ class PeerEntriesTest {
         peers.forget(NEIGHBOUR);
         ForwardingSnapshot.Builder alone = new ForwardingSnapshot.Builder(1, SELF);
         peers.routes(alone.shortId(SELF, ID_SELF, true).build());
-        peers.neighbour(NEIGHBOUR, IP, 0, DEVICE, 0);
+        peers.neighbour(NEIGHBOUR, inetOf(IP), inetOf(0), DEVICE, 0);
         peers.routes(withoutPeer().build());
         assertEquals("c0000202 by 7", programmed(ID_PEER), "it has not told of it yet");
         peers.age();
@@ -218,7 +219,7 @@ class PeerEntriesTest {
     void shouldNotDropWhoIsBack() {
         begin();
         int times = peers.forget(NEIGHBOUR);
-        peers.neighbour(NEIGHBOUR, IP, 0, DEVICE, 0);
+        peers.neighbour(NEIGHBOUR, inetOf(IP), inetOf(0), DEVICE, 0);
         peers.drop(NEIGHBOUR, times);
         assertEquals("c0000202 by 7", programmed(ID_PEER));
         peers.drop(OTHER, peers.forget(OTHER));
@@ -229,7 +230,7 @@ class PeerEntriesTest {
     void shouldGoOnForTheWholeTimeWhenAConnectionIsGoneAgain() {
         begin();
         int first = peers.forget(NEIGHBOUR);
-        peers.neighbour(NEIGHBOUR, IP, 0, DEVICE, 0);
+        peers.neighbour(NEIGHBOUR, inetOf(IP), inetOf(0), DEVICE, 0);
         int second = peers.forget(NEIGHBOUR);
         peers.drop(NEIGHBOUR, first);
         assertEquals("c0000202 by 7", programmed(ID_PEER));
@@ -240,7 +241,7 @@ class PeerEntriesTest {
     @Test
     void shouldFollowADeviceThatIsMadeAnew() {
         begin();
-        peers.neighbour(OTHER, OTHER_IP, 0, DEVICE + 1, 0);
+        peers.neighbour(OTHER, inetOf(OTHER_IP), inetOf(0), DEVICE + 1, 0);
         peers.moveDevice(DEVICE, DEVICE + 2);
         assertEquals("c0000202 by 9", programmed(ID_PEER));
         assertEquals("c0000203 by 8 not yet", programmed(ID_OTHER));
@@ -302,11 +303,11 @@ class PeerEntriesTest {
         peers = new PeerEntries(maps, ForwardingSnapshot.alone(SELF));
         peers.routes(ForwardingSnapshot.alone(SELF));
         assertEquals("c0000202 by 7", programmed(ID_PEER), "before anybody is connected");
-        peers.neighbour(OTHER, OTHER_IP, 0, DEVICE, 0);
+        peers.neighbour(OTHER, inetOf(OTHER_IP), inetOf(0), DEVICE, 0);
         assertEquals("c0000202 by 7", programmed(ID_PEER), "indexes are not shared");
         peers.routes(routes(NEIGHBOUR).build());
         assertEquals("c0000202 by 7", programmed(ID_PEER), "known again, not connected yet");
-        peers.neighbour(NEIGHBOUR, IP, 0, DEVICE, 0);
+        peers.neighbour(NEIGHBOUR, inetOf(IP), inetOf(0), DEVICE, 0);
         peers.carry(NEIGHBOUR, true);
         peers.dropAdopted();
         assertEquals("c0000202 by 7", programmed(ID_PEER));

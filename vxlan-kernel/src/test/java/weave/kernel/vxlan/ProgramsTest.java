@@ -25,12 +25,12 @@ class ProgramsTest {
                 TapBypass tap = new TapBypass();
                 GuardCall guard = new GuardCall()) {
             assertEquals(
-                    10,
+                    11,
                     mapsOf(OutboundProgram.assembleForPort(maps, daemon, tap, guard, keyLength)));
-            assertEquals(9, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
-            assertEquals(9, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
+            assertEquals(10, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
+            assertEquals(10, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
             assertEquals(
-                    13, mapsOf(InboundProgram.assemble(maps, daemon, guard, UDP_PORT, keyLength)));
+                    15, mapsOf(InboundProgram.assemble(maps, daemon, guard, UDP_PORT, keyLength)));
         }
     }
 
@@ -43,7 +43,7 @@ class ProgramsTest {
                     load(SteeringProgram.assemble(maps, daemon, guard, UDP_PORT))) {
                 assertEquals(3, program.description().mapIds().size());
             }
-            assertEquals(12, mapsOf(DeliveryProgram.assemble(maps, daemon, guard, KEY_LENGTH)));
+            assertEquals(13, mapsOf(DeliveryProgram.assemble(maps, daemon, guard, KEY_LENGTH)));
         }
     }
 

@@ -137,7 +137,7 @@ final class VxlanHost implements AutoCloseable {
         return port;
     }
 
-    private DatagramSocket socket(String address) throws Exception {
+    DatagramSocket socket(String address) throws Exception {
         return wire.call(() -> {
             DatagramSocket socket = new DatagramSocket(new InetSocketAddress(address, PORT));
             socket.setSoTimeout((int) LONG.toMillis());
