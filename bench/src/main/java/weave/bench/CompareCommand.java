@@ -1,5 +1,6 @@
 package weave.bench;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Spec;
 import weave.bench.carrier.Carrier;
 import weave.bench.carrier.External;
 import weave.bench.carrier.References;
+import weave.bench.lab.Commands;
 
 /** The command {@code weave-bench compare}. */
 @Command(
@@ -62,6 +64,14 @@ final class CompareCommand implements Runnable {
             description = "Add a custom reference that the command sets up. Repeatable.")
     private List<String> further = List.of();
 
+    @Option(
+            names = "--baseline",
+            paramLabel = "<path>",
+            description =
+                    "Compare against the same variants of another weaved executable, instead of"
+                            + " all installed references.")
+    private Path baseline;
+
     @Mixin private TrafficOptions traffic;
     @Mixin private HostProfileOption profile;
     @Mixin private OutputOptions output;
@@ -85,6 +95,7 @@ final class CompareCommand implements Runnable {
                             weaved.name(assignment, option), weaved.value(assignment, option)));
         }
         List<Carrier> ours = weaved.carriers(WeavedOptions.SLEEVE, WeavedOptions.VXLAN);
+        references.addAll(baselines());
         checkNames(ours, references);
         TrafficMeasurements.run(
                 traffic.plan(pairs, PAIRS),
@@ -94,9 +105,20 @@ final class CompareCommand implements Runnable {
                 output);
     }
 
+    private List<Carrier> baselines() {
+        if (baseline == null) {
+            return List.of();
+        }
+        String program = baseline.toAbsolutePath().toString();
+        if (!Commands.exists(program)) {
+            throw refusal("--baseline: not an executable: " + baseline);
+        }
+        return weaved.carriersOf(program, "-baseline", WeavedOptions.SLEEVE, WeavedOptions.VXLAN);
+    }
+
     private List<Carrier> wanted() {
         if (only == null) {
-            return References.all();
+            return baseline == null ? References.all() : List.of();
         }
         List<Carrier> wanted = new ArrayList<>();
         for (String name : only) {

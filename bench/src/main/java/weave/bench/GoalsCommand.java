@@ -32,6 +32,7 @@ import weave.bench.report.Environment;
             "  weave-bench goals --only speed                   about 5 minutes",
             "  weave-bench goals --only kubernetes              about 6 minutes",
             "  weave-bench goals --only direct                  about 5 minutes",
+            "  weave-bench goals --only ipv6                    about 5 minutes",
             "  weave-bench goals --only sleeve-c --rounds 15",
             "  weave-bench goals --small                        smoke test",
             "  weave-bench goals --weaved /path/to/bin/weaved   another build",
@@ -52,7 +53,7 @@ final class GoalsCommand implements Runnable {
             description =
                     "The goals to measure: ${COMPLETION-CANDIDATES}. speed selects the four main"
                             + " goals of sleeve, kubernetes the three for Kubernetes nodes, direct"
-                            + " the four of direct routing. [all]")
+                            + " the four of direct routing, ipv6 the two of IPv6. [all]")
     private List<String> only = List.of();
 
     @Option(

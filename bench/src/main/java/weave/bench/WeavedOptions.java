@@ -44,11 +44,15 @@ final class WeavedOptions {
      * @param defaults the variants if none was given
      */
     List<Carrier> carriers(String... defaults) {
-        String program = weaved.path();
+        return carriersOf(weaved.path(), "", defaults);
+    }
+
+    /** The same with any build, and a suffix for the names. */
+    List<Carrier> carriersOf(String program, String suffix, String... defaults) {
         List<Carrier> carriers = new ArrayList<>();
         for (String variant : variants.isEmpty() ? List.of(defaults) : variants) {
             String flags = value(variant, "--variant");
-            carriers.add(new Weaved(name(variant, "--variant"), program, flags(flags)));
+            carriers.add(new Weaved(name(variant, "--variant") + suffix, program, flags(flags)));
         }
         return carriers;
     }

@@ -12,6 +12,11 @@ public interface Carrier {
     /** The programs that it needs, each as the name of a command or as a path. */
     List<String> programs();
 
+    /** Whether it has a JIT compiler, and so is warmed up even as a reference. */
+    default boolean needsWarmUp() {
+        return false;
+    }
+
     /**
      * The command that prints its version in the first line; empty if it is a part of the kernel.
      */

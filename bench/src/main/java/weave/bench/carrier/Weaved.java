@@ -28,6 +28,8 @@ public final class Weaved implements Carrier {
     /** One of the hosts; {@code null} before {@link #up}. */
     private Namespace firstHost;
 
+    private boolean isIpv6;
+
     /**
      * @param name the name for this way to run it
      * @param program the path of weaved
@@ -66,6 +68,18 @@ public final class Weaved implements Carrier {
         return new Weaved(name, program, flags, FAST, true);
     }
 
+    /** Returns this carrier with IPv6 between the hosts and between the containers. */
+    public Weaved overIpv6() {
+        Weaved copy = new Weaved(name, program, flags, overlay, isAttaching);
+        copy.isIpv6 = true;
+        return copy;
+    }
+
+    @Override
+    public boolean needsWarmUp() {
+        return true;
+    }
+
     @Override
     public String name() {
         return name;
@@ -91,6 +105,9 @@ public final class Weaved implements Carrier {
     @Override
     public Ends up(Lab lab) {
         firstHost = lab.host(Side.LEFT);
+        if (isIpv6) {
+            lab.addHostIpv6();
+        }
         Process left = start(lab, Side.LEFT);
         Process right = start(lab, Side.RIGHT);
         plug(lab, Side.LEFT, left);
@@ -98,7 +115,13 @@ public final class Weaved implements Carrier {
         if (overlay != null) {
             WeavedStatus.awaitCarriedBy(overlay, lab);
         }
-        return Ends.containers(lab);
+        return isIpv6
+                ? new Ends(
+                        lab.container(Side.LEFT),
+                        lab.container(Side.RIGHT),
+                        lab.addContainerIpv6(Side.LEFT),
+                        lab.addContainerIpv6(Side.RIGHT))
+                : Ends.containers(lab);
     }
 
     @Override
@@ -149,12 +172,14 @@ public final class Weaved implements Carrier {
     }
 
     private List<String> command(Lab lab, Side side) {
+        String peer =
+                isIpv6 ? "[" + Lab.hostIpv6(side.other()) + "]:6783" : Lab.hostIp(side.other());
         List<String> command =
                 new ArrayList<>(
                         List.of(
                                 program,
                                 "--interface=" + BRIDGE,
-                                "--peers=" + Lab.hostIp(side.other()),
+                                "--peers=" + peer,
                                 "--name=02:00:5e:00:53:0" + side.number(),
                                 "--nickname=host" + side.number(),
                                 "--db-prefix=" + lab.file(side, "state"),

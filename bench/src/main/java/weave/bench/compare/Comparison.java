@@ -137,7 +137,9 @@ public final class Comparison {
 
     private void announce() {
         double round = probes.stream().mapToDouble(this::secondsOfAll).sum();
-        double warmup = (double) plan.warmupSeconds() * ours.size();
+        double warmup =
+                (double) plan.warmupSeconds()
+                        * contestants.stream().filter(Contestant::needsWarmUp).count();
         double minutes = (warmup + round * (plan.rounds() + plan.warmupRounds())) / 60;
         progress.accept(
                 String.format(
@@ -157,7 +159,7 @@ public final class Comparison {
         }
         TcpProbe stream = new TcpProbe(plan.warmupSeconds());
         for (Contestant contestant : contestants) {
-            if (contestant.isOurs()) {
+            if (contestant.needsWarmUp()) {
                 progress.accept(contestant.name() + ": warming up " + plan.warmupSeconds() + " s");
                 measure(contestant, stream, 0, false);
             }

@@ -47,6 +47,10 @@ final class Contestant implements AutoCloseable {
         return carrier.name();
     }
 
+    boolean needsWarmUp() {
+        return ours || carrier.needsWarmUp();
+    }
+
     boolean isOurs() {
         return ours;
     }

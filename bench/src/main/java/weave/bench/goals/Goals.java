@@ -2,6 +2,7 @@ package weave.bench.goals;
 
 import static weave.bench.goals.Wanted.BOXES;
 import static weave.bench.goals.Wanted.FAST;
+import static weave.bench.goals.Wanted.FAST_IPV6;
 import static weave.bench.goals.Wanted.FAST_NODE;
 import static weave.bench.goals.Wanted.KUBE_PROXY;
 import static weave.bench.goals.Wanted.LINK_NODE;
@@ -9,6 +10,7 @@ import static weave.bench.goals.Wanted.MANY_SERVICES;
 import static weave.bench.goals.Wanted.ONE_SERVICE;
 import static weave.bench.goals.Wanted.OVS;
 import static weave.bench.goals.Wanted.PLAIN;
+import static weave.bench.goals.Wanted.PLAIN_IPV6;
 import static weave.bench.goals.Wanted.ROUTED;
 import static weave.bench.goals.Wanted.ROUTED_NODE;
 import static weave.bench.goals.Wanted.SEALED;
@@ -47,6 +49,7 @@ import weave.bench.traffic.HeapProbe;
 import weave.bench.traffic.Probe;
 import weave.bench.traffic.ServiceProbe;
 import weave.bench.xdp.XdpRace;
+import weave.core.udp.SocketFamily;
 import weave.linux.LinuxException;
 
 /**
@@ -134,6 +137,22 @@ public final class Goals {
                 .filter(this::isNeeded)
                 .forEach(reference -> addIfInstalled(reference, references));
         addNodes(kernelFlags);
+        addIpv6();
+    }
+
+    private void addIpv6() {
+        boolean isSupported = SocketFamily.of(null).hasIpv6();
+        // As with IPv4, the kernel datapath has the largest MTU that the underlay carries.
+        for (Weaved weaved :
+                List.of(
+                        Weaved.fast(FAST_IPV6, program, with(flags, KERNEL, "--mtu=1430")),
+                        new Weaved(PLAIN_IPV6, program, with(flags, SLEEVE)))) {
+            if (isNeeded(weaved) && isSupported) {
+                ours.add(weaved.overIpv6());
+            } else if (isNeeded(weaved)) {
+                notes.add(weaved.name() + ": the kernel has no IPv6");
+            }
+        }
     }
 
     /** Adds the carriers whose hosts are Kubernetes nodes. */

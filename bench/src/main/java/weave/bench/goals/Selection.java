@@ -20,6 +20,9 @@ public final class Selection {
     /** The name for the goals of direct routing together. */
     public static final String DIRECT = "direct";
 
+    /** The name for the goals of IPv6 together. */
+    public static final String IPV6 = "ipv6";
+
     static final String FAILOVER = "failover";
     static final String MACS = "MACs";
     static final String XDP = "AF_XDP";
@@ -58,12 +61,13 @@ public final class Selection {
         return names.contains(goal.id())
                 || (names.contains(SPEED) && Wanted.SPEED.contains(goal))
                 || (names.contains(KUBERNETES) && Wanted.KUBERNETES.contains(goal))
-                || (names.contains(DIRECT) && Wanted.DIRECT.contains(goal));
+                || (names.contains(DIRECT) && Wanted.DIRECT.contains(goal))
+                || (names.contains(IPV6) && Wanted.IPV6.contains(goal));
     }
 
     /** Returns the names of the groups and the ids of all goals. */
     public static List<String> names() {
-        List<String> names = new ArrayList<>(List.of(SPEED, KUBERNETES, DIRECT));
+        List<String> names = new ArrayList<>(List.of(SPEED, KUBERNETES, DIRECT, IPV6));
         Wanted.GOALS.forEach(goal -> names.add(goal.id()));
         return names;
     }

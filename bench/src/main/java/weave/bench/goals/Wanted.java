@@ -30,6 +30,8 @@ final class Wanted {
     static final String ROUTED_NODE = "direct-node";
     static final String LINK = "raw-veth";
     static final String LINK_NODE = "raw-veth-node";
+    static final String FAST_IPV6 = "vxlan-ipv6";
+    static final String PLAIN_IPV6 = "plain-ipv6";
 
     /** The speed of sleeve, with which the performance page opens. */
     static final List<Goal> SPEED =
@@ -117,6 +119,22 @@ final class Wanted {
                             1.3,
                             1.4,
                             ratio("tcp", ROUTED_NODE, VXLAN_NODE)));
+
+    /** The speed with IPv6 in the containers and on the underlay. */
+    static final List<Goal> IPV6 =
+            List.of(
+                    Goal.atLeast(
+                            "ipv6-fastdp",
+                            "VXLAN datapath, 1 TCP stream, IPv6 against IPv4",
+                            0.9,
+                            0.95,
+                            ratio("tcp", FAST_IPV6, FAST)),
+                    Goal.atLeast(
+                            "ipv6-sleeve",
+                            "unencrypted sleeve, 1 TCP stream, IPv6 against IPv4",
+                            0.9,
+                            0.95,
+                            ratio("tcp", PLAIN_IPV6, PLAIN)));
 
     private static final List<Goal> OTHERS =
             List.of(
@@ -263,7 +281,7 @@ final class Wanted {
                             figure(EngineProbe.RATE.name(), PLAIN, "M frames/s")));
 
     static final List<Goal> GOALS =
-            Stream.of(SPEED, KUBERNETES, DIRECT, OTHERS).flatMap(List::stream).toList();
+            Stream.of(SPEED, KUBERNETES, DIRECT, IPV6, OTHERS).flatMap(List::stream).toList();
 
     private Wanted() {}
 }

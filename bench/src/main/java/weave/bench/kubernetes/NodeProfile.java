@@ -31,6 +31,11 @@ public record NodeProfile(String name, Carrier carrier) implements Carrier {
     }
 
     @Override
+    public boolean needsWarmUp() {
+        return carrier.needsWarmUp();
+    }
+
+    @Override
     public Ends up(Lab lab) {
         NodeRules.install(lab, Services.of(SERVICES));
         return carrier.up(lab);

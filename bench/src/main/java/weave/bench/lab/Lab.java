@@ -133,6 +133,29 @@ public final class Lab implements AutoCloseable {
         return containerIp(side) + CONTAINER_PREFIX;
     }
 
+    /** Returns the address that {@link #addHostIpv6} gives a host. */
+    public static String hostIpv6(Side side) {
+        return "fd00:99::" + side.number();
+    }
+
+    /** Gives both hosts an IPv6 address on their link. */
+    public void addHostIpv6() {
+        for (Side side : Side.values()) {
+            addIpv6(host(side), hostIpv6(side), UPLINK);
+        }
+    }
+
+    /** Gives an attached container an IPv6 address, and returns it. */
+    public String addContainerIpv6(Side side) {
+        String ip = "fd00:32::" + side.number();
+        addIpv6(container(side), ip, "eth0");
+        return ip;
+    }
+
+    private static void addIpv6(Namespace namespace, String ip, String device) {
+        namespace.ip("addr add " + ip + "/64 dev " + device + " nodad");
+    }
+
     /** A folder that is deleted with the lab. */
     public Path folder() {
         return folder;

@@ -42,7 +42,10 @@ final class SocketStream implements TcpStream {
     }
 
     private static ServerSocketChannel listen(String ip) throws IOException {
-        return ServerSocketChannel.open(StandardProtocolFamily.INET)
+        return ServerSocketChannel.open(
+                        ip.contains(":")
+                                ? StandardProtocolFamily.INET6
+                                : StandardProtocolFamily.INET)
                 .bind(new InetSocketAddress(ip, 0));
     }
 

@@ -104,7 +104,7 @@ class WeaveBenchIT {
                 unmeasured.add(text);
             }
         }
-        assertEquals(30, goals.size());
+        assertEquals(32, goals.size());
         return unmeasured;
     }
 
