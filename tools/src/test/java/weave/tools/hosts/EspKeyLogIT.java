@@ -23,7 +23,7 @@ class EspKeyLogIT {
     @RegisterExtension final Lab lab = Lab.vxlan();
 
     @ParameterizedTest
-    @EnumSource(names = {"IPV4"})
+    @EnumSource(names = {"IPV4", "IPV6"})
     void shouldShowFramesInEspWhenKeysAreLogged(Lab.Stack stack) throws IOException {
         Host one = lab.host("one", stack);
         Host two = lab.host("two", stack);

@@ -31,7 +31,7 @@ class MixedFamiliesIT {
     @Test
     void shouldCarryAndShowBothFamiliesWhenThereIsNoPassword() throws Exception {
         connect("", "auto");
-        dual.awaitCarriedBy("fastdp", four);
+        dual.awaitCarriedBy("fastdp", four, six);
 
         assertAllReachAll();
         assertNoFailures();

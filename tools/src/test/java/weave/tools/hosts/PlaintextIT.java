@@ -52,12 +52,12 @@ class PlaintextIT {
     @Test
     void shouldSendNoPlaintextWhenTheUnderlayIsIpv6() throws Exception {
         stack = Lab.Stack.IPV6;
-        restarts("sleeve");
+        restarts("vxlan");
     }
 
     @Soak
     @ParameterizedTest
-    @ValueSource(strings = {"xdp"})
+    @ValueSource(strings = {"sleeve", "xdp"})
     void shouldSendNoPlaintextWhenUserSpaceCarriesFramesOverIpv6(String name) throws Exception {
         stack = Lab.Stack.IPV6;
         restarts(name);
@@ -66,7 +66,7 @@ class PlaintextIT {
     /** The kernel forwards by the entries of the last run until the new daemon removes them. */
     @Soak
     @ParameterizedTest
-    @CsvSource({"IPV4, 10.99.0.0/24"})
+    @CsvSource({"IPV4, 10.99.0.0/24", "IPV6, fd99:1::/64"})
     void shouldSendNoPlaintextWhenASubnetIsNoLongerTrusted(Lab.Stack family, String subnet)
             throws Exception {
         stack = family;
