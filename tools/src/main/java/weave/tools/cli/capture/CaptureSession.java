@@ -2,6 +2,7 @@ package weave.tools.cli.capture;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.time.Duration;
 import java.util.HashMap;
@@ -126,7 +127,8 @@ public final class CaptureSession implements AutoCloseable {
             return;
         }
         if (role == InterfaceRole.UPCALL) {
-            pending.remove(frame, Upcall.HEADER_LENGTH);
+            boolean isIpv6 = ByteBuffer.wrap(frame.bytes()).getInt() == Upcall.IPV6_MAGIC;
+            pending.remove(frame, isIpv6 ? Upcall.IPV6_HEADER_LENGTH : Upcall.HEADER_LENGTH);
         } else if (!frame.isHeartbeat()) {
             pending.add(frame, System.nanoTime());
         }
