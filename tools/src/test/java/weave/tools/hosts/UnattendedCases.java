@@ -19,6 +19,8 @@ abstract class UnattendedCases {
 
     private static final Duration LONG = Duration.ofMinutes(5);
 
+    private static final String PREFIX = "fd48::";
+
     @RegisterExtension final Lab lab = new Lab();
 
     /** The flags that select the datapath and the encryption of a host. */
@@ -29,15 +31,21 @@ abstract class UnattendedCases {
         return "fastdp";
     }
 
+    /** The IP versions of the underlay. */
+    Lab.Stack stack() {
+        return Lab.Stack.IPV4;
+    }
+
     final void start(Host host, Host... peers) {
         List<String> flags = new ArrayList<>(flags(host));
+        flags.add("--ipv6-prefix=" + PREFIX + "/64");
         Stream.of(peers).forEach(peer -> flags.add(peer.address()));
         host.start(flags.toArray(String[]::new));
     }
 
     /** Starts fully connected hosts; the first one is the others' peer. */
     final List<Host> mesh(String... nicknames) {
-        List<Host> hosts = Stream.of(nicknames).map(lab::host).toList();
+        List<Host> hosts = Stream.of(nicknames).map(name -> lab.host(name, stack())).toList();
         lab.network(1500, hosts.toArray(Host[]::new));
         start(hosts.getFirst());
         hosts.stream().skip(1).forEach(host -> start(host, hosts.getFirst()));
@@ -113,5 +121,6 @@ abstract class UnattendedCases {
         from.namespace().ip("neighbour flush all");
         to.namespace().ip("neighbour flush all");
         from.awaitReaches(to, Host.SOON);
+        from.awaitEcho(PREFIX + to.ip(), "do", 1_200);
     }
 }

@@ -28,7 +28,18 @@ final class TunnelAddresses {
 
     private static final int LOCAL = Snippets.TUNNEL_KEY + BpfTunnelKey.LOCAL_IPV4_OFFSET;
 
+    /**
+     * The length of a tunnel key without the local address, which kernels before 6.0 do not know.
+     */
+    private static final int OLD_KEY_LENGTH = 28;
+
     private TunnelAddresses() {}
+
+    /** The length of a tunnel key for this kernel. */
+    static int keyLength() {
+        String major = System.getProperty("os.version").split("[.]")[0];
+        return Integer.parseInt(major) >= 6 ? (int) BpfTunnelKey.SIZE : OLD_KEY_LENGTH;
+    }
 
     /**
      * Reads the key of the packet in R6, and loads the sender's IPv4 address or {@link

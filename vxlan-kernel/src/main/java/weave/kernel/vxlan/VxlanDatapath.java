@@ -27,7 +27,6 @@ import weave.kernel.link.Link;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfProgram;
-import weave.linux.bpf.BpfTunnelKey;
 import weave.linux.netlink.TcConstants;
 
 /**
@@ -36,11 +35,6 @@ import weave.linux.netlink.TcConstants;
  */
 public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private static final Logger LOG = System.getLogger("weaved.fastdp");
-
-    /**
-     * The length of a tunnel key without the local address, which kernels before 6.0 do not know.
-     */
-    private static final int OLD_KEY_LENGTH = 28;
 
     /**
      * A MAC address's entry is removed after this time, so that user space sees a frame of this
@@ -91,7 +85,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         if (config.directRouting()) {
             maps.addRouting();
         }
-        devices = new Devices(config.bridge(), config.udpPort(), maps, keyLength());
+        devices = new Devices(config.bridge(), config.udpPort(), maps, TunnelAddresses.keyLength());
         upcalls = UpcallTap.open(config.upcallTap());
         settings = new SettingsEntry(maps.settings());
         standIn = new StandIn(config, devices, maps.neighbours());
@@ -477,11 +471,6 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
 
     private static int nowSeconds() {
         return (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
-    }
-
-    private static int keyLength() {
-        String major = System.getProperty("os.version").split("[.]")[0];
-        return Integer.parseInt(major) >= 6 ? (int) BpfTunnelKey.SIZE : OLD_KEY_LENGTH;
     }
 
     @Override

@@ -15,6 +15,8 @@
  *                                               └─▶ upcall TAP ─▶ user space all else
  * </pre>
  *
+ * <p>Over an IPv6 underlay, frames always pass vxlan-6784.
+ *
  * <p>Frames that user space carries bypass the bridge, too: see {@code TapBypass}. {@link
  * weave.kernel.vxlan.SleeveBypass} runs that part alone.
  */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,25 @@ class ProgramsTest {
                 assertEquals(maps.macs().description().id(), adopted.macs().description().id());
             }
             assertTrue(DatapathMaps.adopt(List.of()).isEmpty());
+        }
+    }
+
+    @Test
+    void shouldAdoptTheMapsWhenThePredecessorHadNoIpv6() {
+        try (DatapathMaps old = DatapathMaps.create()) {
+            List<Integer> ids =
+                    Stream.of(
+                                    old.settings(),
+                                    old.macs(),
+                                    old.peers(),
+                                    old.neighbours(),
+                                    old.traffic())
+                            .map(map -> map.description().id())
+                            .toList();
+            try (DatapathMaps adopted = DatapathMaps.adopt(ids).orElseThrow()) {
+                assertTrue(ids.contains(adopted.neighbours().description().id()));
+                load(OutboundProgram.assembleForTap(adopted, KEY_LENGTH)).close();
+            }
         }
     }
 
