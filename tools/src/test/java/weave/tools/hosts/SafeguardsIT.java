@@ -122,4 +122,23 @@ class SafeguardsIT {
         node.terminate();
         assertEquals(0, node.exitStatus());
     }
+
+    @Test
+    void shouldGivePodsIpv6WhenItLearnsThePodSubnetAfterItsStart() throws IOException {
+        cluster.put(
+                "/api/v1/namespaces/kube-system/configmaps/kubeadm-config",
+                "{\"data\":{\"ClusterConfiguration\":\"networking: {podSubnet: 'fd48::/56'}\"}}");
+        isApiDown = true;
+        start("--http-read-only=false");
+
+        isApiDown = false;
+        Await.until(
+                "the IPv6 rules exist",
+                Host.SOON,
+                () -> node.namespace().run("ip6tables-save").orFail().contains("WEAVE-EXPOSE"));
+        node.awaitAnswers();
+
+        String result = add(new CniRuntime(node), "web", "address", "10.40.0.7").orFail();
+        assertTrue(result.contains("fd48::a28:7/108") && !result.contains("10.40.0.7"), result);
+    }
 }
