@@ -208,7 +208,9 @@ final class SourceCheck {
             asm.mov(R2, R7);
             pipeline.loadBytes(header, verified);
             asm.load(R1, header.slice(0, Byte.BYTES)).jumpIf(R1, EQUAL, R8, found);
-            asm.load(R1, header.slice(1, Byte.BYTES)).mul(R1, Long.BYTES).add(R7, R1);
+            // Receivers discard a message with an option of length 0.
+            asm.load(R1, header.slice(1, Byte.BYTES)).jumpIf(R1, EQUAL, 0, verified);
+            asm.mul(R1, Long.BYTES).add(R7, R1);
         }
         asm.jump(spoofed).label(found).mov(R2, R7).add(R2, header.size());
         checkMac();
