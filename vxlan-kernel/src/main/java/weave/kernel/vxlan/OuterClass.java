@@ -89,13 +89,15 @@ final class OuterClass {
      * The VXLAN device replaces the ECN field by one of its own.
      */
     static void load(BpfAssembler asm, DatapathMaps maps, Register neighbour) {
-        Label chosen = new Label("copied bits chosen");
+        // Selects the field by the sign of the negated mark: FloodList cannot afford a branch.
         asm.loadMapValue(R3, maps.dscp(), 0)
-                .load32(R2, R3, COPIED_IN_CLEAR)
                 .load32(R4, neighbour, DatapathMaps.NEIGHBOUR_MARK)
-                .jumpIf(R4, EQUAL, 0, chosen)
-                .load32(R2, R3, COPIED_ENCRYPTED)
-                .label(chosen)
+                .mul(R4, -1)
+                .shiftRight(R4, Long.SIZE - 1)
+                .mul(R4, COPIED_ENCRYPTED - COPIED_IN_CLEAR)
+                .mov(R2, R3)
+                .add(R2, R4)
+                .load32(R2, R2, COPIED_IN_CLEAR)
                 .or(R2, TrafficClass.ECN_MASK)
                 .load32(R4, R10, INNER)
                 .and(R2, R4)
