@@ -3,7 +3,6 @@ package weave.kernel.vxlan;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_clone_redirect;
-import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.GREATER_OR_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
@@ -84,18 +83,20 @@ final class FloodList {
                 .add(R7, 1);
         Snippets.tunnelIdTo(asm, maps, R9, R2);
         asm.store32(R10, TUNNEL_ID, R2);
-        // Each path through the loop multiplies the work of Linux 5.10's verifier. So the steps
-        // that cannot fail leave the loop, and next hop 0 is looked up too: it never carries.
+        // Branches that rejoin in this loop can take Linux 5.10's verifier past its limit. So
+        // steps that cannot fail leave the loop, and next hop 0 is looked up too: it never carries.
+
         Snippets.element(asm, maps.peers(), R9, "flooded");
         asm.load32(R9, R0, DatapathMaps.PEER_NEXT_HOP);
         Snippets.element(asm, maps.neighbours(), R9, "flooded");
-        asm.mov(R9, R0)
-                .load32(R1, R9, DatapathMaps.NEIGHBOUR_CARRIES)
-                .jumpIf(R1, EQUAL, 0, "next copy")
-                .load32(R2, R10, TUNNEL_ID);
+        asm.mov(R9, R0).load32(R2, R10, TUNNEL_ID);
+
         Snippets.setTunnel(asm, maps, R6, R9, R2, keyLength, "flooded");
+        // Unless the neighbour carries, the device is 0, for which the kernel makes no copy.
+        Snippets.loadIsSet(asm, R3, R9, DatapathMaps.NEIGHBOUR_CARRIES);
         asm.mov(R1, R6)
                 .load32(R2, R9, DatapathMaps.NEIGHBOUR_DEVICE)
+                .mul(R2, R3)
                 .mov(R3, 0)
                 .call(BPF_FUNC_clone_redirect)
                 .jump("next copy")

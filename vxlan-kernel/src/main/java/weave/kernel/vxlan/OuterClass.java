@@ -89,11 +89,8 @@ final class OuterClass {
      * The VXLAN device replaces the ECN field by one of its own.
      */
     static void load(BpfAssembler asm, DatapathMaps maps, Register neighbour) {
-        // Selects the field by the sign of the negated mark: FloodList cannot afford a branch.
-        asm.loadMapValue(R3, maps.dscp(), 0)
-                .load32(R4, neighbour, DatapathMaps.NEIGHBOUR_MARK)
-                .mul(R4, -1)
-                .shiftRight(R4, Long.SIZE - 1)
+        Snippets.loadIsSet(asm, R4, neighbour, DatapathMaps.NEIGHBOUR_MARK)
+                .loadMapValue(R3, maps.dscp(), 0)
                 .mul(R4, COPIED_ENCRYPTED - COPIED_IN_CLEAR)
                 .mov(R2, R3)
                 .add(R2, R4)

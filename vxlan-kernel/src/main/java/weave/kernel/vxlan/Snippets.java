@@ -204,6 +204,11 @@ final class Snippets {
         asm.mov(R9, R0).load32(R1, R9, DatapathMaps.NEIGHBOUR_CARRIES).jumpIf(R1, EQUAL, 0, none);
     }
 
+    /** Loads 0 if a 32-bit field is 0, else 1. It does not branch, for {@link FloodList}'s sake. */
+    static BpfAssembler loadIsSet(BpfAssembler asm, Register result, Register entry, int offset) {
+        return asm.load32(result, entry, offset).mul(result, -1).shiftRight(result, Long.SIZE - 1);
+    }
+
     /** Computes the tunnel id of a frame from this host to a peer. Changes R1. */
     static void tunnelIdTo(
             BpfAssembler asm, DatapathMaps maps, Register shortId, Register tunnelId) {

@@ -96,25 +96,22 @@ final class TunnelAddresses {
             Register neighbour,
             int keyLength,
             String missing) {
-        Label ipv6 = new Label("IPv6 neighbour");
-        Label done = new Label("addresses written");
-        // Older kernels choose the local address by the route.
-        boolean hasLocal = keyLength > BpfTunnelKey.LOCAL_IPV4_OFFSET;
-        asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_IP)
-                .jumpIf(R1, EQUAL, DatapathMaps.OVER_IPV6, ipv6)
-                .store32(R10, REMOTE, R1);
-        if (hasLocal) {
-            asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_SOURCE).store32(R10, LOCAL, R1);
-        }
-        asm.mov(R4, BpfConstants.BPF_F_ZERO_CSUM_TX | BpfConstants.BPF_F_DONT_FRAGMENT)
-                .jump(done)
-                .label(ipv6);
         findIpv6(asm, maps, neighbour, missing);
-        copyIpv6(asm, R0, 0, R10, REMOTE);
-        if (hasLocal) {
-            copyIpv6(asm, R0, DatapathMaps.IPV6_LENGTH, R10, LOCAL);
+        merge(asm, neighbour, DatapathMaps.NEIGHBOUR_IP, 0, REMOTE);
+        // Older kernels choose the local address by the route.
+        if (keyLength > BpfTunnelKey.LOCAL_IPV4_OFFSET) {
+            merge(asm, neighbour, DatapathMaps.NEIGHBOUR_SOURCE, DatapathMaps.IPV6_LENGTH, LOCAL);
         }
-        asm.mov(R4, BpfConstants.BPF_F_TUNINFO_IPV6).label(done);
+        int ipv4Flags = BpfConstants.BPF_F_ZERO_CSUM_TX | BpfConstants.BPF_F_DONT_FRAGMENT;
+        Snippets.loadIsSet(asm, R4, neighbour, DatapathMaps.NEIGHBOUR_IP)
+                .mul(R4, ipv4Flags - BpfConstants.BPF_F_TUNINFO_IPV6)
+                .add(R4, BpfConstants.BPF_F_TUNINFO_IPV6);
+    }
+
+    /** Writes an address without a branch: that of the other family is all zeros. */
+    private static void merge(BpfAssembler asm, Register neighbour, int ipv4, int ipv6, int to) {
+        copyIpv6(asm, R0, ipv6, R10, to);
+        asm.load32(R1, R0, ipv6).load32(R2, neighbour, ipv4).or(R1, R2).store32(R10, to, R1);
     }
 
     /** Copies by 32-bit words, because the key aligns its addresses no further. */
@@ -124,9 +121,13 @@ final class TunnelAddresses {
         }
     }
 
+    /** Leaves the IPv6 addresses in R0. An IPv4 neighbour gets entry 0, which is all zeros. */
     private static void findIpv6(
             BpfAssembler asm, DatapathMaps maps, Register neighbour, String missing) {
-        asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_IPV6_INDEX);
+        Snippets.loadIsSet(asm, R2, neighbour, DatapathMaps.NEIGHBOUR_IP)
+                .xor(R2, 1)
+                .load32(R1, neighbour, DatapathMaps.NEIGHBOUR_IPV6_INDEX)
+                .mul(R1, R2);
         Snippets.element(asm, maps.ipv6(), R1, missing);
     }
 }
