@@ -100,7 +100,7 @@ record OuterModel(
         for (int i = 0; i < options; i++) {
             out.put((byte) 1);
         }
-        int ipSum = naiveSum(out.array(), ip, headerLength);
+        int ipSum = naiveSum(out.array(), out.arrayOffset() + ip, headerLength);
         out.putShort(ip + 10, (short) ~ipSum);
     }
 
