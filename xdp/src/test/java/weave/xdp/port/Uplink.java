@@ -30,6 +30,7 @@ final class Uplink implements AutoCloseable {
 
     private final NetworkNamespace host;
     private final int ip;
+    private final UdpAddress address;
     private final NextHopTable nextHops = new NextHopTable();
     private final RecordedRefusals refusals = new RecordedRefusals();
     private final XdpUplink uplink;
@@ -45,6 +46,7 @@ final class Uplink implements AutoCloseable {
     Uplink(NetworkNamespace host, int ip, int queues, int mtu, XdpMode mode) throws Exception {
         this.host = host;
         this.ip = ip;
+        address = UdpAddress.ofIpv4(ip, PORT);
         int index = Integer.parseInt(host.ip("-o link show " + DEVICE).split(":")[0]);
         XdpUplinkConfig config =
                 new XdpUplinkConfig(
@@ -93,9 +95,9 @@ final class Uplink implements AutoCloseable {
         return InetAddress.getByAddress(bytes);
     }
 
-    /** Of sleeve, packed. */
+    /** Sleeve's address. Does not allocate. */
     UdpAddress address() {
-        return UdpAddress.ofIpv4(ip, PORT);
+        return address;
     }
 
     XdpSource source() {
