@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import weave.core.policy.AddressPrefix;
 
 /**
  * An underlay address of either family with a UDP port. The control plane creates these; agents
@@ -107,21 +108,7 @@ public record UdpAddress(long high, long low, int port) {
     /** {@code 10.0.0.1:6783} or {@code [fd00::1]:6783}. */
     @Override
     public String toString() {
-        String ip = inet().getHostAddress();
-        return (isIpv6() ? "[" + compressed(ip) + "]" : ip) + ":" + port;
-    }
-
-    /** Omits the first longest run of zero groups: RFC 5952, section 4.2. */
-    private static String compressed(String ip) {
-        String padded = ":" + ip + ":";
-        for (int groups = 8; groups > 1; groups--) {
-            String run = ":0".repeat(groups) + ":";
-            int at = padded.indexOf(run);
-            if (at >= 0) {
-                int end = Math.min(at + run.length() - 1, ip.length());
-                return ip.substring(0, Math.max(at - 1, 0)) + "::" + ip.substring(end);
-            }
-        }
-        return ip;
+        String ip = new AddressPrefix(high, low, AddressPrefix.LENGTH_MAX).toString();
+        return (isIpv6() ? "[" + ip + "]" : ip) + ":" + port;
     }
 }

@@ -66,7 +66,8 @@ public final class Ipam {
             BiFunction<String, GossipChannel, GossipSender> channels,
             RandomGenerator random,
             Clock clock) {
-        return start(config, loop, mesh, store, channels, random, clock, e -> e.begin(inventory));
+        return startWithInventory(
+                config, _ -> inventory, loop, mesh, store, channels, random, clock);
     }
 
     /**

@@ -51,10 +51,17 @@ final class HostTable {
         }
 
         boolean contains(AddressPrefix address) {
-            Cidr one = Cidr.ofOne(Cidr.literal(address.toString()));
-            Optional<Cidr> inRing =
-                    one.isIpv4() ? Optional.of(one) : ipv6.flatMap(mapping -> mapping.toIpv4(one));
-            return inRing.filter(own -> first <= own.number() && own.number() <= last).isPresent();
+            if (address.isIpv4()) {
+                return contains(Integer.toUnsignedLong((int) address.low()));
+            }
+            return ipv6.flatMap(
+                            mapping -> mapping.toIpv4(Cidr.ofOne(Cidr.literal(address.toString()))))
+                    .filter(twin -> contains(twin.number()))
+                    .isPresent();
+        }
+
+        private boolean contains(long number) {
+            return first <= number && number <= last;
         }
     }
 

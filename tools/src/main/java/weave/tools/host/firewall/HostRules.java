@@ -54,7 +54,7 @@ public record HostRules(
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_-]+");
     private static final String UNMARKED = "weave";
 
-    /** Docker's bridge and its address; that is empty in the rules for IPv6. */
+    /** Docker's bridge and its address; empty for IPv6, whose rules cover all its addresses. */
     record DockerBridge(String name, String address) {}
 
     /**
@@ -77,15 +77,9 @@ public record HostRules(
         List<String> input = new ArrayList<>();
         List<String> forward = new ArrayList<>();
         if (docker != null) {
-            forward.add(
-                    "iifname %s oifname %s drop"
-                            .formatted(NftTable.quote(docker.name), NftTable.quote(bridge)));
-        }
-        if (blocksDocker()) {
-            String toHost =
-                    "iifname "
-                            + NftTable.quote(docker.name)
-                            + (docker.address.isEmpty() ? "" : " ip daddr " + docker.address);
+            String from = "iifname " + NftTable.quote(docker.name);
+            forward.add(from + " oifname " + NftTable.quote(bridge) + " drop");
+            String toHost = from + (docker.address.isEmpty() ? "" : " ip daddr " + docker.address);
             input.add(toHost + " tcp dport " + overlayPort + " drop");
             input.add(toHost + " udp dport " + overlayPort + " drop");
             input.add(toHost + " udp dport " + (overlayPort + 1) + " drop");
@@ -247,14 +241,9 @@ public record HostRules(
         return rules;
     }
 
-    /** With IPv6 a bridge has several addresses, a link-local one among them, so all are closed. */
-    private boolean blocksDocker() {
-        return docker != null && (family == IpFamily.IPV6 || !docker.address.isEmpty());
-    }
-
     private List<String> input() {
         List<String> rules = new ArrayList<>();
-        if (blocksDocker()) {
+        if (docker != null) {
             String to = docker.address.isEmpty() ? "" : "-d " + docker.address + "/32 ";
             String from = to + "-i " + docker.name + " -p ";
             rules.add(from + "tcp -m tcp --dport " + overlayPort + " -j DROP");

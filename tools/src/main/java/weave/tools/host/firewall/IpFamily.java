@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import weave.core.policy.AddressPrefix;
+import weave.gossip.mesh.AddressText;
 
 /** An IP version, and how iptables and nft spell what differs between the two. */
 public enum IpFamily {
@@ -57,15 +58,6 @@ public enum IpFamily {
 
     /** An address as iptables-save prints it after {@code -s} or {@code -d}. */
     static String hostPrefix(InetAddress address) {
-        return text(address) + "/" + of(address).bits;
-    }
-
-    /** The target of a DNAT rule. */
-    static String withPort(InetAddress address, int port) {
-        return (of(address) == IPV4 ? text(address) : "[" + text(address) + "]") + ":" + port;
-    }
-
-    private static String text(InetAddress address) {
-        return AddressPrefix.of(address.getAddress()).orElseThrow().toString();
+        return AddressText.of(address) + "/" + of(address).bits;
     }
 }

@@ -10,22 +10,15 @@ import weave.tools.host.ProcSettings;
  * routes from router advertisements, and ignores further ones, except on interfaces with {@code
  * accept_ra=2}. So the interfaces that accept advertisements get that value first.
  */
-public final class Ipv6Forwarding {
+final class Ipv6Forwarding {
     private static final String CONF = "net/ipv6/conf/";
     private static final String FORWARDING = CONF + "all/forwarding";
 
     private Ipv6Forwarding() {}
 
-    /** Enables it on a host that forwards IPv4. */
-    public static void followIpv4(String bridge) {
-        if (ProcSettings.has("net/ipv4/ip_forward", "1")) {
-            enable(bridge);
-        }
-    }
-
-    /** Changes nothing where it is on already, or where the settings are read-only. */
-    public static void enable(String bridge) {
-        if (!ProcSettings.has(FORWARDING, "0")) {
+    /** Enables it on a host that forwards IPv4, unless the settings are read-only. */
+    static void followIpv4(String bridge) {
+        if (!ProcSettings.has("net/ipv4/ip_forward", "1") || !ProcSettings.has(FORWARDING, "0")) {
             return;
         }
         ContainerBridges containers = new ContainerBridges(bridge, "docker0");

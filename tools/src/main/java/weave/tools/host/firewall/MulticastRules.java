@@ -43,17 +43,18 @@ public final class MulticastRules {
         if (!ipv6.isEmpty()) {
             ipv6.add(LINK_LOCAL);
         }
-        if (!ipv6.isEmpty() || container.call(MulticastRules::hasIpv6Tables)) {
+        if (!ipv6.isEmpty() || hasIpv6Tables(container)) {
             apply(IpFamily.IPV6, container, link, ipv6);
         }
     }
 
     /** Runs no program, so that containers without IPv6 attach no slower. */
-    private static boolean hasIpv6Tables() {
+    private static boolean hasIpv6Tables(Namespace container) {
         try {
-            return !Iptables.legacyTablesOfIpv6().isEmpty()
-                    || !BaseChain.of(NetfilterConstants.NFPROTO_IPV6).isEmpty();
-        } catch (LinuxException withoutNftables) {
+            return container.call(() ->
+                    !Iptables.legacyTablesOfIpv6().isEmpty()
+                            || !BaseChain.of(NetfilterConstants.NFPROTO_IPV6).isEmpty());
+        } catch (LinuxException unknown) {
             return false;
         }
     }

@@ -11,10 +11,11 @@ import java.util.regex.Pattern;
 final class NftPortRules {
     private static final Pattern DNAT =
             Pattern.compile(
-                    "(?:-d ([0-9a-f.:]+)/\\d+ )?-p (tcp|udp|sctp) -m \\2 --dport (\\d+)"
-                            + " -j DNAT --to-destination ([0-9a-f.:\\[\\]]+)");
+                    "(?:-d ([0-9a-f.:]+)/(?:32|128) )?-p (tcp|udp|sctp) -m \\2 --dport (\\d+)"
+                            + " -j DNAT --to-destination ((?:[\\d.]+|\\[[0-9a-f:]+\\]):\\d+)");
     private static final Pattern MASQUERADE =
-            Pattern.compile("-d ([0-9a-f.:]+)/\\d+ -m conntrack --ctstate DNAT -j MASQUERADE");
+            Pattern.compile(
+                    "-d ([0-9a-f.:]+)/(?:32|128) -m conntrack --ctstate DNAT -j MASQUERADE");
 
     private NftPortRules() {}
 

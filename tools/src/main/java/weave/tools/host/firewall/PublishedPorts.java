@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import weave.gossip.mesh.AddressText;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.tools.host.InterfaceSettings;
@@ -124,7 +125,7 @@ public final class PublishedPorts {
                                             .orElse(""),
                                     mapping.protocol,
                                     mapping.hostPort,
-                                    IpFamily.withPort(container, mapping.containerPort)));
+                                    AddressText.of(container, mapping.containerPort)));
         }
         all.add(
                 "%s %s -d %s -m conntrack --ctstate DNAT -j MASQUERADE"
