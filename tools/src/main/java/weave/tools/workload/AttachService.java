@@ -153,7 +153,19 @@ public final class AttachService implements Service {
 
     @Override
     public List<Finding> findings() {
-        return Stream.concat(withheld().stream(), missingRules().stream()).toList();
+        Stream<Finding> host = Stream.concat(missingRules().stream(), forwardingOff().stream());
+        return Stream.concat(withheld().stream(), host).toList();
+    }
+
+    private Optional<Finding> forwardingOff() {
+        return firewall.forwardingTrouble()
+                .map(why ->
+                        Finding.warn(
+                                "Ipv6ForwardingOff",
+                                "sysctl",
+                                "containers cannot reach other IPv6 networks: " + why,
+                                "set accept_ra=2 on uplinks that learn routes from a router, then"
+                                        + " net.ipv6.conf.all.forwarding=1"));
     }
 
     private Optional<Finding> missingRules() {

@@ -79,15 +79,16 @@ class Ipv6PeersIT {
                 "failed", "dial tcp6 .*(IPv6 was disabled|cannot assign|unreachable)", Host.SOON);
     }
 
-    @Test
-    void shouldKeepDockersBridgeFromTheMeshPortWhenContainersHaveIpv6() {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "fd00:48::/64"})
+    void shouldBlockDockersBridgeFromTheMeshPortWhenThePrefixIs(String prefix) {
         Host one = lab.host("one", Lab.Stack.IPV6);
         Host docked = lab.host("docked", Lab.Stack.IPV6);
         NetworkNamespace.join(one.namespace(), "docker0", docked.namespace(), "eth0");
         one.address(Lab.ipv6Address(0, 1), "docker0", Lab.ETHERNET_MTU);
         docked.address(Lab.ipv6Address(0, 2), "eth0", Lab.ETHERNET_MTU);
 
-        one.start("--ipv6-prefix=fd00:48::/64");
+        one.start("--ipv6-prefix=" + prefix);
 
         Await.until(
                 "the port is closed",

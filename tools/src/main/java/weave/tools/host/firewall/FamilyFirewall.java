@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -24,6 +25,9 @@ import weave.tools.host.firewall.HostRules.ExposedNetwork;
  * Maintains the host's rules of one IP family. Whoever else changes the packet filter is noticed by
  * its mark; only then are the rules read, and mended where they differ. A host without iptables
  * gets them in an nftables table.
+ *
+ * <p>The mesh listens in both families, whichever the containers use. So while they have no IPv6,
+ * that family still gets the rules that block Docker's bridge from the mesh ports, and no others.
  */
 final class FamilyFirewall {
     /** About as long as the time between two calls of {@link #look}. */
@@ -42,6 +46,11 @@ final class FamilyFirewall {
     private List<ExposedNetwork> exposed = List.of();
     private Supplier<List<String>> callees = List::of;
     private List<String> unmasqueraded = List.of();
+
+    /** Docker's bridge as the rules know it, or null. */
+    private DockerBridge docker;
+
+    private volatile boolean servesContainers;
 
     /** Whether to look at the rules whatever the mark says. */
     private boolean isStale = true;
@@ -67,6 +76,17 @@ final class FamilyFirewall {
         this.dockerBridge = dockerBridge;
         this.overlayPort = overlayPort;
         this.backend = new Backend(NftTable.Kind.HOST, family, bridge, programs);
+        this.servesContainers = family == IpFamily.IPV4;
+    }
+
+    /** Maintains all rules from now on, because containers use this family. */
+    synchronized void serveContainers() {
+        isStale |= !servesContainers;
+        servesContainers = true;
+    }
+
+    boolean servesContainers() {
+        return servesContainers;
     }
 
     /** The programs that rules are made with; empty if none were found yet. Any thread may ask. */
@@ -101,7 +121,13 @@ final class FamilyFirewall {
     /** Looks whether the rules are as they shall be, and mends them; trouble goes to the log. */
     synchronized void look() {
         try {
-            if (isStale || !callees.get().equals(unmasqueraded)) {
+            DockerBridge present = findDocker();
+            if (!servesContainers && present == null) {
+                isStale = true;
+            } else if (isStale
+                    // Docker may create its bridge without writing a rule of this family.
+                    || !Objects.equals(present, docker)
+                    || !callees.get().equals(unmasqueraded)) {
                 restore();
             } else if (backend.hasChanged() && !budget.isExhausted()) {
                 budget.spend(this::restore);
@@ -133,13 +159,14 @@ final class FamilyFirewall {
      */
     synchronized List<String> remove() {
         isStale = true;
-
+        // The IPv6 rules name no address, so they can be found after Docker's bridge is gone.
+        docker = family == IpFamily.IPV6 ? new DockerBridge(dockerBridge, "") : findDocker();
         return backend.remove(this::removeFrom);
     }
 
     private List<String> removeFrom(Iptables iptables) {
         if (family == IpFamily.IPV6 && !hasOurChains(iptables)) {
-            return List.of();
+            return isSupported(iptables) ? iptables.tryRemove(rules().inputTable()) : List.of();
         }
         List<WantedTable> unwanted = new ArrayList<>();
         boolean isShared = false;
@@ -148,7 +175,7 @@ final class FamilyFirewall {
                 isShared = true;
             } else if (!other.equals(bridge)) {
                 unwanted.addAll(
-                        new HostRules(other, 0, docker(), overlayPort, exposed, List.of(), family)
+                        new HostRules(other, 0, docker, overlayPort, exposed, List.of(), family)
                                 .unshared());
             }
         }
@@ -172,11 +199,11 @@ final class FamilyFirewall {
         // What fails from here on is tried again at the next look.
         isStale = true;
         unmasqueraded = callees.get();
+        docker = findDocker();
         backend.recordMark();
-        HostRules rules = rules();
         List<String> written;
         try {
-            written = backend.establish(rules::nftTable, iptables -> restore(iptables, rules));
+            written = establish(rules());
         } finally {
             if (isFirst && family == IpFamily.IPV4) {
                 LOG.log(Level.INFO, "Firewall rules are managed with " + backend.description());
@@ -191,6 +218,23 @@ final class FamilyFirewall {
         isStale = !written.isEmpty();
     }
 
+    private List<String> establish(HostRules rules) {
+        return servesContainers
+                ? backend.establish(rules::nftTable, iptables -> restore(iptables, rules.tables()))
+                : backend.establish(
+                        rules::nftInputTable,
+                        iptables -> restore(iptables, List.of(rules.inputTable())));
+    }
+
+    private static boolean isSupported(Iptables iptables) {
+        try {
+            iptables.save("filter");
+            return true;
+        } catch (FirewallException unsupported) {
+            return false;
+        }
+    }
+
     /** A kernel may lack ip6tables or its nat table; a host without our rules needs neither. */
     private static boolean hasOurChains(Iptables iptables) {
         try {
@@ -202,10 +246,10 @@ final class FamilyFirewall {
     }
 
     /** Returns the names of the tables that had to be written. */
-    private List<String> restore(Iptables iptables, HostRules rules) {
+    private List<String> restore(Iptables iptables, List<WantedTable> tables) {
         List<String> written = new ArrayList<>();
         FirewallException failure = null;
-        for (WantedTable table : rules.tables()) {
+        for (WantedTable table : tables) {
             try {
                 if (restore(iptables, table)) {
                     written.add(table.name());
@@ -250,10 +294,10 @@ final class FamilyFirewall {
 
     private HostRules rules() {
         return new HostRules(
-                bridge, controlPort, docker(), overlayPort, exposed, unmasqueraded, family);
+                bridge, controlPort, docker, overlayPort, exposed, unmasqueraded, family);
     }
 
-    private DockerBridge docker() {
+    private DockerBridge findDocker() {
         try (Links links = new Links();
                 Addresses addresses = new Addresses()) {
             Optional<Link> link = links.byName(dockerBridge);

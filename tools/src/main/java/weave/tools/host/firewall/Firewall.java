@@ -6,15 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * Maintains the host's rules: always those for IPv4, and those for IPv6 once containers use it.
- * Thread-safe.
- */
+/** Maintains the host's rules for both IP families. Thread-safe. */
 public final class Firewall {
     private final String bridge;
     private final FamilyFirewall ipv4;
     private final FamilyFirewall ipv6;
-    private volatile List<FamilyFirewall> active;
+    private final Ipv6Forwarding forwarding;
     private volatile boolean exposesIpv6;
 
     /**
@@ -38,7 +35,7 @@ public final class Firewall {
                 new FamilyFirewall(
                         IpFamily.IPV4, bridge, controlPort, dockerBridge, overlayPort, programs);
         ipv6 = new FamilyFirewall(IpFamily.IPV6, bridge, 0, dockerBridge, overlayPort, programs);
-        active = List.of(ipv4);
+        forwarding = new Ipv6Forwarding(new ContainerBridges(bridge, dockerBridge));
     }
 
     /** Whether iptables or nft is installed. */
@@ -52,12 +49,12 @@ public final class Firewall {
     }
 
     /**
-     * Maintains the rules for IPv6 too. Bridged frames need them even if no network is exposed,
-     * because Docker sets the policy of FORWARD to DROP.
+     * Maintains the containers' rules for IPv6 too. Bridged frames need them even if no network is
+     * exposed, because Docker sets the policy of FORWARD to DROP.
      */
     public void enableIpv6() {
         if (IpFamily.IPV6.isInKernel()) {
-            active = List.of(ipv4, ipv6);
+            ipv6.serveContainers();
         }
     }
 
@@ -88,8 +85,15 @@ public final class Firewall {
 
     /** Restores the rules if any rule of the host has changed, and logs a failure. */
     public void look() {
-        active.forEach(FamilyFirewall::look);
-        forwardIpv6();
+        ipv4.look();
+        lookAtIpv6();
+        forwarding.update(exposesIpv6);
+    }
+
+    private void lookAtIpv6() {
+        if (IpFamily.IPV6.isInKernel() && isAvailable()) {
+            ipv6.look();
+        }
     }
 
     /** Why the last {@link #look} failed. Does not block. */
@@ -97,20 +101,25 @@ public final class Firewall {
         return ipv4.trouble().or(ipv6::trouble);
     }
 
+    /** Why IPv6 forwarding is off although containers need it. Does not block. */
+    public Optional<String> forwardingTrouble() {
+        return forwarding.trouble();
+    }
+
     /**
-     * Writes the rules now.
+     * Writes the rules now. While containers have no IPv6, a failure in that family is only a
+     * {@link #trouble}.
      *
      * @throws FirewallException if that fails
      */
     public void restore() {
-        active.forEach(FamilyFirewall::restore);
-        forwardIpv6();
-    }
-
-    private void forwardIpv6() {
-        if (exposesIpv6) {
-            Ipv6Forwarding.followIpv4(bridge);
+        ipv4.restore();
+        if (ipv6.servesContainers()) {
+            ipv6.restore();
+        } else {
+            lookAtIpv6();
         }
+        forwarding.update(exposesIpv6);
     }
 
     /**

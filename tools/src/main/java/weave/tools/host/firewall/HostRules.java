@@ -74,11 +74,27 @@ public record HostRules(
      * override a drop in another table.
      */
     NftTable nftTable() {
-        List<String> input = new ArrayList<>();
         List<String> forward = new ArrayList<>();
         if (docker != null) {
             String from = "iifname " + NftTable.quote(docker.name);
             forward.add(from + " oifname " + NftTable.quote(bridge) + " drop");
+        }
+        return nftInputTable()
+                .chain("forward", "filter hook forward priority 0", forward)
+                .chain("postrouting", "nat hook postrouting priority 100", nftMasquerading());
+    }
+
+    /** Only the rules in INPUT, which protect the daemon's ports. They need no NAT table. */
+    WantedTable inputTable() {
+        return new WantedTable(
+                "filter", true, Map.of(), Map.of(), Map.of("INPUT", input()), Sharing.NONE);
+    }
+
+    /** {@link #inputTable} for a host without iptables. */
+    NftTable nftInputTable() {
+        List<String> input = new ArrayList<>();
+        if (docker != null) {
+            String from = "iifname " + NftTable.quote(docker.name);
             String toHost = from + (docker.address.isEmpty() ? "" : " ip daddr " + docker.address);
             input.add(toHost + " tcp dport " + overlayPort + " drop");
             input.add(toHost + " udp dport " + overlayPort + " drop");
@@ -91,9 +107,7 @@ public record HostRules(
                             + " ct state & (established | related) == 0 drop");
         }
         return new NftTable(NftTable.Kind.HOST, family, bridge)
-                .chain("input", "filter hook input priority 0", input)
-                .chain("forward", "filter hook forward priority 0", forward)
-                .chain("postrouting", "nat hook postrouting priority 100", nftMasquerading());
+                .chain("input", "filter hook input priority 0", input);
     }
 
     private List<String> nftMasquerading() {

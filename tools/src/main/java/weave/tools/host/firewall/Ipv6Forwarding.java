@@ -1,8 +1,10 @@
 package weave.tools.host.firewall;
 
 import java.util.List;
+import java.util.Optional;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
+import weave.linux.LinuxException;
 import weave.tools.host.ProcSettings;
 
 /**
@@ -14,14 +16,36 @@ final class Ipv6Forwarding {
     private static final String CONF = "net/ipv6/conf/";
     private static final String FORWARDING = CONF + "all/forwarding";
 
-    private Ipv6Forwarding() {}
+    private final ContainerBridges containers;
+    private volatile Optional<String> trouble = Optional.empty();
 
-    /** Enables it on a host that forwards IPv4, unless the settings are read-only. */
-    static void followIpv4(String bridge) {
-        if (!ProcSettings.has("net/ipv4/ip_forward", "1") || !ProcSettings.has(FORWARDING, "0")) {
-            return;
+    /**
+     * @param containers never get {@code accept_ra=2}: a container must not become the host's
+     *     router
+     */
+    Ipv6Forwarding(ContainerBridges containers) {
+        this.containers = containers;
+    }
+
+    /** Enables it if IPv6 is exposed and the host forwards IPv4. */
+    void update(boolean isExposed) {
+        boolean isMissing =
+                isExposed
+                        && ProcSettings.has("net/ipv4/ip_forward", "1")
+                        && ProcSettings.has(FORWARDING, "0");
+        try {
+            trouble = isMissing ? enable() : Optional.empty();
+        } catch (LinuxException refused) {
+            trouble = Optional.of(refused.getMessage());
         }
-        ContainerBridges containers = new ContainerBridges(bridge, "docker0");
+    }
+
+    /** Why the last {@link #update} left it off. Any thread may call this. */
+    Optional<String> trouble() {
+        return trouble;
+    }
+
+    private Optional<String> enable() {
         List<String> uplinks;
         try (Links links = new Links()) {
             uplinks =
@@ -35,6 +59,9 @@ final class Ipv6Forwarding {
         if (uplinks.stream().noneMatch(Ipv6Forwarding::wouldLoseRouters)) {
             ProcSettings.set(FORWARDING, "1");
         }
+        return ProcSettings.has(FORWARDING, "1")
+                ? Optional.empty()
+                : Optional.of("cannot write to /proc/sys/" + CONF);
     }
 
     private static boolean wouldLoseRouters(String link) {

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,10 @@ class Ipv6FirewallTest {
     private static final String HOST = "2001:db8::2";
     private static final String ROUTER = "2001:db8::1";
     private static final int TIMEOUT_MILLIS = 30_000;
+    private static final int MESH_PORT = 6783;
+
+    /** Long enough for neighbour discovery and a retransmitted SYN. */
+    private static final int DROPPED_MILLIS = 3_000;
 
     /** The state of published ports under /run is named after the bridge. */
     private final String bridge = "six" + ProcessHandle.current().pid();
@@ -149,6 +154,53 @@ class Ipv6FirewallTest {
 
         assertEquals("0", shell(host, "sysctl -n net.ipv6.conf.all.forwarding").strip());
         assertFalse(shell(host, "ip6tables-save").contains("WEAVE"));
+    }
+
+    /** The bridge appears later, and Docker before 27 writes no IPv6 rule that would show it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"nft", "legacy", "none"})
+    void shouldBlockDockersBridgeFromTheMeshWhenContainersHaveNoIpv6(String variant)
+            throws Exception {
+        Firewall firewall = new Firewall(bridge, 6784, "docker0", MESH_PORT, programs(variant));
+        onHost(firewall::restore);
+        assertFalse(rules(host).contains("6783"), rules(host));
+
+        host.ip("link set eth0 down");
+        host.ip("link set eth0 name docker0 up");
+        host.ip("addr replace " + HOST + "/64 dev docker0");
+        onHost(firewall::look);
+
+        assertEquals(Optional.empty(), firewall.trouble());
+        assertEquals(InetAddress.ofLiteral(ROUTER), client(router, HOST, 80, host));
+        assertThrows(SocketTimeoutException.class, () -> connectToMesh(router));
+        assertThrows(ConnectException.class, () -> connectToMesh(container));
+        String ipv6 = shell(host, "nft list ruleset ip6; ip6tables-legacy-save");
+        assertFalse(ipv6.contains("WEAVE") || ipv6.contains("nat"), ipv6);
+
+        host.ip("link del docker0");
+        assertEquals(List.of(), host.call(firewall::remove));
+        assertFalse(rules(host).contains("6783"), rules(host));
+    }
+
+    /** Nothing listens there, so a connection that passes the rules is refused. */
+    private static void connectToMesh(NetworkNamespace from) throws Exception {
+        try (SocketChannel client = from.call(SocketChannel::open)) {
+            InetSocketAddress mesh = new InetSocketAddress(InetAddress.ofLiteral(HOST), MESH_PORT);
+            client.socket().connect(mesh, DROPPED_MILLIS);
+        }
+    }
+
+    @Test
+    void shouldAcceptNoAdvertisementsWhenDockersBridgeHasAnotherName() throws Exception {
+        host.ip("link add boxes0 type bridge");
+        Firewall firewall = new Firewall(bridge, 0, "boxes0", MESH_PORT);
+        firewall.expose(List.of(NETWORK), List.of());
+
+        onHost(firewall::restore);
+
+        assertEquals(Optional.empty(), firewall.forwardingTrouble());
+        assertEquals("2", shell(host, "sysctl -n net.ipv6.conf.eth0.accept_ra").strip());
+        assertEquals("1", shell(host, "sysctl -n net.ipv6.conf.boxes0.accept_ra").strip());
     }
 
     @Test
