@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,7 +38,7 @@ final class HostGossip {
 
     private final MeshRouter mesh;
     private final Optional<Supplier<IpamStatus>> ring;
-    private final Optional<Ipv6Mapping> ipv6;
+    private final Function<Cidr, Optional<Ipv6Mapping>> ipv6;
     private final ContainerDirectory directory;
 
     /** Parsed on first use after a change; {@code null} until then. */
@@ -46,13 +47,14 @@ final class HostGossip {
     /**
      * Joins a mesh that is about to start.
      *
+     * @param ipv6 maps the range in use, which may not be the configured one
      * @param changed called when an announcement has changed; must not block
      */
     HostGossip(
             MeshRouter mesh,
             ControlLoop loop,
             Optional<Supplier<IpamStatus>> ring,
-            Optional<Ipv6Mapping> ipv6,
+            Function<Cidr, Optional<Ipv6Mapping>> ipv6,
             Runnable changed) {
         this.mesh = mesh;
         this.ring = ring;
@@ -174,13 +176,14 @@ final class HostGossip {
 
     private Map<PeerName, List<HostTable.Range>> ranges(IpamStatus status) {
         Map<PeerName, List<HostTable.Range>> ranges = new HashMap<>();
+        Optional<Ipv6Mapping> mapping = ipv6.apply(status.universe());
         for (IpamStatus.Entry entry : status.entries()) {
             long token = Cidr.ofOne(Cidr.literal(entry.token())).number();
             // The network address is never allocated.
             long first = token == status.universe().start() ? token + 1 : token;
             if (first < token + entry.size()) {
                 ranges.computeIfAbsent(entry.peer(), _ -> new ArrayList<>())
-                        .add(new HostTable.Range(first, token + entry.size() - 1, ipv6));
+                        .add(new HostTable.Range(first, token + entry.size() - 1, mapping));
             }
         }
         return ranges;

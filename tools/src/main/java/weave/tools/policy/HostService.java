@@ -15,10 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Node;
 import weave.gossip.containers.Entry;
+import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.ipam.Ipv6Mapping;
 import weave.gossip.mesh.ControlLoop;
@@ -73,6 +75,7 @@ public final class HostService implements Service {
     /**
      * @param mesh has not started yet
      * @param ring called on the control loop; empty without IPAM
+     * @param ipv6 gives the IPv6 twins of a range
      */
     public HostService(
             NodeConfig config,
@@ -80,7 +83,7 @@ public final class HostService implements Service {
             ControlLoop loop,
             StateStore store,
             Optional<Supplier<IpamStatus>> ring,
-            Optional<Ipv6Mapping> ipv6,
+            Function<Cidr, Optional<Ipv6Mapping>> ipv6,
             boolean hasPolicy) {
         this.config = config;
         this.loop = loop;

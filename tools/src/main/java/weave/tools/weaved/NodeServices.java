@@ -300,14 +300,14 @@ final class NodeServices {
         return endpoints;
     }
 
-    private Optional<Ipv6Mapping> mapping() {
-        return ipamSettings.flatMap(settings -> settings.ipv6().mapping(settings.range()));
+    private Optional<Ipv6Mapping> mapping(Cidr range) {
+        return ipamSettings.flatMap(settings -> settings.ipv6().mapping(range));
     }
 
     private Optional<HostService> hosts(Optional<Supplier<IpamStatus>> ring) {
         boolean hasPolicy = config.of(PolicyOptions.class).isOn();
         return host.datapath()
-                .map(_ -> new HostService(node, mesh, loop, store, ring, mapping(), hasPolicy));
+                .map(_ -> new HostService(node, mesh, loop, store, ring, this::mapping, hasPolicy));
     }
 
     /** The cluster's nodes come first, so that their names are kept. */
@@ -473,7 +473,7 @@ final class NodeServices {
                                 loop,
                                 store,
                                 range,
-                                mapping(),
+                                range.flatMap(this::mapping),
                                 ipam.map(IpamService::reclaim),
                                 config.of(PolicyOptions.class).ofCluster(),
                                 translation,
