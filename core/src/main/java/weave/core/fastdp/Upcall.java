@@ -119,13 +119,4 @@ public final class Upcall {
         buffer.putInt(offset + ADDRESS_OFFSET, address, ByteOrder.BIG_ENDIAN);
         buffer.putInt(offset + PORT_OFFSET, port, ByteOrder.BIG_ENDIAN);
     }
-
-    /** Like {@link #write}, in the IPv6 form. */
-    public static void writeIpv6(
-            MutableDirectBuffer buffer, int offset, int tunnelId, long high, long low, int port) {
-        write(buffer, offset, tunnelId, 0, port);
-        buffer.putInt(offset, IPV6_MAGIC, ByteOrder.BIG_ENDIAN);
-        buffer.putLong(offset + IPV6_ADDRESS_OFFSET, high, ByteOrder.BIG_ENDIAN);
-        buffer.putLong(offset + IPV6_ADDRESS_OFFSET + Long.BYTES, low, ByteOrder.BIG_ENDIAN);
-    }
 }

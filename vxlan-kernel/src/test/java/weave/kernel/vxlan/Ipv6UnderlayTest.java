@@ -17,8 +17,8 @@ import static weave.kernel.vxlan.VxlanHost.vxlan;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -108,11 +108,16 @@ class Ipv6UnderlayTest extends OnVxlanHost {
     private void assertUpcall(DatagramSocket from, int destination, byte[] frame) throws Exception {
         send(from, vxlan(ID_LEFT, destination, frame));
         UdpAddress sender = UdpAddress.of(from.getLocalAddress(), 0);
-        UnsafeBuffer upcall = new UnsafeBuffer(new byte[Upcall.IPV6_HEADER_LENGTH + frame.length]);
-        int tunnelId = VxlanLayout.tunnelId(ID_LEFT, destination);
-        Upcall.writeIpv6(upcall, 0, tunnelId, sender.high(), sender.low(), PORT);
-        upcall.putBytes(Upcall.IPV6_HEADER_LENGTH, frame);
-        assertArrayEquals(upcall.byteArray(), host.awaitUpcall());
+        ByteBuffer upcall =
+                ByteBuffer.allocate(Upcall.IPV6_HEADER_LENGTH + frame.length)
+                        .putInt(Upcall.IPV6_MAGIC)
+                        .putInt(VxlanLayout.tunnelId(ID_LEFT, destination))
+                        .putInt(0)
+                        .putInt(PORT)
+                        .putLong(sender.high())
+                        .putLong(sender.low())
+                        .put(frame);
+        assertArrayEquals(upcall.array(), host.awaitUpcall());
     }
 
     private void connect(long peer, DatagramSocket socket) throws Exception {
