@@ -72,6 +72,7 @@ released_image() {
 
 soak_kernels() {
     kernel_tests --kernel process --soak --tests
+    kernel_tests --kernel process --no-ipv6 --tests weave.tools.hosts.WithoutIpv6IT
     kernel_tests --kernel backports --tests
     kernel_tests --kernel stable --programs
     kernel_tests --kernel oldest --programs

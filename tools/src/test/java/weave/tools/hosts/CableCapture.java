@@ -43,9 +43,9 @@ final class CableCapture {
         Await.until("there is ESP on the cable", Host.SOON, () -> count("esp") >= count);
     }
 
-    /** The number of ESP packets that a host has sent so far. */
-    long espFrom(Host sender) {
-        return count("esp and src " + sender.address());
+    /** The number of ESP packets from an address so far. */
+    long espFrom(String sender) {
+        return count("esp and src " + sender);
     }
 
     /**

@@ -85,15 +85,15 @@ class NftablesEspIT {
     private boolean carriesStreamInEsp() {
         nft.awaitCarriedBy("fastdp", iptables);
         left.awaitReaches(right, Host.SOON);
-        long sent = cable.espFrom(nft);
-        long received = cable.espFrom(iptables);
+        long sent = cable.espFrom(nft.address());
+        long received = cable.espFrom(iptables.address());
         try {
             Traffic.tcpBothWays(left, right, TRANSFER_BYTES);
         } catch (Exception e) {
             throw new AssertionError(e);
         }
-        return cable.espFrom(nft) - sent >= PACKETS_MIN
-                && cable.espFrom(iptables) - received >= PACKETS_MIN;
+        return cable.espFrom(nft.address()) - sent >= PACKETS_MIN
+                && cable.espFrom(iptables.address()) - received >= PACKETS_MIN;
     }
 
     private static String rules(Host host) {

@@ -13,10 +13,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import weave.testkit.Alone;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
@@ -33,8 +32,10 @@ class UnderlayFaultsIT {
     /** Below what VXLAN and sleeve need for a container's full packet. */
     private static final int NARROW_MTU = 1380;
 
-    /** The payload of an echo request that fills a container's MTU. */
+    /** The payloads of echo requests that fill a container's MTU. */
     private static final int FULL_SIZE = Lab.CONTAINER_MTU - 28;
+
+    private static final int FULL_SIZE_IPV6 = Lab.CONTAINER_MTU - 48;
 
     /** Some faults take effect only when the daemon has seen the new rule, after up to 2 s. */
     private static final Duration STEADY = Duration.ofSeconds(3);
@@ -44,7 +45,10 @@ class UnderlayFaultsIT {
             "iptables -F && iptables -t nat -F && ip route flush proto 99 && ip route flush cache"
                     + " && conntrack -F";
 
-    /** In the commands, HERE and PEER are the hosts' addresses, and ALIAS a second one of HERE. */
+    /**
+     * In the commands, HERE and PEER are the hosts' addresses, and ALIAS a second one of HERE. They
+     * are written for IPv4; {@link #inFamily} adapts them.
+     */
     private enum Fault {
         VXLAN_DROPPED("iptables -A INPUT -s PEER -p udp --dport 6784 -j DROP"),
         UDP_DROPPED_INBOUND("iptables -A INPUT -s PEER -p udp -j DROP"),
@@ -52,7 +56,7 @@ class UnderlayFaultsIT {
         ALL_DROPPED_INBOUND("iptables -A INPUT -s PEER -j DROP"),
         LOW_SOURCE_PORTS_DROPPED("iptables -A INPUT -p udp --sport 0:1023 -j DROP"),
         VXLAN_TRANSLATED("iptables -t nat -A POSTROUTING -p udp --dport 6784 -j SNAT --to ALIAS"),
-        BLACK_HOLE("ip route add blackhole PEER/32 proto 99"),
+        BLACK_HOLE("ip route add blackhole PEER proto 99"),
         /** Frames fall back to TCP. */
         ALL_UDP_DROPPED("iptables -A INPUT -p udp -j DROP"),
         /** No path is left. */
@@ -92,30 +96,31 @@ class UnderlayFaultsIT {
     private final List<Container> containers = new ArrayList<>();
     private Host router;
     private boolean isDirect;
+    private Lab.Stack stack;
 
     /** The resolution of an outage's length. A busy machine needs the longer timeout. */
     private String pingTimeoutSeconds = "0.2";
 
     private final Random random = new Random(Seed.next(UnderlayFaultsIT.class));
 
-    @Test
-    void shouldConvergeWhenFaultsAreRandom() {
+    @ParameterizedTest
+    @CsvSource({"IPV4", "IPV6"})
+    void shouldConvergeWhenFaultsAreRandom(Lab.Stack family) {
         pingTimeoutSeconds = "1";
-        start();
+        start(family, false);
         Map<Kind, Fault> oneOfEach = new EnumMap<>(Kind.class);
         shuffledFaults().forEach(fault -> oneOfEach.put(fault.kind, fault));
         run(List.of(oneOfEach.get(Kind.HOST), oneOfEach.get(Kind.MTU)), Host.SOON);
     }
 
-    @ParameterizedTest(name = "direct routing: {0}")
-    @ValueSource(booleans = {false, true})
+    @ParameterizedTest(name = "{0}, direct routing: {1}")
+    @CsvSource({"IPV4, false", "IPV4, true", "IPV6, false"})
     @Alone
     @Soak
-    void shouldRecoverInTimeWhenAllPathsCarryTraffic(boolean routesDirectly) {
-        isDirect = routesDirectly;
-        start();
+    void shouldRecoverInTimeWhenAllPathsCarryTraffic(Lab.Stack family, boolean routesDirectly) {
+        start(family, routesDirectly);
         for (int i = 0; i < hosts.size(); i++) {
-            String next = containers.get((i + 1) % hosts.size()).ip();
+            String next = address(containers.get((i + 1) % hosts.size()));
             Path log = lab.folder().resolve("ping.log");
             containers.get(i).namespace().start(log, "ping", "-nq", "-i0.1", next);
         }
@@ -123,13 +128,13 @@ class UnderlayFaultsIT {
     }
 
     /** An idle path has fewer heartbeats and probes. */
-    @ParameterizedTest(name = "direct routing: {0}")
-    @ValueSource(booleans = {false, true})
+    @ParameterizedTest(name = "{0}, direct routing: {1}")
+    @CsvSource({"IPV4, false", "IPV4, true", "IPV6, false"})
     @Alone
     @Soak
-    void shouldRecoverInTimeWhenPathsAreIdleBetweenFaults(boolean routesDirectly) {
-        isDirect = routesDirectly;
-        start();
+    void shouldRecoverInTimeWhenPathsAreIdleBetweenFaults(
+            Lab.Stack family, boolean routesDirectly) {
+        start(family, routesDirectly);
         List<Fault> faults = shuffledFaults();
         faults.addAll(shuffledFaults());
         assertEquals(List.of(), run(faults, IDLE_RECOVERY_MAX));
@@ -171,16 +176,21 @@ class UnderlayFaultsIT {
         }
     }
 
-    private void start() {
-        List.of("one", "two", "three").forEach(name -> hosts.add(lab.host(name)));
-        router = lab.host("router");
+    /** The hosts have only this family, and the containers' traffic uses it too. */
+    private void start(Lab.Stack family, boolean routesDirectly) {
+        stack = family;
+        isDirect = routesDirectly;
+        List.of("one", "two", "three").forEach(name -> hosts.add(lab.host(name, family)));
+        router = lab.host("router", family);
         lab.network(Lab.ETHERNET_MTU, hosts.get(0), hosts.get(1), hosts.get(2), router);
         shell(router, "sysctl -qw net.ipv4.ip_forward=1");
         shell(router, "sysctl -qw net.ipv4.conf.all.send_redirects=0");
         shell(router, "sysctl -qw net.ipv4.conf.port4.send_redirects=0");
+        shell(router, "sysctl -qw net.ipv6.conf.all.forwarding=1");
         for (int i = 0; i < hosts.size(); i++) {
             Host host = hosts.get(i);
-            shell(host, "ip address add " + alias(i) + "/32 dev lo");
+            shell(host, "ip address add " + alias(i) + " dev lo");
+            shell(host, "sysctl -qw net.ipv6.conf.port" + (i + 1) + ".accept_redirects=0");
             host.start("--direct-routing=" + isDirect, "--peers=" + hosts.getFirst().address());
             containers.add(lab.container(host));
         }
@@ -209,7 +219,7 @@ class UnderlayFaultsIT {
         }
         shell(
                 fault.kind == Kind.HOST ? host : router,
-                fault.command
+                inFamily(fault.command)
                         .replace("HERE", host.address())
                         .replace("PEER", peer.address())
                         .replace("ALIAS", alias(here)));
@@ -224,11 +234,17 @@ class UnderlayFaultsIT {
 
     private void repair(int here, int there) {
         for (Host host : List.of(hosts.get(here), hosts.get(there), router)) {
-            shell(host, REPAIR);
+            shell(host, inFamily(REPAIR));
         }
         router.namespace().ip("link set port4 mtu " + Lab.ETHERNET_MTU);
-        containers.get(here).namespace().ip("route flush cache");
-        containers.get(there).namespace().ip("route flush cache");
+        containers
+                .get(here)
+                .namespace()
+                .ip(isIpv6() ? "-6 route flush cache" : "route flush cache");
+        containers
+                .get(there)
+                .namespace()
+                .ip(isIpv6() ? "-6 route flush cache" : "route flush cache");
     }
 
     /** Pings until traffic has been steady for a while. */
@@ -255,17 +271,33 @@ class UnderlayFaultsIT {
     }
 
     private boolean responds(Container from, Container to) {
-        return from.namespace().run("ping", "-nc1", "-W" + pingTimeoutSeconds, to.ip()).exit() == 0;
+        String timeout = "-W" + pingTimeoutSeconds;
+        return from.namespace().run("ping", "-nc1", timeout, address(to)).exit() == 0;
     }
 
     /** With and without DF. */
-    private static boolean carriesFullSize(Container from, Container to) {
-        return from.ping(to.ip(), "dont", FULL_SIZE).exit() == 0
-                && from.ping(to.ip(), "want", FULL_SIZE).exit() == 0;
+    private boolean carriesFullSize(Container from, Container to) {
+        int size = isIpv6() ? FULL_SIZE_IPV6 : FULL_SIZE;
+        return from.ping(address(to), "dont", size).exit() == 0
+                && from.ping(address(to), "want", size).exit() == 0;
     }
 
-    private static String alias(int host) {
-        return Lab.address(0, 101 + host);
+    private boolean isIpv6() {
+        return stack == Lab.Stack.IPV6;
+    }
+
+    private String address(Container container) {
+        return isIpv6() ? container.ipv6() : container.ip();
+    }
+
+    private String alias(int host) {
+        return isIpv6() ? Lab.ipv6Address(0, 101 + host) : Lab.address(0, 101 + host);
+    }
+
+    private String inFamily(String command) {
+        return isIpv6()
+                ? command.replace("iptables", "ip6tables").replace("ip route", "ip -6 route")
+                : command;
     }
 
     private static void shell(Host host, String command) {

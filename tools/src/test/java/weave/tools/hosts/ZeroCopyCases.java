@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Alone;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
@@ -68,6 +70,9 @@ abstract class ZeroCopyCases {
     Guest guest;
     private Container container;
     private String digest;
+
+    /** The address at which the guest's daemon dials the peer. */
+    private String dialled = PEER;
 
     /** Boots the guest, and starts the peer with a container that serves random bytes. */
     void boot(String nic) throws IOException, InterruptedException, GeneralSecurityException {
@@ -124,6 +129,28 @@ abstract class ZeroCopyCases {
         assertZeroCopy(true);
         assertHostReceivesFramesUpTo(Lab.ETHERNET_MTU);
         assertContainersExchangeTraffic();
+        assertNoStepDown();
+    }
+
+    @Soak
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --no-fastdp"})
+    void shouldCarryFullSizeFramesWithZeroCopyWhenTheUnderlayIsIpv6(String flag) {
+        dialled = "2001:db8::1";
+        undo.push(() -> dialled = PEER);
+        peer.namespace().ip("address replace " + dialled + "/64 nodad dev " + SWITCH);
+        configure(
+                "ip address add 2001:db8::2/64 nodad dev eth0",
+                "ip address del 2001:db8::2/64 dev eth0");
+
+        startDaemon(XDP + " --no-discovery" + flag);
+
+        awaitAllQueuesServed();
+        assertContainersExchangeTraffic();
+        String connections = peer.get("/status/connections");
+        assertTrue(
+                connections.matches("(?s).*<- \\[2001:db8::2]:\\d+ +established.*"), connections);
+        assertZeroCopy(true);
         assertNoStepDown();
     }
 
@@ -331,7 +358,7 @@ abstract class ZeroCopyCases {
                             >/run/weaved.log 2>&1 &
                         echo $! >/run/weaved.pid
                         """
-                                .formatted(flags, PEER))
+                                .formatted(flags, dialled))
                 .orFail();
     }
 
