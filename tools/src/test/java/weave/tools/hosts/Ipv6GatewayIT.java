@@ -46,7 +46,7 @@ class Ipv6GatewayIT {
     @Soak
     @ParameterizedTest
     @CsvSource({
-        "2001:db8:48::, --ipv6-masquerade, fd99:1::1",
+        "2001:db8:48::, --ipv6-masquerade=true, fd99:1::1",
         "fd48::, --ipv6-masquerade=false, fd48::a20:7",
         "fd48::, --ipv6-only, fd99:1::1"
     })
