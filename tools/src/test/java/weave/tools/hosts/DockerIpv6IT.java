@@ -81,6 +81,10 @@ class DockerIpv6IT {
 
         host.terminate();
         startDaemon("--ipv6-only");
+        Await.until(
+                "the existing network is reported",
+                Host.SOON,
+                () -> host.get("/report").contains("is dual-stack, but weaved is configured as"));
         run("network rm weave").orFail();
         awaitDefaultNetwork();
         docker.sleeper("six", "--network=weave");
@@ -108,6 +112,16 @@ class DockerIpv6IT {
                 run("run --rm --network=blue --ip6=fd48::a21:107 busy sleep 0"));
         run("rm -f db").orFail();
         host.weave("attach", "10.33.1.7/24", client.name()).orFail();
+    }
+
+    @Test
+    void shouldUseTheTwinOfTheIpv4SubnetWhenANetworkNamesNoIpv6Subnet() {
+        run(CREATE + "--subnet=10.33.4.0/24 --ip-range=10.33.4.128/25 green").orFail();
+        docker.sleeper("apart", "--network=green");
+
+        String addresses = docker.exec("apart", "ip", "-6", "addr").orFail();
+        assertTrue(addresses.matches("(?s).* fd48::a21:4[89a-f][0-9a-f]/120 .*"), addresses);
+        run("rm -f apart").orFail();
     }
 
     @Test

@@ -17,6 +17,8 @@ record DockerNetwork(
         String driver,
         String ipamDriver,
         boolean isInternal,
+        boolean hasIpv4,
+        boolean hasIpv6,
         List<Cidr> subnets,
         List<Cidr> reserved) {
 
@@ -36,6 +38,8 @@ record DockerNetwork(
                 network.path("Driver").asText(),
                 network.path("IPAM").path("Driver").asText(),
                 network.path("Internal").asBoolean(),
+                network.path("EnableIPv4").asBoolean(true),
+                network.path("EnableIPv6").asBoolean(),
                 subnets,
                 reserved);
     }

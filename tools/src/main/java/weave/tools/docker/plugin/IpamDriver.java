@@ -45,6 +45,7 @@ final class IpamDriver {
     private final AddressPool pool;
     private final Optional<DockerNetworks> networks;
     private final RecentRequests requests;
+    private final PendingPools pending;
     private int defaultPoolRequests;
 
     /**
@@ -61,6 +62,7 @@ final class IpamDriver {
         this.pool = pool.within(TIMEOUT);
         this.networks = networks;
         this.requests = requests;
+        this.pending = new PendingPools(requests);
     }
 
     /** For networks without a subnet of their own. */
@@ -68,19 +70,28 @@ final class IpamDriver {
         return pool.defaultSubnet().orElseThrow();
     }
 
-    private Cidr defaultSubnet(boolean isIpv6) {
-        return isIpv6
-                ? mapping()
-                        .toIpv6(defaultSubnet())
-                        .filter(twin -> twin.isWithin(mapping().block()))
-                        .orElse(mapping().block())
-                : defaultSubnet();
+    private Cidr defaultIpv6Subnet() {
+        return twin(defaultSubnet()).orElse(mapping().block());
+    }
+
+    private Optional<Cidr> twin(Cidr subnet) {
+        return mapping().toIpv6(subnet).filter(twin -> twin.isWithin(mapping().block()));
+    }
+
+    /** The twin of the network's IPv4 pool, so that subnets separate networks in both families. */
+    private PoolId defaultIpv6Pool() {
+        Cidr fallback = defaultIpv6Subnet();
+        return pending.ipv4()
+                .flatMap(ipv4 ->
+                        twin(ipv4.subnet())
+                                .map(twin -> new PoolId(twin, twin(ipv4.range()).orElse(twin))))
+                .orElse(new PoolId(fallback, fallback));
     }
 
     /** The subnets of the network {@code weave}, for interfaces with this MTU. */
     List<Cidr> defaultSubnets(int mtu) {
         return pool.mapping().isPresent() && AddressTwins.obstacle(mtu).isEmpty()
-                ? List.of(defaultSubnet(), defaultSubnet(true))
+                ? List.of(defaultSubnet(), defaultIpv6Subnet())
                 : List.of(defaultSubnet());
     }
 
@@ -133,14 +144,21 @@ final class IpamDriver {
         return JsonNodeFactory.instance.objectNode();
     }
 
-    private JsonNode requestPool(JsonNode request) {
-
+    private PoolId requestedPool(JsonNode request) {
         String wanted = request.path("Pool").asText("");
         countRequest(wanted.isEmpty());
-        Cidr subnet =
-                wanted.isEmpty() ? defaultSubnet(request.path("V6").asBoolean()) : subnet(wanted);
+        if (wanted.isEmpty() && request.path("V6").asBoolean()) {
+            return defaultIpv6Pool();
+        }
+        Cidr subnet = wanted.isEmpty() ? defaultSubnet() : subnet(wanted);
         String part = request.path("SubPool").asText("");
-        Cidr range = part.isEmpty() ? subnet : subnet(part);
+        return new PoolId(subnet, part.isEmpty() ? subnet : subnet(part));
+    }
+
+    private JsonNode requestPool(JsonNode request) {
+        PoolId id = requestedPool(request);
+        Cidr subnet = id.subnet();
+        Cidr range = id.range();
         if (!range.isWithin(subnet)) {
             throw new PluginException("the range " + range + " is not within " + subnet);
         }
@@ -149,9 +167,9 @@ final class IpamDriver {
             throw new PluginException(
                     range + " is too small: use at least " + SUBNET_MIN + " addresses");
         }
-        requests.add(subnet.toString());
+        pending.add(id);
         ObjectNode response = object().put("Error", "");
-        response.put("PoolID", new PoolId(subnet, range).toString()).put("Pool", subnet.toString());
+        response.put("PoolID", id.toString()).put("Pool", subnet.toString());
         // Otherwise Docker allocates an address for a gateway that does not exist.
         response.putObject("Data").put("com.docker.network.gateway", subnet.toString());
         return response;
@@ -160,7 +178,7 @@ final class IpamDriver {
     /** Docker also sends this instead of CreateNetwork when it fails to create a network. */
     private JsonNode releasePool(JsonNode request) {
         PoolId id = PoolId.parse(request.path("PoolID").asText(""), defaultSubnet());
-        requests.remove(id.subnet().toString());
+        pending.remove(id.subnet());
         return object();
     }
 
@@ -252,7 +270,7 @@ final class IpamDriver {
      * driver has such a network, the request counts as a container's.
      */
     private boolean isAuxiliary(Cidr subnet) {
-        return requests.contains(subnet.toString())
+        return pending.contains(subnet)
                 && networks.isPresent()
                 && !mayHaveNetwork(n -> !n.driver().equals(name) && n.subnets().contains(subnet));
     }
@@ -279,7 +297,7 @@ final class IpamDriver {
 
     /** Called by the network driver when Docker has requested all addresses of a new network. */
     void networkCreated(Cidr subnet) {
-        requests.remove(subnet.toString());
+        pending.remove(subnet);
     }
 
     /**

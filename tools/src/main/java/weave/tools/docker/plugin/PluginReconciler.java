@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import weave.gossip.ipam.Cidr;
 import weave.linux.LinuxException;
+import weave.tools.daemon.findings.Finding;
 import weave.tools.docker.DockerClient;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.AttachException;
@@ -43,6 +44,7 @@ final class PluginReconciler implements ContainerRuntime.Listener, AutoCloseable
     private String reconnectedTo = "";
 
     private volatile Optional<String> trouble = Optional.empty();
+    private volatile Optional<Finding> familyMismatch = Optional.empty();
 
     /**
      * The driver whose networks each host creates for itself.
@@ -87,6 +89,11 @@ final class PluginReconciler implements ContainerRuntime.Listener, AutoCloseable
     /** Why the default network or a network's reserved address is unavailable. */
     Optional<String> trouble() {
         return trouble;
+    }
+
+    /** Present if the default network's address families are not the configured ones. */
+    Optional<Finding> familyMismatch() {
+        return familyMismatch;
     }
 
     private void run() {
@@ -162,6 +169,7 @@ final class PluginReconciler implements ContainerRuntime.Listener, AutoCloseable
                             .formatted(present.get().driver(), driver.name()));
         }
         List<Cidr> subnets = driver.ipam().orElseThrow().defaultSubnets(driver.mtu());
+        familyMismatch = present.flatMap(network -> compareFamilies(network, subnets));
         String id;
         try {
             id =
@@ -177,6 +185,34 @@ final class PluginReconciler implements ContainerRuntime.Listener, AutoCloseable
             reconnectedTo = id;
         }
         return Optional.empty();
+    }
+
+    /** Docker cannot change a network, and before version 28 it ignores the request for no IPv4. */
+    private Optional<Finding> compareFamilies(DockerNetwork network, List<Cidr> wanted) {
+        boolean wantsIpv6 = !wanted.stream().allMatch(Cidr::isIpv4);
+        boolean wantsIpv4 = !wantsIpv6 || !pool.ipv6().isOnly();
+        if (network.hasIpv4() == wantsIpv4 && network.hasIpv6() == wantsIpv6) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Finding.warn(
+                        "DockerNetworkFamilies",
+                        network.name(),
+                        "Docker's network %s is %s, but weaved is configured as %s"
+                                .formatted(
+                                        network.name(),
+                                        families(network.hasIpv4(), network.hasIpv6()),
+                                        families(wantsIpv4, wantsIpv6)),
+                        "stop its containers and run docker network rm "
+                                + network.name()
+                                + (wantsIpv4 ? "" : "; IPv6-only needs Docker 28 or later")));
+    }
+
+    private static String families(boolean hasIpv4, boolean hasIpv6) {
+        if (hasIpv4 && hasIpv6) {
+            return "dual-stack";
+        }
+        return hasIpv4 ? "IPv4-only" : "IPv6-only";
     }
 
     /** Stops reconciling, and removes the default network if it is unused. */

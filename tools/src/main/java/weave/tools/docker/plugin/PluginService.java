@@ -13,6 +13,7 @@ import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
 import weave.kernel.link.Links;
 import weave.tools.daemon.Service;
+import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
 import weave.tools.docker.DockerMonitor;
 import weave.tools.host.LocalSwitch;
@@ -175,6 +176,11 @@ public final class PluginService implements Service {
     @Override
     public Optional<String> trouble() {
         return reconciler.flatMap(PluginReconciler::trouble);
+    }
+
+    @Override
+    public List<Finding> findings() {
+        return reconciler.flatMap(PluginReconciler::familyMismatch).stream().toList();
     }
 
     /** Leaves the containers attached. */
