@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import weave.gossip.dns.DnsName;
+import weave.gossip.dns.NameEntry;
 import weave.gossip.dns.Nameserver;
 import weave.gossip.dns.RecordData;
 import weave.tools.workload.NameRegistry;
@@ -32,6 +33,20 @@ final class NameserverRegistry implements NameRegistry {
     @Override
     public void add(String ident, String name, InetAddress address) {
         data(address).ifPresent(data -> loop.execute(() -> names.add(name, ident, data)));
+    }
+
+    @Override
+    public void copy(String ident, InetAddress ipv4, InetAddress address) {
+        Optional<RecordData> source = data(ipv4);
+        loop.execute(() ->
+                names.unordered().stream()
+                        .filter(entry -> entry.tombstone() == 0)
+                        .filter(entry -> entry.containerId().equals(ident))
+                        .filter(entry -> source.equals(Optional.of(entry.data())))
+                        .map(NameEntry::hostname)
+                        .toList()
+                        .forEach(name ->
+                                data(address).ifPresent(data -> names.add(name, ident, data))));
     }
 
     @Override

@@ -33,6 +33,20 @@ public record AddressTwins(Optional<Ipv6Mapping> mapping, boolean isIpv6Only) {
                 : Optional.of("IPv6 is disabled in the kernel");
     }
 
+    /**
+     * Checks that an interface with this MTU can have these addresses.
+     *
+     * @throws AttachException if one is IPv6, and it cannot
+     */
+    static void requireUsable(Collection<Cidr> addresses, int mtu) {
+        for (Cidr address : addresses) {
+            Optional<String> obstacle = address.isIpv4() ? Optional.empty() : obstacle(mtu);
+            if (obstacle.isPresent()) {
+                throw new AttachException(Kind.MISUSE, address + ": " + obstacle.get());
+            }
+        }
+    }
+
     /** The twin of an IPv4 address or subnet of the range. */
     public Optional<Cidr> ipv6(Cidr address) {
         return mapping.flatMap(own -> own.toIpv6(address));
@@ -86,9 +100,10 @@ public record AddressTwins(Optional<Ipv6Mapping> mapping, boolean isIpv6Only) {
      * has chosen an IPv6 address or subnet itself, or if its interface cannot have IPv6.
      *
      * @param granted the pool's responses to its requests
-     * @throws AttachException if containers are IPv6-only, and the interface cannot have IPv6
+     * @throws AttachException if the container needs IPv6, and the interface cannot have it
      */
     public List<Cidr> toConfigure(List<Cidr> granted, int mtu) {
+        requireUsable(granted, mtu);
         if (mapping.isEmpty()) {
             return granted;
         }

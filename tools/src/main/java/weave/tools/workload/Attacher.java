@@ -139,10 +139,20 @@ public final class Attacher {
                     "",
                     attachment(link.peerIndex(), link.mac(), granted, options.ownName));
             announce(plug, added);
+            nameTwins(place.ident(), added, before);
             options.name.ifPresent(name ->
                     granted.forEach(cidr -> names.add(place.ident(), name, cidr.address())));
             plug.markReady();
             return granted;
+        }
+    }
+
+    /** A container from before the IPv6 prefix gains its twin when it is attached again. */
+    private void nameTwins(String ident, List<Cidr> added, List<Cidr> before) {
+        for (Cidr address : added.stream().filter(one -> !one.isIpv4()).toList()) {
+            pool.twins()
+                    .among(before, address)
+                    .forEach(ipv4 -> names.copy(ident, ipv4.address(), address.address()));
         }
     }
 

@@ -109,6 +109,11 @@ public final class Exposures {
         name.ifPresent(names::check);
         AddressRequest.checkAll(requests);
         new HostNetworks(bridge).check(requests);
+        for (AddressRequest request : requests) {
+            if (request instanceof AddressRequest.Given given && !given.cidr().isIpv4()) {
+                AddressTwins.requireUsable(List.of(given.cidr()), addresses.mtu());
+            }
+        }
         List<AddressRequest> all =
                 requests.isEmpty() ? List.of(new AddressRequest.InDefaultSubnet()) : requests;
         List<Cidr> granted = new ArrayList<>();

@@ -28,6 +28,9 @@ public interface NameRegistry {
     /** Gives an address a name. One that is no name of ours is passed over. */
     void add(String ident, String name, InetAddress address);
 
+    /** Gives an address the names that the ident has for its IPv4 address. */
+    void copy(String ident, InetAddress ipv4, InetAddress address);
+
     /** Takes the names of addresses back that one has. */
     void remove(String ident, Collection<InetAddress> addresses);
 
@@ -41,6 +44,9 @@ public interface NameRegistry {
 
             @Override
             public void add(String ident, String name, InetAddress address) {}
+
+            @Override
+            public void copy(String ident, InetAddress ipv4, InetAddress address) {}
 
             @Override
             public void remove(String ident, Collection<InetAddress> addresses) {}

@@ -210,8 +210,13 @@ class Ipv6AddressesIT {
         CniRuntime runtime = new CniRuntime(late);
         Box old = new Box(lab, "old");
         String address = CniRuntime.address(runtime.add(old));
+        Box named = new Box(lab, "named");
+        late.weave("attach", "10.33.9.7/24", named.name(), "-h", "db.weave.local").orFail();
         awaitFinding(late, "has the IPv6 prefix fd49::/64, and this host has none");
         awaitFinding(odd, "the MTU is 1279, and IPv6 needs 1280");
+        String narrow = new Box(lab, "small").name();
+        assertContains("IPv6 needs 1280", odd.weave("attach", "fd50::7/64", narrow).stderr());
+        assertContains("IPv6 needs 1280", odd.weave("expose", "fd50::1/64").stderr());
 
         late.terminate();
         late.start(PREFIX, odd.address());
@@ -223,6 +228,12 @@ class Ipv6AddressesIT {
         added.awaitReaches(address);
         check(runtime, old).orFail();
         assertEquals("", old.namespace().ip("-6 addr show scope global"));
+
+        assertEquals("10.33.9.7 fd48::a21:907\n", attach(late, "10.33.9.7/24", named));
+        Await.until(
+                "the twin has the container's name",
+                Host.SOON,
+                () -> late.weave("dns-lookup", "db").stdout().contains("fd48::a21:907"));
     }
 
     private static void awaitFinding(Host host, String message) {
