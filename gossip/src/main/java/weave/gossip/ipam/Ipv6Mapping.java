@@ -34,11 +34,13 @@ public record Ipv6Mapping(Cidr prefix, Cidr range) {
     public static Optional<String> objection(Cidr prefix, Cidr range) {
         InetAddress address = prefix.address();
         if (prefix.isIpv4()
-                || !prefix.isNetwork()
                 || address.isMulticastAddress()
                 || address.isLinkLocalAddress()
                 || Cidr.ofOne(address).isWithin(RESERVED)) {
             return Optional.of("a unique local or global IPv6 network, like fd12:3456:789a::/64");
+        }
+        if (!prefix.isNetwork()) {
+            return Optional.of("a network without host bits, like " + prefix.network());
         }
         int lengthMax = EXTRA_BITS + range.prefixLength();
         return prefix.prefixLength() > lengthMax

@@ -17,9 +17,13 @@ record PeerText(String given, String host, int port) {
             Pattern.compile("(?!-)[A-Za-z0-9_-]{1,63}(\\.(?!-)[A-Za-z0-9_-]{1,63})*\\.?");
     private static final Pattern DIGITS_AND_DOTS = Pattern.compile("[0-9.]+");
 
+    /** A link-local address with its zone, as {@code ip} and {@code ping} print it. */
+    private static final Pattern ZONE = Pattern.compile("(?i)^(\\[?fe80:[0-9a-f:]+)%[\\w.-]+");
+
     /** Reads a peer; empty if the text can be none. */
     static Optional<PeerText> parse(String text) {
-        String given = text.strip();
+        // Without its zone it is refused as link-local, which names the cause.
+        String given = ZONE.matcher(text.strip()).replaceFirst("$1");
         if (AddressText.literal(given) != null) {
             return Optional.of(new PeerText(given, given, 0));
         }

@@ -100,13 +100,13 @@ public final class DnsOptions implements FlagGroup<DnsConfig> {
 
     private static InetSocketAddress address(String given) {
         String text = Arguments.isEmpty(given) ? DnsServer.ADDRESS_DEFAULT : given;
-        String whole = text.startsWith(":") ? "0.0.0.0" + text : text;
+        String whole = text.matches(":[^:]*") ? "0.0.0.0" + text : text;
         return UpstreamServers.parse(whole)
                 .orElseThrow(() ->
                         Arguments.wrong(
                                 "--dns-listen-address",
                                 text,
-                                "an address of this host, like 172.17.0.1:53"));
+                                "an address of this host, like 172.17.0.1:53 or [fd00::1]:53"));
     }
 
     /** A network, or an address alone. Here, other than elsewhere, it may be everything. */

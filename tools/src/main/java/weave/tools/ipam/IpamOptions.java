@@ -152,6 +152,12 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
     }
 
     private static Cidr network(String flag, String given) {
+        if (given.contains(":")) {
+            throw Arguments.wrong(
+                    flag,
+                    given,
+                    "an IPv4 network; IPv6 addresses derive from it by " + IPV6_PREFIX);
+        }
         String accepted =
                 "a network of " + IpamConfig.SIZE_MIN + " addresses or more, like 10.32.0.0/12";
         try {

@@ -102,6 +102,9 @@ class MixedFamiliesIT {
                 four.weave("trace", ipv6(containers.getFirst()), ipv6(containers.getLast()))
                         .orFail();
         assertTrue(trace.contains("(dual)") && trace.contains("(six)"), trace);
+        String from = "[" + ipv6(containers.getFirst()) + "]";
+        String toPeer = four.weave("trace", from, "[" + six.address() + "]:6783").orFail();
+        assertTrue(toPeer.contains("(six)"), toPeer);
         Await.until(
                 "six answers",
                 Host.SOON,

@@ -61,6 +61,9 @@ public final class TraversalOptions implements FlagGroup<TraversalSettings> {
                 .filter(_ -> PeerSyntax.isValid(text))
                 .orElseThrow(() ->
                         Arguments.wrong(
-                                ADVERTISE, text, "an IP address or a name, with optional :port"));
+                                ADVERTISE,
+                                text,
+                                "a routable IP address or a name, with optional :port, like"
+                                        + " [fd00::5]:6783"));
     }
 }

@@ -50,7 +50,11 @@ record Places(
      *     hosts
      */
     PeerName find(String place) {
-        return peer(place).orElseGet(() -> ofContainer(place));
+        return peer(place).orElseGet(() -> ofContainer(withoutBrackets(place)));
+    }
+
+    private static String withoutBrackets(String place) {
+        return place.replaceFirst("^\\[([^\\]]*:[^\\]]*)]$", "$1");
     }
 
     private PeerName ofContainer(String place) {
@@ -113,6 +117,9 @@ record Places(
                 found.add(connection.remote());
             }
         }
+        if (found.isEmpty()) {
+            found.addAll(dialledFrom(text));
+        }
         if (found.size() > 1) {
             throw notFound(
                     quoted(text)
@@ -121,6 +128,20 @@ record Places(
                             + "; specify the peer name");
         }
         return found.stream().findFirst();
+    }
+
+    /** An inbound connection has an ephemeral port, not the one at which its peer listens. */
+    private List<PeerName> dialledFrom(String text) {
+        Predicate<String> isMeant =
+                addressMatcher(
+                        PeerSyntax.unresolved(text, 0)
+                                .map(InetSocketAddress::getHostString)
+                                .orElse(""));
+        return mesh.peers().stream()
+                .flatMap(peer -> peer.connections().stream())
+                .filter(connection -> !connection.outbound() && isMeant.test(connection.address()))
+                .map(MeshStatus.PeerConnection::name)
+                .toList();
     }
 
     /** Matches {@code ip:port} against any spelling of an address, whose port may be omitted. */

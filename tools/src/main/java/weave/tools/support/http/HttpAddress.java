@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import weave.gossip.ipam.Cidr;
 
 /** Where HTTP is served: a TCP address, a unix socket, or nowhere. */
 public sealed interface HttpAddress {
@@ -24,7 +25,7 @@ public sealed interface HttpAddress {
     record Tcp(InetSocketAddress address) implements HttpAddress {
         @Override
         public String toString() {
-            String host = address.getAddress().getHostAddress();
+            String host = Cidr.text(address.getAddress());
             return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
         }
     }
@@ -108,7 +109,7 @@ public sealed interface HttpAddress {
         return new IllegalArgumentException(
                 "\""
                         + text
-                        + "\" is no address: want host:port, or the absolute path of a unix"
-                        + " socket, or nothing to switch it off");
+                        + "\" is no address: want host:port, [IPv6 address]:port, or the absolute"
+                        + " path of a unix socket, or nothing to switch it off");
     }
 }

@@ -35,9 +35,7 @@ class ProxyArgumentsTest {
                         "tcp://10.0.0.1",
                         "-H=tcp://",
                         "-H=tcp://:9999"));
-        assertEquals(
-                List.of("[::1]:12375".replace("::1", "0:0:0:0:0:0:0:1")),
-                addresses("--proxy", "-H=tcp://[::1]"));
+        assertEquals(List.of("[::1]:12375"), addresses("--proxy", "-H=tcp://[::1]"));
     }
 
     @Test
