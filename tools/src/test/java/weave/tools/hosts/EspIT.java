@@ -358,8 +358,22 @@ class EspIT {
     }
 
     private void awaitCarriedBy(String overlay) {
-        one.awaitConnection("established", overlay + " .*encrypted=true", Host.SOON);
-        two.awaitConnection("established", overlay + " .*encrypted=true", Host.SOON);
+        try {
+            one.awaitConnection("established", overlay + " .*encrypted=true", Host.SOON);
+            two.awaitConnection("established", overlay + " .*encrypted=true", Host.SOON);
+        } catch (AssertionError late) {
+            throw new AssertionError(late.getMessage() + counters(one) + counters(two), late);
+        }
+    }
+
+    /** Shows in which direction, and at which key or rule, packets are lost. */
+    private static String counters(Host host) {
+        String script =
+                "ip -s xfrm state; ip xfrm policy; cat /proc/net/xfrm_stat; iptables-save -c";
+        return "\n--- "
+                + host.nickname()
+                + "\n"
+                + host.namespace().run("sh", "-c", script).stdout();
     }
 
     private static Set<String> spis(Host host) {
