@@ -41,6 +41,14 @@ final class EspTunnel {
      */
     static final int SILENT_CHECKS_MAX = 2;
 
+    /**
+     * A key without any packet is replaced after this time, because the neighbour may have lost it.
+     * The time doubles with each such key, as a firewall may block ESP for good.
+     */
+    static final long UNUSED_SECONDS_MIN = 30;
+
+    private static final long UNUSED_SECONDS_MAX = 16 * UNUSED_SECONDS_MIN;
+
     /** More tries for the first key: what refuses it, such as a lock on the filter, may pass. */
     static final int FURTHER_TRIES = 2;
 
@@ -74,6 +82,7 @@ final class EspTunnel {
     private long arrivedBefore;
 
     private int silentChecks;
+    private long unusedSeconds = UNUSED_SECONDS_MIN;
     private String lastWarning = "";
     private boolean stopped;
 
@@ -241,10 +250,14 @@ final class EspTunnel {
             }
         }
         arrivedBefore = arrived;
+        if (arrived > 0) {
+            unusedSeconds = UNUSED_SECONDS_MIN;
+        }
         if (renews && isDue(arrived)) {
             if (arrived == 0) {
-                // The neighbour could not take the new key and still uses the former one.
+                // The neighbour may still use the previous key, so that one stays.
                 kernel.stopReceiving(path, inbound.removeLast());
+                unusedSeconds = Math.min(2 * unusedSeconds, UNUSED_SECONDS_MAX);
             }
             renew();
         }
@@ -252,15 +265,16 @@ final class EspTunnel {
 
     /**
      * Whether the newest key is due to be replaced: it is old, has been used for very many packets,
-     * or the neighbour seems to have lost it. One that was never used is replaced when it is old,
-     * if the neighbour may be using a former one.
+     * or the neighbour seems to have lost it.
      */
     private boolean isDue(long arrived) {
-        boolean isOld = checksOfNewest * tunnels.checkSeconds() >= tunnels.renewalSeconds();
+        long ageSeconds = checksOfNewest * tunnels.checkSeconds();
         if (arrived == 0) {
-            return isOld && inbound.size() > 1;
+            return ageSeconds >= unusedSeconds;
         }
-        return isOld || arrived >= RENEWAL_PACKETS || silentChecks >= SILENT_CHECKS_MAX;
+        return ageSeconds >= tunnels.renewalSeconds()
+                || arrived >= RENEWAL_PACKETS
+                || silentChecks >= SILENT_CHECKS_MAX;
     }
 
     /** Packets under the newest SPI; less than 0 if the keys were gone, and new ones are chosen. */

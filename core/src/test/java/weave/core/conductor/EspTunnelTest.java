@@ -108,7 +108,7 @@ class EspTunnelTest {
         arrived = 0;
         events.clear();
 
-        schedule.pass(RENEWAL_SECONDS / 2);
+        schedule.pass(EspTunnel.UNUSED_SECONDS_MIN - CHECK_SECONDS);
         assertEquals(List.of(), events);
         arrived = 1;
         schedule.pass(CHECK_SECONDS);
@@ -181,7 +181,7 @@ class EspTunnelTest {
         schedule.pass(EspTunnel.SILENT_CHECKS_MAX * CHECK_SECONDS);
         assertEquals(List.of("receive 2 by key of " + SELF, "tell 2"), events);
         arrived = 0;
-        schedule.pass(RENEWAL_SECONDS / 2);
+        schedule.pass(EspTunnel.UNUSED_SECONDS_MIN - CHECK_SECONDS);
 
         assertEquals(List.of("receive 2 by key of " + SELF, "tell 2"), events);
     }
@@ -195,9 +195,53 @@ class EspTunnelTest {
         arrived = 0;
         events.clear();
 
-        schedule.pass(RENEWAL_SECONDS);
+        schedule.pass(EspTunnel.UNUSED_SECONDS_MIN);
 
         assertEquals(List.of("stop receiving 2", "receive 3 by key of " + SELF, "tell 3"), events);
+    }
+
+    @Test
+    void shouldReplaceTheFirstKeyWithBackoffWhenNoPacketArrives() {
+        tunnel(true).confirm();
+
+        for (long seconds : List.of(30L, 60L, 120L, 240L, 480L, 480L)) {
+            assertReplacesUnusedKeyAfter(seconds);
+        }
+    }
+
+    @Test
+    void shouldResetTheBackoffWhenAPacketArrives() {
+        tunnel(true).confirm();
+        assertReplacesUnusedKeyAfter(30);
+
+        arrived = EspTunnel.RENEWAL_PACKETS;
+        schedule.pass(CHECK_SECONDS);
+        arrived = 0;
+
+        assertReplacesUnusedKeyAfter(30);
+    }
+
+    @Test
+    void shouldKeepAnUnusedKeyWhenTheNeighbourAcceptsOnlyOne() {
+        tunnel(false).confirm();
+
+        schedule.pass(RENEWAL_SECONDS);
+
+        assertEquals(List.of("receive 1 by key of " + SELF, "tell 1"), events);
+    }
+
+    private void assertReplacesUnusedKeyAfter(long seconds) {
+        int unused = spis;
+        events.clear();
+        schedule.pass(seconds - 1);
+        assertEquals(List.of(), events);
+        schedule.pass(1);
+        assertEquals(
+                List.of(
+                        "stop receiving " + unused,
+                        "receive " + (unused + 1) + " by key of " + SELF,
+                        "tell " + (unused + 1)),
+                events);
     }
 
     @Test

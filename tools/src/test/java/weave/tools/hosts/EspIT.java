@@ -266,6 +266,29 @@ class EspIT {
         assertNothingInClear();
     }
 
+    @Soak
+    @Test
+    @Order(8)
+    void shouldRecoverWhenTheNeighbourLosesAKeyBeforeItsFirstUse() {
+        one.terminate();
+        run(one, "iptables", "-A", "INPUT", "-p", "esp", "-j", "DROP");
+        try {
+            Set<String> before = outboundSpis(two);
+            one.start(PASSWORD, VXLAN);
+            Await.until(
+                    () -> "a new outbound key: " + states(two),
+                    Host.SOON,
+                    () -> !before.containsAll(outboundSpis(two)));
+            run(two, "ip", "xfrm", "state", "flush");
+        } finally {
+            run(one, "iptables", "-D", "INPUT", "-p", "esp", "-j", "DROP");
+        }
+
+        awaitCarriedBy("fastdp");
+        left.awaitReaches(right, Host.SOON);
+        assertNothingInClear();
+    }
+
     @Test
     @Order(9)
     void shouldCarryInEspWhatOpenVswitchSends() {
@@ -377,7 +400,15 @@ class EspIT {
     }
 
     private static Set<String> spis(Host host) {
-        return SPI.matcher(states(host))
+        return spisIn(states(host));
+    }
+
+    private static Set<String> outboundSpis(Host host) {
+        return spisIn(run(host, "ip", "xfrm", "state", "list", "src", host.address()));
+    }
+
+    private static Set<String> spisIn(String states) {
+        return SPI.matcher(states)
                 .results()
                 .map(found -> found.group(1))
                 .collect(Collectors.toSet());
