@@ -133,7 +133,7 @@ public final class KeyLog implements SessionListener, Service {
     void esp(String from, String to, int spi, byte[] key) {
         append(
                 Stream.of(
-                                "IPv4",
+                                from.contains(":") ? "IPv6" : "IPv4",
                                 from,
                                 to,
                                 "0x" + HEX.toHexDigits(spi),

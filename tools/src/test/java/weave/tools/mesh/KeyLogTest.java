@@ -45,6 +45,17 @@ class KeyLogTest {
     }
 
     @Test
+    void shouldNameTheFamilyWhenEspRunsOverIpv6() throws IOException {
+        Path file = folder.resolve("keys");
+        try (KeyLog log = KeyLog.open(file)) {
+            log.esp("fd00::1", "fd00::2", 1, new byte[] {1, 2});
+        }
+
+        List<String> fields = List.of(Files.readAllLines(file).getLast().split(","));
+        assertEquals(List.of("\"IPv6\"", "\"fd00::1\"", "\"fd00::2\""), fields.subList(0, 3));
+    }
+
+    @Test
     void shouldRefuseAFileThatLeadsToOthers() throws IOException {
         Path open = Files.createFile(folder.resolve("open"));
         Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-r-----"));
