@@ -17,6 +17,9 @@ import weave.core.policy.PolicyCompiler.Verdicts;
  * many groups as rules tell apart, not as many as containers.
  */
 final class Groups {
+    /** Bounds the verdict cache, in which each address range would have an entry. */
+    private static final int CACHED_VERDICTS_MAX = 1 << 14;
+
     private final Map<String, Map<String, String>> namespaces;
     private final Map<Condition, Integer> conditions = new LinkedHashMap<>();
 
@@ -73,8 +76,8 @@ final class Groups {
     /** What many containers have in common. */
     private record LabelSet(String namespace, Map<String, String> labels) {}
 
-    /** Between two prefixes that rules name, all addresses are alike. */
-    Groups(Collection<Side> sides, Map<String, Map<String, String>> namespaces) {
+    /** Between two prefixes that rules name, all addresses are alike, except the network's. */
+    Groups(Collection<Side> sides, Map<String, Map<String, String>> namespaces, Network network) {
         this.namespaces = namespaces;
         this.hasPortNames =
                 sides.stream()
@@ -98,13 +101,17 @@ final class Groups {
         for (AddressPrefix prefix : prefixes) {
             byAddress.computeIfAbsent(prefix, _ -> group(new Remote(prefix, Optional.empty())));
         }
+        network.identifiedAddresses().map(network::remote).forEach(this::add);
+        // All groups exist now, and the verdicts need the memory of these indexes.
+        ofBlocks.clear();
+        numbers.clear();
     }
 
     private void note(Condition condition) {
         if (conditions.putIfAbsent(condition, conditions.size()) == null) {
-            fitting.add(new ArrayList<>(1));
+            fitting.add(List.of());
             if (condition.peer instanceof Peer.Block block) {
-                ofBlocks.computeIfAbsent(block.prefix(), _ -> new ArrayList<>(1)).add(condition);
+                append(ofBlocks, block.prefix(), condition);
             } else if (!condition.isOfLabels()) {
                 ofOthers.add(condition);
             } else if (condition.home.isEmpty()) {
@@ -117,8 +124,22 @@ final class Groups {
         }
     }
 
+    private static <K, V> void append(Map<K, List<V>> lists, K key, V element) {
+        lists.put(key, appended(lists.getOrDefault(key, List.of()), element));
+    }
+
+    /** Most lists keep one element, for which an {@link ArrayList} takes twice the memory. */
+    private static <T> List<T> appended(List<T> list, T element) {
+        if (list.isEmpty()) {
+            return List.of(element);
+        }
+        List<T> grown = list.size() == 1 ? new ArrayList<>(list) : list;
+        grown.add(element);
+        return grown;
+    }
+
     /** An address that is in the same group as those around it needs no entry of its own. */
-    void add(Remote remote) {
+    private void add(Remote remote) {
         int group = group(remote);
         if (around(remote.address()) != group) {
             byAddress.put(remote.address(), group);
@@ -165,7 +186,7 @@ final class Groups {
                 _ -> {
                     Integer number = examples.size();
                     examples.add(remote);
-                    distinct.forEach(one -> fitting.get(one).add(number));
+                    distinct.forEach(one -> fitting.set(one, appended(fitting.get(one), number)));
                     withPorts.set(number, !ports.isEmpty());
                     return number;
                 });
@@ -215,12 +236,10 @@ final class Groups {
                         .distinct()
                         .toArray();
         boolean doPortsMatter = side.direction() == Direction.EGRESS && side.hasPortNames();
-        Map<Integer, List<Integer>> special = new TreeMap<>();
+        TreeMap<Integer, List<Integer>> special = new TreeMap<>();
         for (int i = 0; i < own.length; i++) {
             Integer condition = i;
-            fitting.get(own[i])
-                    .forEach(group ->
-                            special.computeIfAbsent(group, _ -> new ArrayList<>(1)).add(condition));
+            fitting.get(own[i]).forEach(group -> append(special, group, condition));
         }
         if (doPortsMatter) {
             withPorts.stream().forEach(group -> special.computeIfAbsent(group, _ -> List.of()));
@@ -233,7 +252,13 @@ final class Groups {
         RuleIndex rules = new RuleIndex(side, own);
         Map<Signature, PortSet> known = new HashMap<>();
         Map<Integer, PortSet> others = new LinkedHashMap<>();
-        special.forEach((group, holding) -> {
+        // Entries are removed as the result grows, to lower the peak of memory.
+        while (!special.isEmpty()) {
+            Integer group = special.firstKey();
+            List<Integer> holding = special.remove(group);
+            if (known.size() == CACHED_VERDICTS_MAX) {
+                known.clear();
+            }
             Remote example = examples.get(group);
             List<Workload.NamedPort> ports = doPortsMatter ? example.ports() : List.of();
             PortSet allowed =
@@ -242,7 +267,7 @@ final class Groups {
             if (!allowed.equals(usually)) {
                 others.put(group, allowed);
             }
-        });
+        }
         return new Verdicts(usually, others);
     }
 
@@ -268,10 +293,8 @@ final class Groups {
                             ofAnybody.add(rule.rule());
                         }
                         for (Peer peer : rule.rule().peers()) {
-                            int condition = conditions.get(Condition.of(rule.home(), peer));
-                            byCondition
-                                    .computeIfAbsent(condition, _ -> new ArrayList<>(1))
-                                    .add(rule.rule());
+                            Integer condition = conditions.get(Condition.of(rule.home(), peer));
+                            append(byCondition, condition, rule.rule());
                         }
                     });
         }

@@ -53,8 +53,7 @@ public final class PolicyCompiler {
                             compiler.number(policies.side(workload, Direction.INGRESS)),
                             compiler.number(policies.side(workload, Direction.EGRESS))));
         }
-        Groups groups = new Groups(compiler.sides.keySet(), policies.namespaces());
-        network.identifiedAddresses().map(network::remote).forEach(groups::add);
+        Groups groups = new Groups(compiler.sides.keySet(), policies.namespaces(), network);
         compiler.sides.forEach((side, number) -> compiler.add(side, number, groups));
         Map<AddressPrefix, Integer> exceptions = compiler.addExceptions(network, groups);
         groups.byAddress().putAll(exceptions);

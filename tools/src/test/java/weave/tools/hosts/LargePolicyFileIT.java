@@ -150,6 +150,18 @@ class LargePolicyFileIT {
         assertTrue(verdict.contains(shape == Shape.SHORTEST ? "errors: " : "no mistake"), verdict);
     }
 
+    /**
+     * The kernel keeps the entries of the last but one file; the heap has no room for its rules.
+     */
+    @Soak
+    @Test
+    void shouldKeepRunningWhenAFileAtTheLimitIsReplacedTwice() throws IOException {
+        Host host = startWithContainer();
+        for (int i = 0; i < 3; i++) {
+            load(host, Shape.JSON_THAT_SELECTS_EVERY_CONTAINER, LENGTH_MAX - i * 1000, i * 400_000);
+        }
+    }
+
     @Soak
     @Test
     void shouldCutContainersOffWhenTheirPoliciesNameTooManyRanges() throws IOException {

@@ -16,7 +16,10 @@ import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.PolicyLayouts.Subject;
 import weave.kernel.policy.PolicyLayouts.SubjectKey;
 
-/** The entries of one epoch in the kernel's tables: written as a whole, and removed as a whole. */
+/**
+ * The entries of one epoch in the kernel's tables: written as a whole, and removed as a whole. It
+ * outlives its {@link PolicyTables} and must not refer to them, because they hold all policies.
+ */
 final class Epoch {
     private static final int PROTOCOL_BITS = Byte.SIZE;
     private static final int PORT_BITS = Short.SIZE;
@@ -26,7 +29,8 @@ final class Epoch {
 
     private final EndpointMaps maps;
     private final int number;
-    private final PolicyTables tables;
+    private final List<AddressPrefix> prefixes;
+    private final List<PolicyTables.Row> rows;
     private final List<Integer> ports;
     private final List<PortPrefix> portPrefixes;
 
@@ -37,7 +41,8 @@ final class Epoch {
     Epoch(EndpointMaps maps, int number, PolicyTables tables, List<Integer> ports) {
         this.maps = maps;
         this.number = number;
-        this.tables = tables;
+        this.prefixes = List.copyOf(tables.groups().keySet());
+        this.rows = tables.rows();
         this.ports = List.copyOf(ports);
         this.portPrefixes = portPrefixes(tables.ports());
     }
@@ -56,17 +61,18 @@ final class Epoch {
     /**
      * Writes all entries.
      *
+     * @param groups those of the constructor's tables
      * @throws weave.linux.LinuxException if there is no room
      */
-    void write(Map<Integer, Sides> subjects) {
+    void write(Map<AddressPrefix, Integer> groups, Map<Integer, Sides> subjects) {
         MapEntries.put(
                 maps.of(Table.GROUPS),
-                tables.groups().entrySet(),
+                prefixes,
                 this::groupKey,
-                (value, group) -> Scalar.VALUE.set(value, group.getValue()));
+                (value, prefix) -> Scalar.VALUE.set(value, groups.get(prefix)));
         MapEntries.put(
                 maps.of(Table.ROWS),
-                tables.rows(),
+                rows,
                 this::rowKey,
                 (value, row) -> Scalar.VALUE.set(value, row.ports()));
         MapEntries.put(
@@ -87,8 +93,8 @@ final class Epoch {
     /** Removes all of it, as far as it was written. */
     void remove() {
         MapEntries.remove(maps.of(Table.SUBJECTS), ports, this::subjectKey);
-        MapEntries.remove(maps.of(Table.GROUPS), tables.groups().entrySet(), this::groupKey);
-        MapEntries.remove(maps.of(Table.ROWS), tables.rows(), this::rowKey);
+        MapEntries.remove(maps.of(Table.GROUPS), prefixes, this::groupKey);
+        MapEntries.remove(maps.of(Table.ROWS), rows, this::rowKey);
         MapEntries.remove(maps.of(Table.PORTS), portPrefixes, this::portsKey);
     }
 
@@ -97,10 +103,10 @@ final class Epoch {
         SubjectKey.IFINDEX.set(key, port);
     }
 
-    private void groupKey(MemorySegment key, Map.Entry<AddressPrefix, Integer> group) {
-        GroupKey.PREFIX_BITS.set(key, GroupKey.FIXED_BITS + group.getKey().length());
+    private void groupKey(MemorySegment key, AddressPrefix prefix) {
+        GroupKey.PREFIX_BITS.set(key, GroupKey.FIXED_BITS + prefix.length());
         GroupKey.EPOCH.set(key, number);
-        Addresses.setAddress(GroupKey.ADDRESS, key, group.getKey());
+        Addresses.setAddress(GroupKey.ADDRESS, key, prefix);
     }
 
     private void rowKey(MemorySegment key, PolicyTables.Row row) {

@@ -150,7 +150,7 @@ public final class PolicyEnforcer implements AutoCloseable {
         before = Optional.empty();
         Epoch next = new Epoch(maps, epoch.number() + 1, tables, List.copyOf(subjects.keySet()));
         try {
-            next.write(subjects);
+            next.write(tables.groups(), subjects);
         } catch (LinuxException full) {
             next.remove();
             throw full;
