@@ -39,12 +39,28 @@ class ConnectionBypassIT extends ConnectionBypassCases {
 
     @Test
     @Soak
-    void shouldRemoveTheProgramsWhenNoRuleNeedsThem() {
-        NetworkNamespace plain = nodes.getLast().host().namespace();
+    void shouldRemoveTheProgramsWhenNeitherRulesNorFlowsNeedThem() {
+        Host host = nodes.getLast().host();
+        host.terminate();
+        host.start(
+                "--datapath=vxlan",
+                "--flows=false",
+                "--peers=" + nodes.getFirst().host().address());
+        try {
+            awaitBypass();
+            assertProgramsFollowTheRules(host);
+        } finally {
+            host.terminate();
+            host.start(nodes.getLast().flags());
+        }
+    }
+
+    private void assertProgramsFollowTheRules(Host host) {
+        NetworkNamespace plain = host.namespace();
         List<EchoClient> clients = connectAll();
         plain.run("sysctl", "net.bridge.bridge-nf-call-iptables=0").orFail();
         try {
-            awaitHostProgram(nodes.getLast().host(), false);
+            awaitHostProgram(host, false);
             clients.forEach(EchoClient::assertEchoes);
         } finally {
             plain.run("sysctl", "net.bridge.bridge-nf-call-iptables=1").orFail();
