@@ -20,7 +20,7 @@ import weave.tools.chart.Chart;
 import weave.tools.kubernetes.Safeguards;
 
 /**
- * The manual's commands, from the plain manifest to a Helm release. The last test reinstalls the
+ * The manual's commands, from the plain manifest to a Helm release. The third test reinstalls the
  * cluster's network, with the chart's defaults.
  */
 @InCluster
@@ -127,6 +127,28 @@ class HelmIT {
         try (Workspace space = new Workspace(cluster, "reinstalled")) {
             Endpoint server = startPod(space, "server", 1);
             startPod(space, "client", 3).awaitTcp(server.address(), TCP_PORT, "server .*");
+        }
+    }
+
+    /** The prefix is a part of the pod CIDR, so that a value from the previous run would show. */
+    @Test
+    @Order(4)
+    void shouldUseTheGivenIpv6PrefixWhenTheClusterIsNotKubeadms(Cluster cluster)
+            throws IOException {
+        String kubeadm = cluster.kubectl(SYSTEM + "get configmap kubeadm-config -o yaml");
+        cluster.kubectl(SYSTEM + "delete configmap kubeadm-config");
+        try (Workspace space = new Workspace(cluster, "prefixed")) {
+            cluster.helm("upgrade " + release(cluster) + " --set=env.IPV6_PREFIX=fd00:10:0:7::/64");
+            awaitRollout(cluster);
+            space.use(Family.IPV6);
+
+            Endpoint server = startPod(space, "server", 1);
+            assertTrue(server.address().startsWith("fd00:10:0:7::a2"), server.address());
+            startPod(space, "client", 3).awaitTcp(server.address(), TCP_PORT, "server .*");
+        } finally {
+            cluster.apply("kube-system", kubeadm);
+            cluster.helm("upgrade " + release(cluster));
+            awaitRollout(cluster);
         }
     }
 }

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import weave.testkit.Await;
 import weave.testkit.InNewerKernelLab;
 
@@ -14,7 +15,7 @@ import weave.testkit.InNewerKernelLab;
 @InNewerKernelLab
 class NftablesEspIT {
     private static final String PASSWORD = "--password=unbreakable";
-    private static final String TABLE = "ip weaved-esp-weave";
+    private static final String TABLE = " weaved-esp-weave";
     private static final int TRANSFER_BYTES = 200_000;
 
     /** A stream of so many full segments is more than heartbeats and probes add meanwhile. */
@@ -29,6 +30,7 @@ class NftablesEspIT {
                     type filter hook input priority 0; policy drop;
                     iif lo accept
                     ct state established,related accept
+                    meta l4proto ipv6-icmp accept
                     tcp dport 6783 accept
                     udp dport 6783-6784 accept
                     meta l4proto esp accept
@@ -44,10 +46,11 @@ class NftablesEspIT {
     private Container right;
     private CableCapture cable;
 
-    @Test
-    void shouldCarryTrafficInEspWhenOneHostHasOnlyNft() {
-        nft = WithoutIptables.prepare(lab.host("nft"));
-        iptables = lab.host("iptables");
+    @ParameterizedTest
+    @CsvSource({"IPV4, ip", "IPV6, ip6"})
+    void shouldCarryTrafficInEspWhenOneHostHasOnlyNft(Lab.Stack stack, String family) {
+        nft = WithoutIptables.prepare(lab.host("nft", stack));
+        iptables = lab.host("iptables", stack);
         lab.cable(nft, iptables);
         cable = CableCapture.start(iptables, "eth0");
         nft.namespace().run("nft", FIREWALL).orFail();
@@ -56,7 +59,7 @@ class NftablesEspIT {
         left = lab.container(nft);
         right = lab.container(iptables);
 
-        assertCarriedInEsp();
+        assertCarriedInEsp(family);
         assertFalse(rules(nft).contains("WEAVE"), rules(nft));
         assertTrue(rules(iptables).contains("WEAVE-IPSEC-OUT"), rules(iptables));
 
@@ -66,20 +69,20 @@ class NftablesEspIT {
         left.reaches(right);
         nft.resume();
 
-        assertCarriedInEsp();
+        assertCarriedInEsp(family);
     }
 
-    private void assertCarriedInEsp() {
+    private void assertCarriedInEsp(String family) {
         Await.until(
                 () -> "the neighbour's rules: " + rules(nft),
                 Host.SOON,
-                () -> rules(nft).contains(TABLE) && rules(nft).contains(" esp spi "));
+                () -> rules(nft).contains(family + TABLE) && rules(nft).contains(" esp spi "));
         // On a slow machine sleeve sometimes takes over for a moment.
         Await.until(
                 () -> "ESP carries a stream: " + nft.get("/status/connections"),
                 Duration.ofMinutes(5),
                 this::carriesStreamInEsp);
-        assertEquals(0, cable.inClear("ip"), "VXLAN in clear");
+        assertEquals(0, cable.inClear(family), "VXLAN in clear");
     }
 
     private boolean carriesStreamInEsp() {
