@@ -21,9 +21,8 @@ CONFIG
     tar -C "$work" -cf "$work.tar" manifest.json config.json layer.tar
 }
 
-# Leaves the archives and weave.yaml in $state/images.
-build_images() {
-    build_busybox_image
+# Leaves the archive and weave.yaml in $state/images.
+build_weaved_image() {
     cp "$1" "$state/images/weaved.deb"
     patiently "building the images" logged "$top/tools/image" --package "$state/images/weaved.deb" \
         || die "tools/image failed"
@@ -34,9 +33,13 @@ weaved_is_ready() {
         && kubectl wait --for=condition=Ready nodes --all --timeout=10s
 }
 
-install_weaved() {
+# kubeadm leaves the same ConfigMap.
+publish_ranges() {
     kubectl -n kube-system create configmap kubeadm-config >/dev/null \
         "--from-literal=ClusterConfiguration=networking: {podSubnet: '$POD_RANGE', serviceSubnet: '$SERVICE_RANGE'}"
+}
+
+install_weaved() {
     kubectl apply -f "$state/images/weave.yaml" >/dev/null
     wait_for "weaved on every node" weaved_is_ready "$(node_numbers | wc -l)"
 }
@@ -92,5 +95,4 @@ spec:
       - {name: program, hostPath: {path: $NODE_PROGRAMS/coredns, type: File}}
       - {name: config, configMap: {name: coredns}}
 MANIFEST
-    wait_for CoreDNS kubectl -n kube-system rollout status deployment/coredns --timeout=10s
 }

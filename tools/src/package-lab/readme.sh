@@ -16,7 +16,7 @@ in_checkout() {
     online built "cd $CHECKOUT; $1" || die "failed: $1"
 }
 
-# Runs the first command and tools/install, then removes all that a host with only the package lacks.
+# Runs the first command and tools/install.
 build_from_clone() {
     say "readme: creating a minimal Debian 13"
     make_disk built trixie git,ca-certificates
@@ -29,10 +29,14 @@ build_from_clone() {
     grep -q '^PING box2.weave.local' "$work/log" || die "the first command showed no ping by name"
     # The line without a prompt is for every host. It runs once, before the disk is copied.
     in_checkout "$(readme_lines '### Hosts' | grep -v '^host[12]# ')"
+}
+
+# Removes all that a host with only the package lacks.
+reduce_to_host() {
     say "readme: removing the checkout and the JDK, installing Docker"
     online built 'export DEBIAN_FRONTEND=noninteractive
         rm -rf /srv/* /root/.m2
-        apt-get -qq purge maven "openjdk-*"
+        apt-get -qq purge maven docker-registry "openjdk-*"
         apt-get -qq install --no-install-recommends docker.io docker-cli busybox-static
         rm /usr/sbin/policy-rc.d' || die "cannot prepare the hosts"
 }
@@ -70,6 +74,8 @@ run_section() {
 
 test_readme() {
     build_from_clone
+    test_kubernetes
+    reduce_to_host
     boot_hosts
     run_section '### Hosts'
     run_section '### Docker'
