@@ -82,7 +82,7 @@ class NftablesEspIT {
                 () -> "ESP carries a stream: " + nft.get("/status/connections"),
                 Duration.ofMinutes(5),
                 this::carriesStreamInEsp);
-        assertEquals(0, cable.inClear(family), "VXLAN in clear");
+        assertEquals(0, cable.inClear(family), "unencrypted VXLAN");
     }
 
     private boolean carriesStreamInEsp() {
