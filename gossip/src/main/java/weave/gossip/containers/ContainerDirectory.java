@@ -67,6 +67,7 @@ public final class ContainerDirectory {
     /** The same where something else than a mesh carries the channel. */
     public void join(BiFunction<String, GossipChannel, GossipSender> register) {
         channel.sender(register.apply(CHANNEL, channel));
+        channel.holdEarlyEntries(loop);
         channel.sweep(loop);
     }
 

@@ -91,8 +91,10 @@ public final class Nameserver {
     void join(BiFunction<String, GossipChannel, GossipSender> register) {
         addresses.sender(register.apply(CHANNEL, addresses));
         records.sender(register.apply(RECORDS_CHANNEL, records));
-        addresses.sweep(loop);
-        records.sweep(loop);
+        for (NameChannel channel : List.of(addresses, records)) {
+            channel.holdEarlyEntries(loop);
+            channel.sweep(loop);
+        }
     }
 
     public String domain() {
@@ -192,6 +194,13 @@ public final class Nameserver {
     /** The same in no order, which takes no time. */
     public List<NameEntry> unordered() {
         return addresses.table().unordered();
+    }
+
+    /** The entries of all record types, tombstones included, unsorted. */
+    public List<NameEntry> allTypes() {
+        return Stream.of(addresses, records)
+                .flatMap(channel -> channel.table().unordered().stream())
+                .toList();
     }
 
     /** Everything known of records of other types, tombstones included, in order. */

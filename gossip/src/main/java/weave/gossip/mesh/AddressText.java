@@ -51,6 +51,12 @@ public final class AddressText {
         return parsed == null ? text : of(parsed.getAddress());
     }
 
+    /** Removes the brackets around an IPv6 address without a port; any other text is unchanged. */
+    public static String withoutBrackets(String text) {
+        boolean isBracketed = text.startsWith("[") && text.endsWith("]") && text.contains(":");
+        return isBracketed ? text.substring(1, text.length() - 1) : text;
+    }
+
     /** 0 to 65535; -1 if it is no port. */
     static int port(String text) {
         if (!text.matches("[0-9]{1,5}")) {

@@ -31,6 +31,8 @@ public class SharedChannel<E extends SharedEntry<E>, T extends SharedTable<E>>
     /** {@code null} as long as there is no mesh. Whoever connects later is told everything. */
     private GossipSender sender;
 
+    private Optional<EarlyEntries<E>> early = Optional.empty();
+
     /**
      * @param subject what the table is about, for messages
      * @param isKnown whether a peer is one of the mesh
@@ -54,6 +56,14 @@ public class SharedChannel<E extends SharedEntry<E>, T extends SharedTable<E>>
         sender = registered;
     }
 
+    /**
+     * From now on, holds the entries of an unknown peer for some seconds, in case it is joining.
+     * Call it after {@link #sender}.
+     */
+    public final void holdEarlyEntries(ControlLoop loop) {
+        early = Optional.of(new EarlyEntries<>(loop, isKnown, this::receiveHeld));
+    }
+
     public final T table() {
         return table;
     }
@@ -73,13 +83,13 @@ public class SharedChannel<E extends SharedEntry<E>, T extends SharedTable<E>>
     public final Optional<GossipData> onBroadcast(PeerName source, byte[] data)
             throws GossipException {
         SharedMessage<E> message = decode(data);
-        SharedTable.Received<E> received = receive(message);
+        SharedTable.Received<E> received = receive(message, data.length);
         return Optional.of(data(message.timestamp(), received.entries()));
     }
 
     @Override
     public final Optional<GossipData> onGossip(byte[] data) throws GossipException {
-        List<E> changed = receive(decode(data)).changed();
+        List<E> changed = receive(decode(data), data.length).changed();
         return changed.isEmpty() ? Optional.empty() : Optional.of(data(clock.getAsLong(), changed));
     }
 
@@ -115,10 +125,23 @@ public class SharedChannel<E extends SharedEntry<E>, T extends SharedTable<E>>
                 });
     }
 
-    private SharedTable.Received<E> receive(SharedMessage<E> message) throws GossipException {
-        long now = clock.getAsLong();
-        checkClock(message.timestamp() - now);
-        SharedTable.Received<E> received = table.receive(message.entries(), isKnown, now);
+    private SharedTable.Received<E> receive(SharedMessage<E> message, int length)
+            throws GossipException {
+        checkClock(message.timestamp() - clock.getAsLong());
+        early.ifPresent(buffer -> buffer.hold(message.entries(), length));
+        return merge(message.entries());
+    }
+
+    /** These entries were not relayed when they arrived. */
+    private void receiveHeld(List<E> entries) {
+        List<E> changed = merge(entries).changed();
+        if (!changed.isEmpty()) {
+            sender.gossip(data(clock.getAsLong(), changed));
+        }
+    }
+
+    private SharedTable.Received<E> merge(List<E> entries) {
+        SharedTable.Received<E> received = table.receive(entries, isKnown, clock.getAsLong());
         broadcast(received.overridden());
         return received;
     }

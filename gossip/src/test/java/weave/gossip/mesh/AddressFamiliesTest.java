@@ -11,10 +11,13 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +26,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.control.ForwardingTable;
 import weave.core.peer.PeerName;
+import weave.gossip.containers.ContainerDirectory;
+import weave.gossip.containers.Entry;
+import weave.gossip.dns.MemoryNameStore;
+import weave.gossip.dns.Nameserver;
+import weave.gossip.dns.RecordData;
 import weave.gossip.testkit.InMemoryNetwork;
 import weave.gossip.testkit.VirtualLoop;
 
@@ -57,6 +65,52 @@ class AddressFamiliesTest {
 
         assertSettlesOnOneConnection(four, six);
         assertEquals(Optional.of(dual.name()), four.routes().nextHop(six.name()));
+    }
+
+    @Test
+    void shouldRelayNamesAndContainersBeforePeriodicGossipWhenTheirHostJoins() throws IOException {
+        Directories dual = new Directories(create(1, "10.0.0.1", "fd00::1"));
+        Directories four = new Directories(create(2, "10.0.0.2"));
+        Directories six = new Directories(create(3, "fd00::3"));
+        four.router.begin(List.of("10.0.0.1"));
+        loop.runSeconds(5);
+        six.names.add("web.weave.local", "c1", RecordData.address("10.32.0.7").orElseThrow());
+        six.names.add("web.weave.local", "c1", RecordData.address("fd48::a20:7").orElseThrow());
+        six.containers.announce(new Entry("c1", "", "web", Map.of(), List.of("10.32.0.7/12")));
+
+        six.router.begin(List.of("fd00::1"));
+        loop.runSeconds(2);
+
+        for (Directories host : List.of(dual, four)) {
+            assertEquals(2, host.names.count());
+            assertEquals(1, host.containers.all().size());
+        }
+    }
+
+    /** A started router with the channels for names and containers. */
+    private final class Directories {
+        private final MeshRouter router;
+        private final Nameserver names;
+        private final ContainerDirectory containers;
+
+        Directories(MeshRouter router) throws IOException {
+            this.router = router;
+            Predicate<PeerName> isKnown = peer -> router.peers().find(peer).isPresent();
+            LongSupplier clock = () -> 1_700_000_000L;
+            names =
+                    new Nameserver(
+                            router.name(),
+                            Nameserver.DOMAIN_DEFAULT,
+                            1,
+                            loop,
+                            isKnown,
+                            clock,
+                            new MemoryNameStore());
+            containers = new ContainerDirectory(router.name(), loop, isKnown, clock);
+            names.join(router);
+            containers.join(router);
+            router.start();
+        }
     }
 
     @Test
@@ -141,18 +195,21 @@ class AddressFamiliesTest {
     }
 
     private MeshRouter start(int number, String... addresses) throws IOException {
-        QuietLog.begin();
-        PeerName name = TestPeer.nameOf(number);
-        MeshRouter router =
-                new MeshRouter(
-                        MeshConfig.builder(name, "host" + number).build(),
-                        loop,
-                        new Multihomed(parse(addresses)),
-                        List.of(new ReadyOverlay("sleeve")),
-                        new ForwardingTable(ForwardingSnapshot.alone(name.value())),
-                        new Random(random.nextLong()));
+        MeshRouter router = create(number, addresses);
         router.start();
         return router;
+    }
+
+    private MeshRouter create(int number, String... addresses) {
+        QuietLog.begin();
+        PeerName name = TestPeer.nameOf(number);
+        return new MeshRouter(
+                MeshConfig.builder(name, "host" + number).build(),
+                loop,
+                new Multihomed(parse(addresses)),
+                List.of(new ReadyOverlay("sleeve")),
+                new ForwardingTable(ForwardingSnapshot.alone(name.value())),
+                new Random(random.nextLong()));
     }
 
     private static List<InetAddress> parse(String... addresses) {

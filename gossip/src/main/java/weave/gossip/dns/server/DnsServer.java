@@ -66,6 +66,7 @@ public final class DnsServer implements AutoCloseable {
     private InetSocketAddress address;
     private Queries queries;
     private Optional<Sockets> inherited = Optional.empty();
+    private boolean isFreeBind;
     private Channel tcpListener;
     private Channel udpListener;
 
@@ -142,6 +143,21 @@ public final class DnsServer implements AutoCloseable {
             throws IOException {
         return listen(
                 address, domain, index, upstream, upstreamTimeout, views, TcpQueries.IDLE_NANOS);
+    }
+
+    /** Like {@link #listenWithViews}, at an address that the host may get only later. */
+    public static DnsServer listenWithFreeBind(
+            InetSocketAddress address,
+            String domain,
+            NameIndex index,
+            UpstreamServers upstream,
+            Duration upstreamTimeout,
+            Function<InetAddress, ClientView> views)
+            throws IOException {
+        DnsServer server = new DnsServer(newGroup(), upstream);
+        server.isFreeBind = true;
+        server.openOrClose(address, domain, index, upstreamTimeout, views, TcpQueries.IDLE_NANOS);
+        return server;
     }
 
     static DnsServer listen(
@@ -370,6 +386,7 @@ public final class DnsServer implements AutoCloseable {
     private Channel listening(InetSocketAddress at, AbstractBootstrap<?, ?> bootstrap)
             throws IOException {
         if (inherited.isEmpty()) {
+            bootstrap.option(EpollChannelOption.IP_FREEBIND, isFreeBind);
             return bound(at, bootstrap.bind(at));
         }
         bootstrap.option(ChannelOption.AUTO_READ, false);
