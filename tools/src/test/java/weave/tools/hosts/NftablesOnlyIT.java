@@ -12,7 +12,7 @@ import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
 
-/** A daemon on a host that has nft and no iptables. */
+/** A daemon on a host that has nft, and no iptables or none on its {@code PATH}. */
 @Privileged
 class NftablesOnlyIT {
     @RegisterExtension final Lab lab = new Lab();
@@ -48,6 +48,17 @@ class NftablesOnlyIT {
         host.weave("reset", "--force").orFail();
         host.awaitExit();
         assertEquals("", tables(host.namespace()));
+    }
+
+    @Test
+    void shouldUseIptablesWhenItsFolderIsNotOnThePath() {
+        Host host = lab.host("one").with("PATH", "/usr/bin:/bin");
+        host.start("--ipalloc-init=consensus=1");
+
+        host.weave("expose", "10.40.0.1/12").orFail();
+
+        String rules = host.namespace().run("iptables-save", "-t", "nat").orFail();
+        assertTrue(rules.contains("MASQUERADE"), rules);
     }
 
     @Test

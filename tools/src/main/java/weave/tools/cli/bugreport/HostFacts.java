@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import weave.tools.host.firewall.Commands;
 
 /** What this host tells of itself: files of the kernel and the output of common programs. */
 final class HostFacts {
@@ -117,7 +118,10 @@ final class HostFacts {
     private static String run(List<String> command) {
         String line = String.join(" ", command);
         try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            Process process =
+                    new ProcessBuilder(Commands.resolved(command))
+                            .redirectErrorStream(true)
+                            .start();
             process.getOutputStream().close();
             Thread watchdog = Thread.ofVirtual().start(() -> endLate(process));
             byte[] output = process.getInputStream().readNBytes(OUTPUT_LENGTH_MAX);

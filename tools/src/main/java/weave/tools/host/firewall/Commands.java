@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -20,7 +21,26 @@ public final class Commands {
 
     /** Whether a program is installed. */
     public static boolean exist(String name) {
-        return folders().stream().anyMatch(folder -> Files.isExecutable(folder.resolve(name)));
+        return find(name).isPresent();
+    }
+
+    /**
+     * The command with its program's full path, if that is installed. {@link ProcessBuilder}
+     * searches only this process's {@code PATH}, which may lack the system folders.
+     */
+    public static List<String> resolved(List<String> command) {
+        List<String> resolved = new ArrayList<>(command);
+        if (!command.getFirst().contains("/")) {
+            find(command.getFirst()).ifPresent(program -> resolved.set(0, program.toString()));
+        }
+        return resolved;
+    }
+
+    private static Optional<Path> find(String name) {
+        return folders().stream()
+                .map(folder -> folder.resolve(name))
+                .filter(program -> Files.isExecutable(program) && !Files.isDirectory(program))
+                .findFirst();
     }
 
     /**
@@ -51,7 +71,7 @@ public final class Commands {
     private static String run(
             List<String> command, String input, Duration timeout, UnaryOperator<String> reason) {
         try {
-            ProcessBuilder builder = new ProcessBuilder(command);
+            ProcessBuilder builder = new ProcessBuilder(resolved(command));
             builder.environment()
                     .merge("PATH", String.join(":", SYSTEM_FOLDERS), (a, b) -> a + ":" + b);
             builder.environment().put("LC_ALL", "C");
