@@ -210,7 +210,7 @@ final class WorkloadNames implements WorkloadListener {
 
     private Set<String> namedContainers() {
         Stream<String> registered =
-                Stream.concat(names.unordered().stream(), names.records().stream())
+                names.allTypes().stream()
                         .filter(entry -> entry.isLive() && entry.origin().equals(self))
                         .map(NameEntry::containerId);
         Stream<String> stored = Stream.concat(inherited.stream(), manual.stream()).map(Name::id);

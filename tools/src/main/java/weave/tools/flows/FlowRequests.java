@@ -3,6 +3,7 @@ package weave.tools.flows;
 import java.util.List;
 import java.util.regex.Pattern;
 import weave.core.policy.AddressPrefix;
+import weave.gossip.mesh.AddressText;
 import weave.tools.flows.model.FlowQuery;
 import weave.tools.support.http.RefusalException;
 import weave.tools.support.http.Request;
@@ -14,7 +15,9 @@ final class FlowRequests {
     private static final int EXPANDED_MAX = 16;
     private static final int TEXT_LENGTH_MAX = 512;
 
-    private static final Pattern LIKE_IPV4 = Pattern.compile("[0-9]+(\\.[0-9]+){3}(/.*)?");
+    /** Text that can only be meant as an address. A name such as {@code db:port-7} is not. */
+    private static final Pattern LIKE_ADDRESS =
+            Pattern.compile("([0-9]+(\\.[0-9]+){3}|[0-9a-fA-F:.]*::[^/]*|\\[[^/]*)(/.*)?");
 
     private FlowRequests() {}
 
@@ -64,9 +67,9 @@ final class FlowRequests {
     }
 
     private static String end(Request request, String name) {
-        String text = text(request, name);
+        String text = AddressText.withoutBrackets(text(request, name));
         require(
-                !LIKE_IPV4.matcher(text).matches() || AddressPrefix.parse(text).isPresent(),
+                !LIKE_ADDRESS.matcher(text).matches() || AddressPrefix.parse(text).isPresent(),
                 name + ": \"" + text + "\" is not a valid address or CIDR");
         return text;
     }

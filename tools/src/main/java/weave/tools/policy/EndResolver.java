@@ -12,6 +12,7 @@ import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.Service;
 import weave.core.policy.Workload;
+import weave.gossip.mesh.AddressText;
 
 /** Resolves the arguments of {@code explain} to containers, services, nodes and addresses. */
 final class EndResolver {
@@ -75,7 +76,8 @@ final class EndResolver {
      * @throws PolicyException if the text is no address, and names nothing or several
      */
     Argument resolve(String text) {
-        Optional<AddressPrefix> address = AddressPrefix.parseSingle(text);
+        Optional<AddressPrefix> address =
+                AddressPrefix.parseSingle(AddressText.withoutBrackets(text));
         if (address.isPresent()) {
             return new Argument(List.of(at(address.get())), "");
         }

@@ -128,7 +128,7 @@ public final class PageService implements Service {
         return new DaemonSnapshot.Inventory(
                 sources.registry().snapshot()::all,
                 sources.exposed().get().stream().map(Exposed::cidr).toList(),
-                sources.names().map(Nameserver::unordered).orElse(List.of()));
+                sources.names().map(Nameserver::allTypes).orElse(List.of()));
     }
 
     @Override

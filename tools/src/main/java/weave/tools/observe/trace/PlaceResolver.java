@@ -46,7 +46,7 @@ public record PlaceResolver(
             MeshStatus mesh,
             List<String> arguments,
             Function<List<PeerName>, CompletionStage<Response>> handler) {
-        List<NameEntry> names = dns.map(Nameserver::unordered).orElse(List.of());
+        List<NameEntry> names = dns.map(Nameserver::allTypes).orElse(List.of());
         String domain = dns.map(Nameserver::domain).orElse("");
         Optional<IpamStatus> addresses = ring.map(Supplier::get);
         List<DataplaneStatus.MacEntry> macs = dataplane.status().macs();

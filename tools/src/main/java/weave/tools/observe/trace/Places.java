@@ -50,11 +50,7 @@ record Places(
      *     hosts
      */
     PeerName find(String place) {
-        return peer(place).orElseGet(() -> ofContainer(withoutBrackets(place)));
-    }
-
-    private static String withoutBrackets(String place) {
-        return place.replaceFirst("^\\[([^\\]]*:[^\\]]*)]$", "$1");
+        return peer(place).orElseGet(() -> ofContainer(AddressText.withoutBrackets(place)));
     }
 
     private PeerName ofContainer(String place) {
