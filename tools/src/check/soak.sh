@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
 # Part of tools/check: the parts of --soak. A part is a function soak_NAME; most select tests by tags.
 
-SOAK_PARTS=(seeds long timing policy chart oldest families sid released kernels nics install)
+SOAK_PARTS=(seeds long timing history policy chart oldest families sid released kernels nics install)
 SID_PACKAGES=(containerd containernetworking-plugins docker.io docker-compose)
 WITH_SOAK=-Dexcluded.tests=kernel-lab
 # The release that peers of this version must work with.
@@ -26,9 +26,14 @@ soak_long() {
 }
 
 soak_timing() {
-    local tags='soak&alone&!guest&!policy&!chart&!released'
+    local tags='soak&alone&!guest&!policy&!chart&!released&!history'
     run_tests -Pprivileged surefire:test "$WITH_SOAK" "-Dgroups=$tags" -Dsurefire.reportNameSuffix=timing \
         && serial_tests "$WITH_SOAK" "-Dalone.tests=$tags" -Dsurefire.reportNameSuffix=timing
+}
+
+# The test may take three hours, and Maven would end its JVM after one.
+soak_history() {
+    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&history' -Dfailsafe.timeout=11400 -Dsurefire.reportNameSuffix=history
 }
 
 soak_policy() { serial_tests "$WITH_SOAK" '-Dalone.tests=soak&policy' -Dsurefire.reportNameSuffix=policy; }

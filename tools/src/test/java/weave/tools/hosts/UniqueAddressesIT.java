@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -65,6 +66,7 @@ class UniqueAddressesIT {
     @Test
     @Alone
     @Soak
+    @Tag("history")
     @Timeout(value = 3, unit = TimeUnit.HOURS)
     void shouldAllocateNoAddressTwiceWhenTheHistoryIsLongAndRandom() {
         long began = System.nanoTime();
