@@ -8,6 +8,7 @@ import java.lang.System.Logger.Level;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,7 @@ import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.workload.AddressTwins;
 import weave.tools.workload.EndpointListener;
+import weave.tools.workload.Exposures;
 import weave.tools.workload.Liveness;
 import weave.tools.workload.NameRegistry;
 import weave.tools.workload.WorkloadRegistry;
@@ -60,6 +62,7 @@ public final class DnsService implements Service {
     private final NameRegistry registry;
     private final WorkloadNames workloadNames;
     private final Inheritance inherited;
+    private final List<Cidr> exposedAtStart;
 
     /** Empty before it begins, and if its address is taken. */
     private volatile Optional<DnsServer> server = Optional.empty();
@@ -85,6 +88,7 @@ public final class DnsService implements Service {
             UnaryOperator<String> hostnameRule,
             Inheritance inherited) {
         this.inherited = inherited;
+        this.exposedAtStart = Exposures.saved(store);
         this.names =
                 new Nameserver(
                         mesh.name(),
@@ -147,7 +151,9 @@ public final class DnsService implements Service {
     private DnsServer listen(UpstreamServers upstream) throws IOException {
         List<Integer> sockets = inherited.take(Resource.DNS);
         if (sockets.isEmpty()) {
-            return listenAt(config.address(), upstream);
+            return isAtExposedAddress()
+                    ? listenAhead(upstream)
+                    : listenAt(config.address(), upstream);
         }
         DnsServer adopted =
                 DnsServer.adopt(
@@ -161,6 +167,22 @@ public final class DnsService implements Service {
         // Until then the other hosts' names are unknown, and clients would cache NXDOMAIN.
         inherited.rejoined().thenRun(adopted::resume);
         return adopted;
+    }
+
+    private boolean isAtExposedAddress() {
+        Cidr address = Cidr.ofOne(config.address().getAddress());
+        return !twins.get().among(exposedAtStart, address).isEmpty();
+    }
+
+    /** The bridge gets its saved addresses only once the peers have confirmed them. */
+    private DnsServer listenAhead(UpstreamServers upstream) throws IOException {
+        return DnsServer.listenWithFreeBind(
+                config.address(),
+                config.domain(),
+                names.index(),
+                upstream,
+                config.upstreamTimeout(),
+                clients::view);
     }
 
     /** Another server on an IPv6 address must not cost IPv4 containers the default listener. */
@@ -269,12 +291,9 @@ public final class DnsService implements Service {
         try {
             List<InetAddress> addresses = addressesVia(gateways);
             if (!addresses.isEmpty()) {
-                InetAddress first = addresses.getFirst();
-                Optional<InetAddress> twin =
-                        twins.get().ipv6(first).filter(_ -> twins.get().isIpv6Only());
-                return Response.text(Response.OK, Cidr.text(twin.orElse(first)));
+                return Response.text(Response.OK, Cidr.text(forContainers(addresses.getFirst())));
             }
-        } catch (UncheckedIOException e) {
+        } catch (SocketException | UncheckedIOException e) {
             return Response.refusal(Response.INTERNAL_SERVER_ERROR, e.getMessage());
         }
         return Response.refusal(
@@ -282,6 +301,13 @@ public final class DnsService implements Service {
                 "containers have no address to reach the DNS server at: neither "
                         + String.join(" nor ", gateways)
                         + " has one; start Docker, run weave expose, or set --dns-listen-address");
+    }
+
+    /** The IPv6 twin if containers are IPv6-only, unless the bridge could not take it. */
+    private InetAddress forContainers(InetAddress ipv4) throws SocketException {
+        AddressTwins current = twins.get();
+        InetAddress twin = current.ipv6(ipv4).filter(_ -> current.isIpv6Only()).orElse(ipv4);
+        return NetworkInterface.getByInetAddress(twin) == null ? ipv4 : twin;
     }
 
     @Override

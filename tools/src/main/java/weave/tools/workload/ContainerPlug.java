@@ -52,6 +52,7 @@ final class ContainerPlug {
      * @throws LinuxException if the kernel refuses; all is then as before
      */
     List<Cidr> attach(List<Cidr> addresses, boolean multicastRoute) {
+        InterfaceAddresses.requireOnePrefixLength(member.addresses(), addresses, "weave detach");
         boolean isNew = plugIn();
         List<Cidr> added = List.of();
         try {

@@ -111,7 +111,9 @@ public final class Exposures {
         new HostNetworks(bridge).check(requests);
         for (AddressRequest request : requests) {
             if (request instanceof AddressRequest.Given given && !given.cidr().isIpv4()) {
-                AddressTwins.requireUsable(List.of(given.cidr()), addresses.mtu());
+                List<Cidr> wanted = List.of(given.cidr());
+                AddressTwins.requireUsable(wanted, addresses.mtu());
+                InterfaceAddresses.requireOnePrefixLength(addresses.list(), wanted, "weave hide");
             }
         }
         List<AddressRequest> all =
@@ -383,6 +385,11 @@ public final class Exposures {
             gone.forEach(cidr -> pool.free(AddressPool.EXPOSE, cidr.address()));
             gone.forEach(found::remove);
         }
+    }
+
+    /** The exposed addresses in the state file. After a reboot they are not on the bridge yet. */
+    public static List<Cidr> saved(StateStore store) {
+        return ExposureRecord.read(store).all().stream().map(Exposed::cidr).toList();
     }
 
     /** Begins with the saved addresses that need no claim. */

@@ -35,6 +35,28 @@ final class InterfaceAddresses {
         }
     }
 
+    /**
+     * Checks that an interface can have the wanted addresses beside its present ones.
+     *
+     * @param remedy the command that removes an address
+     * @throws AttachException if an IPv6 address would have two prefix lengths, which only IPv4
+     *     allows
+     */
+    static void requireOnePrefixLength(List<Cidr> present, Collection<Cidr> wanted, String remedy) {
+        for (Cidr cidr : wanted) {
+            for (Cidr other : present) {
+                if (!cidr.isIpv4()
+                        && other.address().equals(cidr.address())
+                        && !other.equals(cidr)) {
+                    throw new AttachException(
+                            AttachException.Kind.MISUSE,
+                            "cannot add %s: the interface already has %s; run %s %s first"
+                                    .formatted(cidr, other, remedy, other));
+                }
+            }
+        }
+    }
+
     /** Replaces the MAC that neighbours have cached for the address's previous holder. */
     static void announce(Link link, Cidr cidr, boolean isRouter) {
         if (cidr.address() instanceof Inet6Address address) {

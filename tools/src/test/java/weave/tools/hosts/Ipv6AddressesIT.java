@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import weave.gossip.mesh.AddressText;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
@@ -187,6 +188,67 @@ class Ipv6AddressesIT {
         assertEquals("six.weave.local.\n", dig(client, server, "+tcp -x fd48::a21:802"));
         assertEquals("10.33.8.1\nfd48::a21:801\n", only.weave("dns-lookup", "gate").orFail());
         assertContains("fd48::a2", only.weave("dns-args").orFail());
+    }
+
+    @Test
+    void shouldLocateTheHostWhenOnlyAnAaaaRecordHasTheNameOrAddress() {
+        Box named = new Box(lab, "traced");
+        only.weave("attach", "10.33.10.2/24", named.name(), "-h", "aaaa.weave.local").orFail();
+        only.weave("expose", "10.33.10.1/24", "-h", "edge.weave.local").orFail();
+
+        for (String place : List.of("aaaa", "fd48::a21:a01")) {
+            Await.until(
+                    () -> dual.weave("trace", "dual", place).stderr(),
+                    Host.SOON,
+                    () -> dual.weave("trace", "dual", place).stdout().contains("(only)"));
+        }
+    }
+
+    @Test
+    void shouldNameThePresentAddressWhenAnotherPrefixLengthIsRequested() {
+        Box box = new Box(lab, "resized");
+        attach(dual, "10.33.11.2/24", box);
+        dual.weave("expose", "10.33.11.1/24").orFail();
+
+        assertContains(
+                "run weave detach fd48::a21:b02/120 first",
+                dual.weave("attach", "fd48::a21:b02/112", box.name()).stderr());
+        assertContains(
+                "run weave hide fd48::a21:b01/120 first",
+                dual.weave("expose", "fd48::a21:b01/112").stderr());
+        box.awaitReaches("fd48::a21:b01");
+        assertContains("10.33.11.2", dual.get("/ip"));
+    }
+
+    @Test
+    void shouldServeDnsAtAnExposedAddressWhenTheBridgeHasLostIt() {
+        Host host = lab.host("rebooted");
+        host.start(PREFIX);
+        host.weave("expose", "10.33.12.1/24", "-h", "self.weave.local").orFail();
+
+        for (String server : List.of("[fd48::a21:c01]", "10.33.12.1")) {
+            host.terminate();
+            host.namespace().ip("link delete weave");
+            host.start(PREFIX, "--dns-listen-address=" + server + ":53");
+            String address = AddressText.withoutBrackets(server);
+            for (String transport : List.of("+notcp", "+tcp")) {
+                Await.until(
+                        "a response from " + server,
+                        Host.SOON,
+                        () ->
+                                Dig.at(
+                                                host.namespace(),
+                                                address,
+                                                "+short",
+                                                transport,
+                                                "self.weave.local")
+                                        .contains("10.33.12.1"));
+            }
+        }
+
+        host.terminate();
+        host.start(PREFIX, "--ipv6-only", "--mtu=1279");
+        assertContains("--dns=10.33.12.1 ", host.weave("dns-args").orFail());
     }
 
     @Test
