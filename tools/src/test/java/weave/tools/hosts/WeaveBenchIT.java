@@ -104,7 +104,7 @@ class WeaveBenchIT {
                 unmeasured.add(text);
             }
         }
-        assertEquals(32, goals.size());
+        assertEquals(36, goals.size());
         return unmeasured;
     }
 
