@@ -45,11 +45,13 @@ class ContainersStormTest {
 
         void start() {
             peer = TestPeer.start(loop, network, number, random.nextLong(), builder -> builder);
+            // Timers of a killed site still run on the shared loop.
+            MeshRouter router = peer.router;
             directory =
                     new ContainerDirectory(
                             peer.name,
                             loop,
-                            name -> peer.router.peers().find(name).isPresent(),
+                            name -> router.peers().find(name).isPresent(),
                             () -> EPOCH_SECONDS + loop.nanoTime() / 1_000_000_000L);
             directory.join(peer.router);
             containers.values().forEach(directory::announce);

@@ -55,13 +55,15 @@ class NamesStormTest {
 
         void start() {
             peer = TestPeer.start(loop, network, number, random.nextLong(), builder -> builder);
+            // Timers of a killed site still run on the shared loop.
+            MeshRouter router = peer.router;
             names =
                     new Nameserver(
                             peer.name,
                             Nameserver.DOMAIN_DEFAULT,
                             Nameserver.TTL_DEFAULT,
                             loop,
-                            name -> peer.router.peers().find(name).isPresent(),
+                            name -> router.peers().find(name).isPresent(),
                             () -> EPOCH_SECONDS + loop.nanoTime() / 1_000_000_000L,
                             disk);
             names.join(peer.router);
