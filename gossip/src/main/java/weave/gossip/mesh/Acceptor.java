@@ -22,6 +22,10 @@ final class Acceptor {
     private final TokenBucket bucket;
     private final Consumer<Wire> onAccepted;
     private Transport.Listener listener;
+
+    /** {@code null} if there is none. */
+    private MeshConnection longHandshake;
+
     private Cancellable next = () -> {};
 
     Acceptor(MeshTimes times, ControlLoop loop, Consumer<Wire> onAccepted) {
@@ -59,9 +63,18 @@ final class Acceptor {
         strangers.add(stranger);
     }
 
+    /** Lets one connection at a time buffer a message of any size before it has proved the key. */
+    void allowLongHandshake(MeshConnection stranger) {
+        if (longHandshake != null && longHandshake != stranger) {
+            longHandshake.close("the handshake message is too long");
+        }
+        longHandshake = stranger;
+    }
+
     /** Notes that a connection is no stranger's any more. */
     void unwatch(MeshConnection stranger) {
         strangers.remove(stranger);
+        longHandshake = longHandshake == stranger ? null : longHandshake;
     }
 
     Set<MeshConnection> strangers() {

@@ -90,7 +90,7 @@ public final class Connector {
     /** Starts the handshake on a connection whose other end has proved to be the arranged peer. */
     public void begin(Wire wire, Arrangement arrangement) {
         Dial dial = arrangement.isDialler() ? arrangedDial(wire, arrangement.peer()) : null;
-        begin(new MeshConnection(parts, wire, dial, arrangement, this::progressed));
+        begin(new MeshConnection(parts, wire, dial, arrangement, this));
     }
 
     private Dial arrangedDial(Wire wire, PeerName peer) {
@@ -123,7 +123,7 @@ public final class Connector {
     private void accepted(Wire wire) {
         String address = AddressText.of(wire.remoteAddress());
         LOG.log(Level.INFO, "->[" + address + "] connection accepted");
-        begin(new MeshConnection(parts, wire, null, null, this::progressed));
+        begin(new MeshConnection(parts, wire, null, null, this));
     }
 
     private void redial(Dial dial) {
@@ -144,9 +144,7 @@ public final class Connector {
                 new Transport.DialHandler() {
                     @Override
                     public void connected(Wire wire) {
-                        begin(
-                                new MeshConnection(
-                                        parts, wire, dial, null, Connector.this::progressed));
+                        begin(new MeshConnection(parts, wire, dial, null, Connector.this));
                     }
 
                     @Override
@@ -190,8 +188,8 @@ public final class Connector {
         }
     }
 
-    /** Called when a connection has been introduced, and when it has ended. */
-    private void progressed(MeshConnection connection) {
+    /** Called when a connection has been admitted, and when it has ended. */
+    void progressed(MeshConnection connection) {
         acceptor.unwatch(connection);
         if (connection.isClosed()) {
             live.remove(connection);

@@ -19,6 +19,8 @@ import weave.gossip.wire.Introduction;
 import weave.gossip.wire.IntroductionResult;
 import weave.gossip.wire.IntroductionTerms;
 import weave.gossip.wire.KeyExchangeOptions;
+import weave.gossip.wire.ProtocolMessage;
+import weave.gossip.wire.WireException;
 
 /**
  * Carries out the introduction on one wire: says what we are, and limits how long the other end may
@@ -43,6 +45,9 @@ final class Introducer {
     private byte[] publicKey;
     private boolean headerAccepted;
     private int length;
+
+    /** The message by which a version 1 peer has proved the key, until it is handled. */
+    private ProtocolMessage proof;
 
     /**
      * @param dialled the dialler's attempt; {@code null} for an accepted connection
@@ -84,18 +89,21 @@ final class Introducer {
     /**
      * Takes what has arrived.
      *
-     * @return who the other end is, as soon as that is known
+     * @return who the other end is, as soon as it has proved the key, if there is one
      */
-    Optional<IntroductionResult.Done> receive(byte[] chunk) throws MeshException {
+    Optional<IntroductionResult.Done> receive(byte[] chunk) throws MeshException, WireException {
         length += chunk.length;
+        if (introduction.result() instanceof IntroductionResult.Done unproved) {
+            unproved.decoder().feed(ByteBuffer.wrap(chunk));
+            return ifProved(unproved);
+        }
         byte[] answer = introduction.receive(ByteBuffer.wrap(chunk));
         if (answer.length > 0) {
             wire.write(answer);
         }
         switch (introduction.result()) {
             case IntroductionResult.Done done -> {
-                tellKey(done);
-                return Optional.of(done);
+                return ifProved(done);
             }
             case IntroductionResult.Failed failed ->
                     throw new MeshException(
@@ -103,6 +111,35 @@ final class Introducer {
             case IntroductionResult.Pending pending -> goOn();
         }
         return Optional.empty();
+    }
+
+    /**
+     * Version 2 seals the features, which proves the key. Version 1 does not, so the proof is the
+     * first message, which such a peer sends unasked. Nothing is sealed for it before that.
+     */
+    private Optional<IntroductionResult.Done> ifProved(IntroductionResult.Done done)
+            throws WireException {
+        if (done.version() == 1 && done.sessionKey() != null) {
+            proof = done.decoder().next();
+            if (proof == null) {
+                extendDeadline();
+                return Optional.empty();
+            }
+        }
+        tellKey(done);
+        return Optional.of(done);
+    }
+
+    /** The next message, beginning with a version 1 peer's proof; {@code null} if none has come. */
+    ProtocolMessage nextMessage(IntroductionResult.Done done) throws WireException {
+        ProtocolMessage message = proof == null ? done.decoder().next() : proof;
+        proof = null;
+        return message;
+    }
+
+    /** Whether more has arrived than features need. Only a version 1 peer's proof can be longer. */
+    boolean isLong() {
+        return length > LENGTH_MAX;
     }
 
     /**
@@ -227,9 +264,14 @@ final class Introducer {
     }
 
     private void goOn() throws MeshException {
-        if (length > LENGTH_MAX) {
+        if (isLong()) {
             throw new MeshException("the handshake message is too long");
         }
+        extendDeadline();
+    }
+
+    /** Only once, so that a caller cannot hold its place by sending slowly. */
+    private void extendDeadline() {
         if (!headerAccepted && introduction.pastHeader()) {
             headerAccepted = true;
             deadline.set(parts.times().readTimeout());

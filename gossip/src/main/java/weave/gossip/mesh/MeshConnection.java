@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import weave.core.overlay.OverlayException;
 import weave.core.overlay.OverlayRequest;
 import weave.core.overlay.OverlaySwitch;
@@ -42,7 +41,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
     private final Arrangement arrangement;
 
     private final String remoteAddress;
-    private final Consumer<MeshConnection> onProgress;
+    private final Connector connector;
     private final GossipSlots slots = new GossipSlots(new SlotOutput());
     private final Delayed drain;
     private final Deadline deadline;
@@ -63,21 +62,16 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
     /**
      * @param dial how the connection was dialled; {@code null} if it was accepted
      * @param arrangement {@code null} for an ordinary connection
-     * @param onProgress called when the peer has been admitted, and when the connection ends
      */
     MeshConnection(
-            MeshParts parts,
-            Wire wire,
-            Dial dial,
-            Arrangement arrangement,
-            Consumer<MeshConnection> onProgress) {
+            MeshParts parts, Wire wire, Dial dial, Arrangement arrangement, Connector connector) {
         this.parts = parts;
         this.wire = wire;
         this.dial = dial;
         this.arrangement = arrangement;
         this.outbound = dial != null;
         this.remoteAddress = outbound ? dial.target() : AddressText.of(wire.remoteAddress());
-        this.onProgress = onProgress;
+        this.connector = connector;
         this.drain = new Delayed(parts.loop(), 0, this::writable);
         this.deadline = new Deadline(parts.loop(), () -> close("i/o timeout"));
         this.introducer = new Introducer(parts, wire, outbound ? dial.attempt() : null, deadline);
@@ -225,6 +219,8 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
                 Optional<IntroductionResult.Done> done = introducer.receive(chunk);
                 if (done.isPresent()) {
                     introduced(done.get());
+                } else if (introducer.isLong()) {
+                    connector.acceptor().allowLongHandshake(this);
                 }
             }
             if (introduction != null) {
@@ -309,7 +305,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
         }
         parts.claim().joined(this);
         parts.handovers().added(this);
-        onProgress.accept(this);
+        connector.progressed(this);
         live.overlays().confirm();
         authentication.prove(this::send);
         heartbeat = parts.loop().schedule(parts.times().heartbeatInterval(), this::beat);
@@ -363,7 +359,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
 
     private void readMessages() throws MeshException, WireException, GossipException {
         while (!closed) {
-            ProtocolMessage message = introduction.decoder().next();
+            ProtocolMessage message = introducer.nextMessage(introduction);
             if (message == null) {
                 return;
             }
@@ -461,7 +457,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
         if (remotePeer != null) {
             parts.localPeer().remove(this);
         }
-        onProgress.accept(this);
+        connector.progressed(this);
         boolean isRefused = outbound && introduction == null && cause == CloseCause.PASSWORD;
         if (!isRefused || !dial.retry(introducer.isRemoteUnencrypted())) {
             parts.connectionMaker().terminated(this, reason, cause);
