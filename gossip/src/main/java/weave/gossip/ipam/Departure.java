@@ -26,9 +26,9 @@ final class Departure {
         if (name.isEmpty() || name.get().equals(estate.self())) {
             return false;
         }
-        estate.others().remove(name.get());
         Ring before = estate.ring();
         estate.ring(before.transfer(name.get(), estate.self()));
+        estate.others().remove(name.get());
         return !estate.ring().equals(before);
     }
 

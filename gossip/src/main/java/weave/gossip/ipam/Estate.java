@@ -222,14 +222,30 @@ final class Estate {
     /** Takes another ring; our space follows it. */
     void ring(Ring changed) {
         if (!changed.equals(ring)) {
-            for (PeerName former : replaceRing(changed)) {
-                if (!mesh.isReachable(former)) {
-                    others.remove(former);
-                }
+            List<AddressRange> before = owned();
+            boolean isRemembered =
+                    ring.isEmpty()
+                            && changed.entries().stream()
+                                    .anyMatch(
+                                            one -> one.peer().equals(self()) && one.version() > 0);
+            Set<PeerName> departed = replaceRing(changed);
+            if (isRemembered || !departed.isEmpty()) {
+                quarantineInherited(before, departed);
             }
+            departed.stream().filter(peer -> !mesh.isReachable(peer)).forEach(others::remove);
             journal.changed();
             spaceFollowsRing();
         }
+    }
+
+    /** The previous holders of our new addresses may still be in an unattended peer's policies. */
+    private void quarantineInherited(List<AddressRange> ownedBefore, Set<PeerName> departed) {
+        AddressSet inherited = AddressSet.of(owned());
+        ownedBefore.forEach(inherited::remove);
+        mesh.inheritanceQuarantine().freed(inherited.ranges());
+        departed.stream()
+                .flatMap(peer -> others.of(peer).stream())
+                .forEach(record -> mesh.quarantine().freed(record.addresses()));
     }
 
     /** Returns the peers that no longer own anything. */
@@ -280,7 +296,7 @@ final class Estate {
 
     /** Gives the lowest free address to an ident, quarantined ones last; empty if there is none. */
     OptionalLong allocate(String ident, Cidr subnet, boolean isContainer) {
-        space.withhold(restrictions().withheldFrom(self()), mesh.quarantine().addresses());
+        withholdFrom(self());
         OptionalLong address =
                 gate.isClosed() ? OptionalLong.empty() : space.allocate(subnet.hosts());
         if (address.isPresent()) {
@@ -288,6 +304,13 @@ final class Estate {
             journal.changed();
         }
         return address;
+    }
+
+    private void withholdFrom(PeerName recipient) {
+        space.withhold(
+                restrictions().withheldFrom(recipient),
+                mesh.inheritanceQuarantine().addresses(),
+                mesh.quarantine().addresses());
     }
 
     /** Notes down that an ident has an address; in our space it must have been free. */
@@ -362,7 +385,7 @@ final class Estate {
 
     /** Gives a block from a range to another peer; empty if there is none to give. */
     AddressRange donate(AddressRange from, PeerName to) {
-        space.withhold(restrictions().withheldFrom(to), mesh.quarantine().addresses());
+        withholdFrom(to);
         if (gate.isClosed() || journal.trouble().isPresent()) {
             return new AddressRange(0, 0);
         }

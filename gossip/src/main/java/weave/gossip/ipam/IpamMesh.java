@@ -47,6 +47,14 @@ public interface IpamMesh {
         return Quarantine.NONE;
     }
 
+    /**
+     * Delays the use of ranges that another peer has left to this one, or that were this peer's in
+     * a life that it has no state of. Always the same instance.
+     */
+    default Quarantine inheritanceQuarantine() {
+        return Quarantine.NONE;
+    }
+
     /** What this peer waits for before it may use the ranges of its name; empty if it may. */
     default Optional<String> hold() {
         return Optional.empty();

@@ -11,6 +11,7 @@ final class Space {
     private final AddressSet used = new AddressSet();
     private final AddressSet free = new AddressSet();
     private final AddressSet withheld = new AddressSet();
+    private List<AddressRange> inherited = List.of();
     private List<AddressRange> quarantined = List.of();
 
     /** Adds ranges to our addresses. What is new is free. */
@@ -24,11 +25,16 @@ final class Space {
     /**
      * Withholds these ranges from now on, and no others.
      *
-     * @param lastResort withheld only while there are other addresses
+     * @param ofOthers may have had holders elsewhere; withheld while there are other addresses
+     * @param lastResort are known to have had holders; withheld even longer
      */
-    void withhold(List<AddressRange> disputed, List<AddressRange> lastResort) {
+    void withhold(
+            List<AddressRange> disputed,
+            List<AddressRange> ofOthers,
+            List<AddressRange> lastResort) {
         withheld.clear();
         disputed.forEach(withheld::add);
+        inherited = ofOthers;
         quarantined = lastResort;
     }
 
@@ -37,13 +43,18 @@ final class Space {
         free.clear();
     }
 
-    /** Takes the lowest free address of a range into use. */
+    /**
+     * Takes the lowest free address of a range into use. Of inherited ones it takes the highest,
+     * which their previous owner would have allocated last.
+     */
     OptionalLong allocate(AddressRange within) {
         List<AddressRange> pieces = available(within);
         if (pieces.isEmpty()) {
             return OptionalLong.empty();
         }
-        long address = pieces.getFirst().start();
+        long lowest = pieces.getFirst().start();
+        boolean isInherited = inherited.stream().anyMatch(range -> range.contains(lowest));
+        long address = isInherited ? pieces.getLast().end() - 1 : lowest;
         claim(address);
         return OptionalLong.of(address);
     }
@@ -104,8 +115,11 @@ final class Space {
         AddressSet available = new AddressSet();
         free.ranges(within).forEach(available::add);
         available.removeAll(withheld);
-        List<AddressRange> all = available.ranges();
-        quarantined.forEach(available::remove);
-        return available.size() > 0 ? available.ranges() : all;
+        List<AddressRange> best = available.ranges();
+        for (List<AddressRange> avoided : List.of(quarantined, inherited)) {
+            avoided.forEach(available::remove);
+            best = available.size() > 0 ? available.ranges() : best;
+        }
+        return best;
     }
 }

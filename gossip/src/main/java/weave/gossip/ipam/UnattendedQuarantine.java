@@ -14,8 +14,14 @@ import java.util.function.LongSupplier;
  * peer is left. A new workload with one of them would have its predecessor's permissions there.
  */
 public final class UnattendedQuarantine implements Quarantine {
-    /** A peer is found unattended some seconds after it has stopped hearing of changes. */
-    static final long LOOK_BACK_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /**
+     * A peer's policies keep a workload for up to two minutes after its host has fallen silent, and
+     * the peer is found unattended some seconds after its daemon has exited.
+     */
+    static final long LOOK_BACK_NANOS = TimeUnit.SECONDS.toNanos(150);
+
+    /** Within this time the probes of a restarted daemon have found the unattended peers. */
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final int RANGE_LENGTH = 2 * Long.BYTES;
 
@@ -68,8 +74,7 @@ public final class UnattendedQuarantine implements Quarantine {
         if (isAnyUnattended.getAsBoolean()) {
             recent.forEach(release -> release.addresses().forEach(held::add));
             recent.clear();
-        } else if (now - startNanos > LOOK_BACK_NANOS) {
-            // Earlier, the probes of a restarted daemon may not have found the peer yet.
+        } else if (now - startNanos > START_NANOS) {
             held.clear();
         }
         if (held.size() != before) {

@@ -68,7 +68,7 @@ class UnattendedQuarantineTest {
         AddressRange all = new AddressRange(1, 3);
         Space space = new Space();
         space.add(List.of(all));
-        space.withhold(List.of(), address(1));
+        space.withhold(List.of(), List.of(), address(1));
         assertEquals(OptionalLong.of(2), space.allocate(all));
         assertEquals(OptionalLong.of(1), space.allocate(all));
     }

@@ -42,6 +42,7 @@ import weave.tools.workload.Liveness;
 /** The addresses of a node. */
 public final class IpamService implements Service {
     private static final String QUARANTINE_KEY = "quarantined-addresses";
+    private static final String INHERITED_KEY = "quarantined-ranges";
 
     private final MeshRouter mesh;
     private final NettyControlLoop loop;
@@ -105,7 +106,8 @@ public final class IpamService implements Service {
                                 this::isClusterKnown,
                                 ClusterPeers.areThere(store),
                                 identity,
-                                quarantine()),
+                                quarantine(QUARANTINE_KEY),
+                                quarantine(INHERITED_KEY)),
                         new FileIpamStore(store, loop),
                         mesh::registerChannel,
                         new SecureRandom(),
@@ -114,13 +116,13 @@ public final class IpamService implements Service {
         return started;
     }
 
-    private Quarantine quarantine() {
+    private Quarantine quarantine(String key) {
         UnattendedQuarantine quarantine =
                 new UnattendedQuarantine(
                         () -> !mesh.unattended().all().isEmpty(),
                         loop::nanoTime,
-                        store.get(QUARANTINE_KEY).orElse(new byte[0]),
-                        new BackgroundValue(store, QUARANTINE_KEY)::set);
+                        store.get(key).orElse(new byte[0]),
+                        new BackgroundValue(store, key)::set);
         mesh.unattended().onChange(quarantine::update);
         return quarantine;
     }
@@ -219,7 +221,8 @@ public final class IpamService implements Service {
             BooleanSupplier isComplete,
             boolean inherits,
             IdentityService identity,
-            Quarantine quarantine)
+            Quarantine quarantine,
+            Quarantine inheritanceQuarantine)
             implements IpamMesh {
         @Override
         public boolean isReachable(PeerName peer) {
