@@ -57,5 +57,6 @@ module weave.core {
             weave.vxlankernel;
     exports weave.core.sleeve to
             weave.tools,
-            weave.bench;
+            weave.bench,
+            weave.vxlankernel;
 }

@@ -221,6 +221,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         if (tunnel != null && !from.inet().equals(tunnel.remoteIp())) {
             return; // Only what comes from that address is encrypted.
         }
+        if (tunnel != null && tunnel.lacksRules()) {
+            return; // Both ends then move to sleeve, until heartbeats count again.
+        }
         heard = true;
         heartbeatsReceived++;
         link.heartbeatReceived(connectionUid, length, from, nowNanos);

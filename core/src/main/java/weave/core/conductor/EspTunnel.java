@@ -111,6 +111,11 @@ final class EspTunnel {
         return path.remoteIp();
     }
 
+    /** See {@link EspKernel#lacksRules}. May be called on any thread. */
+    boolean lacksRules() {
+        return kernel.lacksRules(path);
+    }
+
     /** The mesh has accepted the connection. May be called on any thread. */
     void confirm() {
         tunnels.tell(() -> receive(FURTHER_TRIES));

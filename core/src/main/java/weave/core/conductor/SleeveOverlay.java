@@ -1,6 +1,7 @@
 package weave.core.conductor;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.agrona.concurrent.status.CountersManager;
@@ -8,6 +9,7 @@ import weave.core.engine.ConnectionCounters;
 import weave.core.engine.Engine;
 import weave.core.engine.EngineQueue;
 import weave.core.engine.SleeveConnection;
+import weave.core.engine.SleeveSenders;
 import weave.core.overlay.FrameCipher;
 import weave.core.overlay.FrameCipherFactory;
 import weave.core.overlay.Overlay;
@@ -17,6 +19,7 @@ import weave.core.overlay.OverlayListener;
 import weave.core.overlay.OverlayRequest;
 import weave.core.overlay.OverlaySwitch;
 import weave.core.peer.PeerName;
+import weave.core.policy.AddressPrefix;
 import weave.core.udp.UdpAddress;
 import weave.linux.call.CallState;
 
@@ -48,6 +51,9 @@ public final class SleeveOverlay implements Overlay {
     private final FrameCipherFactory ciphers;
     private final Executor control;
 
+    /** {@code null} without a password. */
+    private SleeveSenders trustedSubnets;
+
     /**
      * @param timeScale divides every timer of the protocol
      * @param offloads whether TCP checksums may be left to the neighbour's kernel
@@ -72,6 +78,14 @@ public final class SleeveOverlay implements Overlay {
         this.counters = counters;
         this.ciphers = ciphers;
         this.control = control;
+    }
+
+    /**
+     * For a host with a password: unencrypted connections accept frames only from their peer's
+     * address. To be called before the first connection.
+     */
+    public void verifySenders(List<AddressPrefix> trusted) {
+        trustedSubnets = new SleeveSenders(trusted);
     }
 
     @Override
@@ -102,6 +116,9 @@ public final class SleeveOverlay implements Overlay {
         if (propagatesEcn(request)) {
             sleeve.enableEcn();
         }
+        if (cipher == null && trustedSubnets != null) {
+            sleeve.acceptOnly(senders(request));
+        }
         ControlMessenger messenger = new ControlMessenger(control, listener);
         ConductedConnection conducted =
                 new ConductedConnection(sleeve, request, cipher, timeScale, queue, messenger);
@@ -114,6 +131,20 @@ public final class SleeveOverlay implements Overlay {
         }
         ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);
         return new SleeveOverlayConnection(commands, conducted, cipher);
+    }
+
+    /**
+     * Weave Net sends fragmentable datagrams from the address that its routes choose, and no
+     * heartbeat from there. Outside the trusted subnets it is unencrypted only during a transition,
+     * in which any host may connect.
+     */
+    private SleeveSenders senders(OverlayRequest request) {
+        if (request.features().keySet().stream().anyMatch(name -> name.startsWith("Weaved"))) {
+            return SleeveSenders.HEARTBEATS;
+        }
+        return trustedSubnets.covers(UdpAddress.of(request.remote()))
+                ? trustedSubnets
+                : SleeveSenders.ANY;
     }
 
     private SleeveConnection connection(

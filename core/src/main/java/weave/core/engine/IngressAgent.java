@@ -279,6 +279,10 @@ public final class IngressAgent implements Agent, RecordHandler {
             onSpecial(sourcePeer, destinationPeer, offset, length);
             return;
         }
+        if (!connection.acceptsFramesFrom(source)) {
+            counters.increment(DataplaneCounter.RECEIVE_NO_CONNECTION);
+            return;
+        }
         if (!connection.decapsulate(outerClass, buffer, offset, length)) {
             counters.increment(DataplaneCounter.RECEIVE_CE_NOT_ECT);
             return;

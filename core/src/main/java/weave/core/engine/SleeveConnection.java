@@ -37,6 +37,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     private final ConnectionCounters counters;
     private final boolean leavesChecksums;
     private boolean carriesEcn;
+    private SleeveSenders senders = SleeveSenders.ANY;
 
     @SuppressWarnings("unused") // used through REMOTE_ADDRESS; written by the conductor
     private UdpAddress remoteAddress = UdpAddress.NONE;
@@ -126,6 +127,11 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         carriesEcn = true;
     }
 
+    /** Restricts the senders of frames. To be called before the engine has the connection. */
+    public void acceptOnly(SleeveSenders accepted) {
+        senders = accepted;
+    }
+
     /** Whether the underlay is IPv6; that never changes. */
     public boolean isIpv6() {
         return localAddress.isIpv6();
@@ -197,6 +203,11 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     boolean receivesFrom(SourceAddress source) {
         isFromTunnel = source.isNone();
         return isFromTunnel || (source.isIpv6() == isIpv6() && !source.isIpv6LinkLocal());
+    }
+
+    /** After {@link #receivesFrom}: whether the datagram may hold container frames. */
+    boolean acceptsFramesFrom(SourceAddress source) {
+        return isFromTunnel || senders.accepts(source, remoteAddress());
     }
 
     /** A tunnel counts for itself: these counters show the neighbour whether UDP arrives. */

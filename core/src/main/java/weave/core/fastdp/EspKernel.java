@@ -5,7 +5,7 @@ package weave.core.fastdp;
  * #receive} of a path to its {@link #close(EspPath)}, VXLAN in clear is neither sent on it nor
  * taken.
  *
- * <p>All methods but {@link #trouble} are called on one thread, and may wait for the kernel.
+ * <p>Unless they say otherwise, methods are called on one thread, and may wait for the kernel.
  */
 public interface EspKernel extends AutoCloseable {
     /**
@@ -22,6 +22,14 @@ public interface EspKernel extends AutoCloseable {
      * any thread.
      */
     default boolean carriesIpv6() {
+        return false;
+    }
+
+    /**
+     * Whether the firewall rules of a path are missing and cannot be restored, so that the path
+     * must not be used. May be called on any thread.
+     */
+    default boolean lacksRules(EspPath path) {
         return false;
     }
 

@@ -43,6 +43,11 @@ public record AddressPrefix(long high, long low, int length) {
         return bits <= 0 ? 0 : bits >= Long.SIZE ? -1 : -1L << (Long.SIZE - bits);
     }
 
+    /** Whether these 128 bits begin with the prefix, whatever their family. Does not allocate. */
+    public boolean matches(long otherHigh, long otherLow) {
+        return (otherHigh & mask(length)) == high && (otherLow & mask(length - Long.SIZE)) == low;
+    }
+
     /** An IPv4 address as a number, its first byte the most significant. */
     public static AddressPrefix ofIpv4(int address) {
         return new AddressPrefix(0, IPV4_MARK | Integer.toUnsignedLong(address), LENGTH_MAX);

@@ -19,9 +19,10 @@ public record EspRulesService(EspFirewall firewall) implements Service {
                         Finding.fail(
                                 "EspRulesMissing",
                                 "iptables",
-                                "unencrypted VXLAN from peers' addresses may be accepted: "
+                                "encrypted connections use sleeve, because the ESP rules"
+                                        + " cannot be restored: "
                                         + trouble,
-                                "repair iptables or nft, or restart with --datapath=sleeve"))
+                                "repair iptables or nft"))
                 .toList();
     }
 }

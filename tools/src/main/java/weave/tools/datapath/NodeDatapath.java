@@ -154,7 +154,8 @@ public record NodeDatapath(
                                     tap,
                                     Optional.empty(),
                                     config.node().mtu(),
-                                    config.tuning().dscp()));
+                                    config.tuning().dscp(),
+                                    config.node().isEncrypted()));
             return chosen(
                     of(
                             config,
@@ -199,10 +200,8 @@ public record NodeDatapath(
                                     WeaveBridge.upcallTapName(config.bridge()),
                                     config.node().port() + VxlanLayout.PORT_OFFSET,
                                     config.tuning().dscp(),
-                                    config.datapath().directRouting()));
-            if (config.node().isEncrypted()) {
-                vxlan.markPassword();
-            }
+                                    config.datapath().directRouting(),
+                                    config.node().isEncrypted()));
             return Optional.of(
                     bridged(
                             config,
@@ -238,7 +237,8 @@ public record NodeDatapath(
                                     tap,
                                     Optional.of(names.datapathEnd()),
                                     config.node().mtu(),
-                                    config.tuning().dscp())));
+                                    config.tuning().dscp(),
+                                    config.node().isEncrypted())));
         } catch (LinuxException refused) {
             refusals.add("no odp: " + refused.getMessage());
             return Optional.empty();

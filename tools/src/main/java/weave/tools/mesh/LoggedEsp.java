@@ -26,6 +26,11 @@ public final class LoggedEsp implements EspKernel {
     }
 
     @Override
+    public boolean lacksRules(EspPath path) {
+        return kernel.lacksRules(path);
+    }
+
+    @Override
     public int receive(EspPath path, byte[] key) throws EspException {
         int spi = kernel.receive(path, key);
         log.esp(

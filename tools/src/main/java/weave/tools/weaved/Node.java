@@ -19,6 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import weave.core.conductor.SleeveOverlay;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.control.ForwardingTable;
 import weave.core.dataplane.Dataplane;
@@ -29,6 +30,7 @@ import weave.core.fastdp.KernelDatapath;
 import weave.core.overlay.EspKeys;
 import weave.core.overlay.Overlay;
 import weave.core.peer.PeerName;
+import weave.core.policy.AddressPrefix;
 import weave.core.port.TapPort;
 import weave.gossip.crypto.HkdfEspKeys;
 import weave.gossip.crypto.NegotiatedFrameCiphers;
@@ -324,7 +326,14 @@ public final class Node implements AutoCloseable {
 
     /** In the order of preference. */
     private List<Overlay> overlays(NegotiatedFrameCiphers ciphers) {
-        Overlay plain = neighbours.recording(dataplane.sleeve(ciphers, loop));
+        SleeveOverlay datagrams = dataplane.sleeve(ciphers, loop);
+        if (config.isEncrypted()) {
+            datagrams.verifySenders(
+                    config.trustedSubnets().texts().stream()
+                            .flatMap(subnet -> AddressPrefix.parse(subnet).stream())
+                            .toList());
+        }
+        Overlay plain = neighbours.recording(datagrams);
         Overlay sleeve = host.uplink().followed(plain, dataplane, loop);
         if (host.kernel().isEmpty()) {
             host.datapath().ifPresent(_ -> NodeEncryption.clear(datapathConfig));

@@ -134,22 +134,31 @@ final class FlowCompiler {
         int tunnelId = frame.tunnel().id();
         long source = sourceOf(frame);
         long destination = snapshot.principal(VxlanLayout.destinationShortId(tunnelId));
+        int sender = frame.tunnel().source();
         boolean isKnown =
-                source != NONE && destination != NONE && neighbours.isAt(frame.tunnel().source());
+                source != NONE
+                        && destination != NONE
+                        && neighbours.isAt(sender)
+                        && neighbours.isEncryptedAt(sender) == frame.tunnel().isDecrypted();
         if (!isKnown) {
             return Treatment.once(frame, List.of());
         }
         if (destination != snapshot.self()) {
-            Treatment relay =
-                    toPeer(frame.withoutMacs(), source, destination, frame.tunnel().source());
+            Treatment relay = toPeer(frame.withoutMacs(), source, destination, sender);
             // What cannot go on from here is left to user space, as an upcall and not as an output.
             return relay.isTunnelled() ? relay : Treatment.once(frame, List.of());
         }
         int port = homes.portOf(frame.destination());
         boolean isDelivered = port != OdpPorts.NONE && homes.peerOf(frame.source()) == source;
-        return isDelivered
-                ? Treatment.flow(frame, List.of(new Output(port)))
-                : Treatment.once(frame, List.of());
+        if (!isDelivered) {
+            return Treatment.once(frame, List.of());
+        }
+        // The frame may hold VXLAN itself, which must not count as decrypted or be encrypted.
+        return Treatment.flow(
+                frame,
+                frame.tunnel().isDecrypted()
+                        ? List.of(new SetMark(0), new Output(port))
+                        : List.of(new Output(port)));
     }
 
     /**

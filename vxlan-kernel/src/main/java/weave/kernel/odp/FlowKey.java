@@ -4,6 +4,7 @@ import static weave.linux.openvswitch.OpenvswitchConstants.OVS_FLOW_ATTR_KEY;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_FLOW_ATTR_MASK;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_ETHERNET;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_IN_PORT;
+import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_SKB_MARK;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_TUNNEL;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_ID;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_IPV4_DST;
@@ -11,6 +12,7 @@ import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_I
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_TTL;
 
 import java.nio.ByteBuffer;
+import weave.core.fastdp.EspKernel;
 import weave.kernel.netlink.RequestWriter;
 import weave.linux.openvswitch.OvsKeyEthernet;
 
@@ -57,6 +59,7 @@ public record FlowKey(int inPort, TunnelKey tunnel, long source, long destinatio
                 key -> {
                     if (tunnel != null) {
                         key.putNested(OVS_KEY_ATTR_TUNNEL, this::writeTunnel);
+                        writeMark(key);
                     }
                     key.putInt(OVS_KEY_ATTR_IN_PORT, inPort);
                     key.putBytes(
@@ -74,6 +77,7 @@ public record FlowKey(int inPort, TunnelKey tunnel, long source, long destinatio
                 mask -> {
                     if (tunnel != null) {
                         mask.putNested(OVS_KEY_ATTR_TUNNEL, FlowKey::writeTunnelMask);
+                        writeMark(mask);
                     }
                     mask.putInt(OVS_KEY_ATTR_IN_PORT, (int) EXACT);
                     // Without this attribute the kernel would compare nothing either, but libraries
@@ -82,6 +86,13 @@ public record FlowKey(int inPort, TunnelKey tunnel, long source, long destinatio
                             OVS_KEY_ATTR_ETHERNET,
                             ethernet(source == ANY ? 0 : EXACT, destination == ANY ? 0 : EXACT));
                 });
+    }
+
+    /** The mark is one bit, so key and mask are the same. */
+    private void writeMark(RequestWriter attributes) {
+        if (tunnel.isDecrypted()) {
+            attributes.putInt(OVS_KEY_ATTR_SKB_MARK, EspKernel.MARK);
+        }
     }
 
     private void writeTunnel(RequestWriter attributes) {

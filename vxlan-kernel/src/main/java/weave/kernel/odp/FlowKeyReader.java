@@ -2,12 +2,14 @@ package weave.kernel.odp;
 
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_ETHERNET;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_IN_PORT;
+import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_SKB_MARK;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_TUNNEL;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_ID;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_IPV4_SRC;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import weave.core.fastdp.EspKernel;
 import weave.kernel.netlink.AttributeReader;
 import weave.linux.openvswitch.OvsKeyEthernet;
 
@@ -23,6 +25,7 @@ final class FlowKeyReader {
     private boolean hasTunnel;
     private long tunnelId;
     private int tunnelSource;
+    private int mark;
     private long source;
     private long destination;
 
@@ -46,11 +49,15 @@ final class FlowKeyReader {
      * @return empty if a {@link FlowKey} cannot express it
      */
     static Optional<FlowKey> ofFlow(AttributeReader key, AttributeReader mask) {
-        FlowKey exact = read(key).exact();
         FlowKeyReader bits = read(mask);
+        FlowKeyReader values = read(key);
+        values.mark &= bits.mark;
+        FlowKey exact = values.exact();
+        boolean isDecrypted = exact.tunnel() != null && exact.tunnel().isDecrypted();
         boolean isOurs =
                 !bits.hasMore
                         && bits.inPort == -1
+                        && (bits.mark == 0 || bits.mark == EspKernel.MARK && isDecrypted)
                         && isAllOrNothing(bits.source)
                         && isAllOrNothing(bits.destination);
         boolean isSameTunnel =
@@ -69,7 +76,10 @@ final class FlowKeyReader {
     }
 
     private FlowKey exact() {
-        TunnelKey tunnel = hasTunnel ? new TunnelKey((int) tunnelId, tunnelSource) : null;
+        TunnelKey tunnel =
+                hasTunnel
+                        ? new TunnelKey((int) tunnelId, tunnelSource, (mark & EspKernel.MARK) != 0)
+                        : null;
         return new FlowKey(inPort, tunnel, source, destination);
     }
 
@@ -82,6 +92,7 @@ final class FlowKeyReader {
         while (attributes.next()) {
             switch (attributes.type()) {
                 case OVS_KEY_ATTR_IN_PORT -> reader.inPort = attributes.asInt();
+                case OVS_KEY_ATTR_SKB_MARK -> reader.mark = attributes.asInt();
                 case OVS_KEY_ATTR_TUNNEL -> reader.readTunnel(attributes.nested());
                 case OVS_KEY_ATTR_ETHERNET -> reader.readEthernet(attributes);
                 default -> reader.hasMore |= !isZero(attributes.asBytes());

@@ -84,6 +84,7 @@ public final class OdpDatapath implements KernelDatapath {
     private final FlowTable table;
     private final Adoption adoption;
     private final OdpThread thread;
+    private final boolean hasPassword;
     private final long startedNanos = System.nanoTime();
 
     private ScheduledExecutorService told;
@@ -111,6 +112,8 @@ public final class OdpDatapath implements KernelDatapath {
         misses = new NetlinkListener(NETLINK_GENERIC);
         changes = new NetlinkListener(NETLINK_GENERIC);
         upcalls = new OdpUpcallPort(kernel.packets().id(), settings.mtu(), sightings, doorbell);
+        hasPassword = settings.hasPassword();
+        publishSenders();
         try {
             Datapath datapath = open(settings);
             devices =
@@ -225,6 +228,7 @@ public final class OdpDatapath implements KernelDatapath {
         int ip = UdpAddress.ipOf((Inet4Address) remote);
         int localIp = UdpAddress.ipOf((Inet4Address) local);
         neighbours.put(peer, ip, localIp, udpPort, encrypted ? EspKernel.MARK : 0);
+        publishSenders();
         isWhole &= attempt(() -> devices.requireTunnel(udpPort));
         review();
     }
@@ -338,6 +342,9 @@ public final class OdpDatapath implements KernelDatapath {
 
     private void tick(long nowNanos) {
         boolean hasChanged = neighbours.sweep(nowNanos);
+        if (hasChanged) {
+            publishSenders();
+        }
         if (table.isAdopting() && nowNanos - startedNanos > ADOPTION_NANOS) {
             table.endAdoption();
             compiler.setSettling(false);
@@ -452,6 +459,12 @@ public final class OdpDatapath implements KernelDatapath {
         if (peer != ForwardingSnapshot.NONE) {
             homes.sight(key.source(), peer, nowNanos);
             table.make(compiler.compile(key), nowNanos);
+        }
+    }
+
+    private void publishSenders() {
+        if (hasPassword) {
+            upcalls.acceptOnly(neighbours.marksByIp());
         }
     }
 

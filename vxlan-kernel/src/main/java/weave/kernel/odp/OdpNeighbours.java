@@ -5,9 +5,13 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import org.agrona.collections.Int2IntHashMap;
 
 /** Knows the neighbours: where their VXLAN goes, and whether it goes there from here. */
 final class OdpNeighbours {
+    /** The value of {@link #marksByIp} for every other address. */
+    static final int NO_NEIGHBOUR = -1;
+
     private final Map<Long, Neighbour> neighbours = new HashMap<>();
 
     /** Says whether frames go to a neighbour from here. */
@@ -60,6 +64,21 @@ final class OdpNeighbours {
     /** Whether a host is a neighbour, or was until a moment ago. */
     boolean isAt(int ip) {
         return neighbours.values().stream().anyMatch(neighbour -> neighbour.ip == ip);
+    }
+
+    /** Whether only decrypted packets count from a host, because a neighbour there is encrypted. */
+    boolean isEncryptedAt(int ip) {
+        return neighbours.values().stream()
+                .anyMatch(neighbour -> neighbour.ip == ip && neighbour.mark != 0);
+    }
+
+    /** A new map of the mark that packets from each neighbour's address must have; 0 for none. */
+    Int2IntHashMap marksByIp() {
+        Int2IntHashMap marks = new Int2IntHashMap(NO_NEIGHBOUR);
+        neighbours
+                .values()
+                .forEach(one -> marks.put(one.ip, Math.max(marks.get(one.ip), one.mark)));
+        return marks;
     }
 
     /** Whether a host is a neighbour whose connection is gone, maybe for a moment only. */

@@ -12,6 +12,12 @@ import weave.core.tuning.Dscp;
  *     every other link on the datapath is a container's, and its own link is one of them
  * @param mtu the MTU of the datapath in bytes
  * @param dscp the DSCP of outer headers; flows do not match on IP, so they cannot inherit it
+ * @param hasPassword whether only neighbours may send VXLAN, and encrypted ones only in ESP
  */
 public record OdpSettings(
-        String datapath, String userSpaceLink, Optional<String> bridgeLink, int mtu, Dscp dscp) {}
+        String datapath,
+        String userSpaceLink,
+        Optional<String> bridgeLink,
+        int mtu,
+        Dscp dscp,
+        boolean hasPassword) {}

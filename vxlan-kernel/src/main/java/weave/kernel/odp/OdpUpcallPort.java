@@ -6,6 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import org.agrona.collections.Int2IntHashMap;
 import weave.core.engine.Doorbell;
 import weave.core.fastdp.Upcall;
 import weave.core.fastdp.UpcallPort;
@@ -13,6 +14,7 @@ import weave.core.frame.Ethernet;
 import weave.core.frame.FrameBatch;
 import weave.core.frame.FrameMemory;
 import weave.core.frame.TrafficClass;
+import weave.core.sleeve.SpecialFrame;
 import weave.kernel.netlink.NetlinkListener;
 import weave.linux.Errno;
 import weave.linux.call.CallState;
@@ -39,8 +41,9 @@ final class OdpUpcallPort implements UpcallPort, AutoCloseable {
     private static final int KEY_LENGTH_MAX = 1024;
 
     private static final int SLOT_ALIGNMENT = 64;
-    private static final VarHandle LOST = handle("lost");
-    private static final VarHandle MALFORMED = handle("malformed");
+    private static final VarHandle LOST = handle("lost", long.class);
+    private static final VarHandle MALFORMED = handle("malformed", long.class);
+    private static final VarHandle SENDERS = handle("senders", Int2IntHashMap.class);
 
     private final Arena arena = Arena.ofShared();
     private final MemorySegment sender = arena.allocate(SockaddrNl.LAYOUT);
@@ -53,6 +56,10 @@ final class OdpUpcallPort implements UpcallPort, AutoCloseable {
     private final UpcallMessage message;
     private final Sightings sightings;
     private final Doorbell doorbell;
+
+    /** {@code null} without a password. Never changed once it is published. */
+    @SuppressWarnings("unused") // used through SENDERS
+    private Int2IntHashMap senders;
 
     private long lost;
     private long malformed;
@@ -86,6 +93,15 @@ final class OdpUpcallPort implements UpcallPort, AutoCloseable {
                                 NetlinkConstants.NETLINK_GENERIC));
         port = NetlinkListener.bind(state, socket.number());
         NetlinkListener.enlargeQueue(state, socket.number());
+    }
+
+    /**
+     * Accepts frames only from these neighbours from now on. May be called on any thread.
+     *
+     * @param marks as {@link OdpNeighbours#marksByIp}
+     */
+    void acceptOnly(Int2IntHashMap marks) {
+        SENDERS.setRelease(this, marks);
     }
 
     /** The netlink port by which the kernel knows it. */
@@ -164,6 +180,16 @@ final class OdpUpcallPort implements UpcallPort, AutoCloseable {
             return false;
         }
         int frame = message.frameOffset();
+        Int2IntHashMap marks = (Int2IntHashMap) SENDERS.getAcquire(this);
+        int required = marks == null ? 0 : marks.get(message.tunnelSource());
+        // A heartbeat proves its connection by the UID, and announces a neighbour's new address.
+        boolean isAdmitted =
+                required == OdpNeighbours.NO_NEIGHBOUR
+                        ? SpecialFrame.isSpecial(memory.buffer(), frame, message.frameLength())
+                        : required == 0 || message.isMarked();
+        if (!isAdmitted) {
+            return false;
+        }
         // The kernel propagates congestion marks only into untagged frames.
         int outer = message.outerClass();
         if (!TrafficClass.decapsulateVxlan(outer, memory.buffer(), frame, message.frameLength())) {
@@ -177,6 +203,7 @@ final class OdpUpcallPort implements UpcallPort, AutoCloseable {
                     message.inPort(),
                     message.tunnelId(),
                     message.tunnelSource(),
+                    required != 0,
                     source,
                     destination);
         }
@@ -198,9 +225,9 @@ final class OdpUpcallPort implements UpcallPort, AutoCloseable {
         arena.close();
     }
 
-    private static VarHandle handle(String field) {
+    private static VarHandle handle(String field, Class<?> type) {
         try {
-            return MethodHandles.lookup().findVarHandle(OdpUpcallPort.class, field, long.class);
+            return MethodHandles.lookup().findVarHandle(OdpUpcallPort.class, field, type);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }

@@ -9,12 +9,14 @@ import java.lang.invoke.VarHandle;
  * told. HOT.
  *
  * <pre>
- *   | in port (32), tunnel id (32) | tunnel source (32) | source MAC | destination MAC |
+ *   | in port (32), tunnel id (32) | decrypted (32), tunnel source (32) |
+ *   | source MAC | destination MAC |
  * </pre>
  */
 final class Sightings {
     private static final int CAPACITY = 1024;
     private static final int FIELDS = 4;
+    private static final long DECRYPTED = 1L << Integer.SIZE;
     private static final VarHandle HEAD = handle("head");
     private static final VarHandle TAIL = handle("tail");
 
@@ -33,13 +35,19 @@ final class Sightings {
     }
 
     /** Puts a sighting in; false if there is no room. */
-    boolean offer(int inPort, int tunnelId, int tunnelSource, long source, long destination) {
+    boolean offer(
+            int inPort,
+            int tunnelId,
+            int tunnelSource,
+            boolean isDecrypted,
+            long source,
+            long destination) {
         if (tail - (long) HEAD.getAcquire(this) == CAPACITY) {
             return false;
         }
         int at = (int) (tail & CAPACITY - 1) * FIELDS;
         fields[at] = (long) inPort << Integer.SIZE | tunnelId & 0xFFFF_FFFFL;
-        fields[at + 1] = tunnelSource;
+        fields[at + 1] = (isDecrypted ? DECRYPTED : 0) | tunnelSource & 0xFFFF_FFFFL;
         fields[at + 2] = source;
         fields[at + 3] = destination;
         TAIL.setRelease(this, tail + 1);
@@ -58,7 +66,10 @@ final class Sightings {
             FlowKey key =
                     new FlowKey(
                             (int) (fields[at] >>> Integer.SIZE),
-                            new TunnelKey((int) fields[at], (int) fields[at + 1]),
+                            new TunnelKey(
+                                    (int) fields[at],
+                                    (int) fields[at + 1],
+                                    (fields[at + 1] & DECRYPTED) != 0),
                             fields[at + 2],
                             fields[at + 3]);
             HEAD.setRelease(this, head + 1);

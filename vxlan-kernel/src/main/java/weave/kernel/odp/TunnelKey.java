@@ -5,5 +5,6 @@ package weave.kernel.odp;
  *
  * @param id the network identifier, 24 bits
  * @param source the IPv4 address of the host that sends it
+ * @param isDecrypted whether only packets with the mark of ESP match
  */
-public record TunnelKey(int id, int source) {}
+public record TunnelKey(int id, int source, boolean isDecrypted) {}

@@ -2,6 +2,7 @@ package weave.kernel.odp;
 
 import static weave.linux.netlink.NetlinkConstants.NLA_TYPE_MASK;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_IN_PORT;
+import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_SKB_MARK;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_TUNNEL;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_PACKET_ATTR_KEY;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_PACKET_ATTR_PACKET;
@@ -14,6 +15,7 @@ import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_T
 
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
+import weave.core.fastdp.EspKernel;
 
 /**
  * Reads a frame out of a tunnel as the kernel hands it over, in place and without allocation. HOT.
@@ -21,7 +23,7 @@ import org.agrona.DirectBuffer;
  * <pre>
  *   | nlmsghdr (16) | genlmsghdr (4) | ovs_header (4) | key | ... | frame |
  *
- *   key:    | in port | tunnel | ... |
+ *   key:    | in port | mark | tunnel | ... |
  *   tunnel: | id (8) | source address (4) | UDP port (2) | ... |
  * </pre>
  */
@@ -44,6 +46,7 @@ final class UpcallMessage {
     private int frameOffset;
     private int frameLength;
     private int inPort;
+    private int mark;
     private boolean hasId;
     private boolean hasSource;
     private long tunnelId;
@@ -71,6 +74,7 @@ final class UpcallMessage {
         frameLength = -1;
         hasId = false;
         hasSource = false;
+        mark = 0;
         udpPort = 0;
         outerClass = 0;
         if (length < HEAD_LENGTH) {
@@ -102,6 +106,11 @@ final class UpcallMessage {
     /** The vport by which the frame came. */
     int inPort() {
         return inPort;
+    }
+
+    /** Whether the packet has the mark of ESP. */
+    boolean isMarked() {
+        return (mark & EspKernel.MARK) != 0;
     }
 
     /** The network identifier, 24 bits of it. */
@@ -166,6 +175,8 @@ final class UpcallMessage {
         }
         if (type == OVS_KEY_ATTR_IN_PORT && end - value == Integer.BYTES) {
             inPort = buffer.getInt(value, NATIVE);
+        } else if (type == OVS_KEY_ATTR_SKB_MARK && end - value == Integer.BYTES) {
+            mark = buffer.getInt(value, NATIVE);
         }
         return true;
     }

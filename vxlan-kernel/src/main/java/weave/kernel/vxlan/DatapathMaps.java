@@ -36,10 +36,11 @@ import weave.linux.bpf.BpfMapDescription;
  *   probed      [short id]    | index of this neighbour, or 0 (4) |
  *   counts      [index]       | frames sent (8) |
  *               [short id]                      | frames received (8) | their bytes (8) |
+ *   admitted    {IP address}  | in plaintext, or in ESP (4) | with a password; IPv4 is mapped
  * </pre>
  *
  * A MAC address as a key is its six bytes, followed by two zero bytes. Each processor counts
- * traffic for itself. The last seven maps are not adopted: each process creates its own.
+ * traffic for itself. The last eight maps are not adopted: each process creates its own.
  */
 final class DatapathMaps implements AutoCloseable {
     static final int SELF = 0;
@@ -153,6 +154,12 @@ final class DatapathMaps implements AutoCloseable {
     static final int IPV6_LENGTH = 16;
     static final int IPV6_PAIR_LENGTH = 2 * IPV6_LENGTH;
 
+    /** A value of {@link #admitted}: all neighbours at this address are unencrypted. */
+    static final int IN_PLAINTEXT = 1;
+
+    /** A value of {@link #admitted}: only decrypted packets count. */
+    static final int IN_ESP = 2;
+
     static final int SENT_FRAMES = 0;
     static final int SENT_BYTES = 8;
     static final int RECEIVED_FRAMES = 16;
@@ -239,6 +246,19 @@ final class DatapathMaps implements AutoCloseable {
      */
     void addRouting() {
         Spec.OF_ROUTING.forEach(spec -> byName.put(spec.name(), spec.make()));
+    }
+
+    /**
+     * Creates the map of the {@link SenderCheck}. Programs that are assembled afterwards include
+     * its code.
+     */
+    void addAdmitted() {
+        byName.put(Spec.ADMITTED.name(), Spec.ADMITTED.make());
+    }
+
+    /** Empty without a password. */
+    Optional<BpfMap> admitted() {
+        return Optional.ofNullable(byName.get(Spec.ADMITTED.name()));
     }
 
     /** Empty without direct routing. */
@@ -359,6 +379,9 @@ final class DatapathMaps implements AutoCloseable {
                                 COUNT_LENGTH,
                                 PEERS),
                         array("probes", PROBE_LENGTH, PEERS));
+
+        static final Spec ADMITTED =
+                new Spec("admitted", BPF_MAP_TYPE_HASH, IPV6_LENGTH, Integer.BYTES, NEIGHBOURS);
 
         static final List<Spec> OF_ROUTING =
                 List.of(

@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.policy.AttachedPrograms;
@@ -28,6 +30,7 @@ final class Devices implements AutoCloseable {
 
     private static final String VXLAN = "vxlan";
     private static final String VXLAN_PREFIX = "vxlan-";
+    private static final Pattern DEVICE_NAME = Pattern.compile(VXLAN_PREFIX + "([0-9]{1,5})");
     private static final String PLAIN_SUFFIX = "-in";
     private static final String STAND_IN_SUFFIX = "-br";
     private static final String STAND_IN_END_SUFFIX = "-end";
@@ -119,6 +122,33 @@ final class Devices implements AutoCloseable {
                             GuestPrograms.programName(filterName),
                             SteeringProgram.assemble(maps, daemon, guard, udpPort));
         }
+    }
+
+    /**
+     * Replaces a predecessor's programs on the devices for other UDP ports and on uplinks. They
+     * would go on accepting its senders, or any sender, until a neighbour needs that link.
+     */
+    void replaceReceivingPrograms(VxlanConfig config) {
+        int bridge = links.byName(config.bridge()).map(Link::index).orElse(-1);
+        for (Link link : links.all()) {
+            Matcher device = DEVICE_NAME.matcher(link.name());
+            if (device.matches() && ownFilter(control, link, filterName).isPresent()) {
+                vxlan(Integer.parseInt(device.group(1)), config.self());
+            } else if (link.masterIndex() != bridge
+                    && !link.name().equals(config.bridgeTap())
+                    && isUplink(link)) {
+                if (steering == null) {
+                    guests.detach(link);
+                } else {
+                    attachUplink(link);
+                }
+            }
+        }
+    }
+
+    private static Optional<Filter> ownFilter(TrafficControl control, Link link, String name) {
+        return control.filter(link, Hook.INGRESS, PRIORITY, HANDLE)
+                .filter(found -> found.name().equals(name));
     }
 
     /** Looks up the plain device, which gets the packets that are steered. */
@@ -248,9 +278,7 @@ final class Devices implements AutoCloseable {
             for (Link link : links.all()) {
                 // The program on the plain device uses only some of the maps.
                 if (link.kind().equals(VXLAN) && !link.name().endsWith(PLAIN_SUFFIX)) {
-                    Optional<Filter> filter =
-                            control.filter(link, Hook.INGRESS, PRIORITY, HANDLE)
-                                    .filter(found -> found.name().equals(NAME_PREFIX + bridge));
+                    Optional<Filter> filter = ownFilter(control, link, NAME_PREFIX + bridge);
                     if (filter.isPresent()) {
                         try (BpfProgram program = BpfProgram.ofId(filter.get().programId())) {
                             return Optional.of(program.description().mapIds());

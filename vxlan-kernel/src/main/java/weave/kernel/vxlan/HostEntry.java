@@ -14,12 +14,13 @@ import weave.linux.bpf.BpfMap;
 final class HostEntry {
     private final BpfMap map;
     private final long self;
+    private final boolean hasPassword;
     private int state = ProbeFrame.UNATTENDED;
-    private boolean hasPassword;
 
-    HostEntry(BpfMap map, long self) {
+    HostEntry(BpfMap map, long self, boolean hasPassword) {
         this.map = map;
         this.self = self;
+        this.hasPassword = hasPassword;
         write();
     }
 
@@ -29,12 +30,7 @@ final class HostEntry {
         write();
     }
 
-    synchronized void markPassword() {
-        hasPassword = true;
-        write();
-    }
-
-    /** Whether {@link #markPassword} was called for the entry among these maps of a program. */
+    /** Whether the entry among these maps of a program is that of a daemon with a password. */
     static boolean hasPassword(List<Integer> mapIds) {
         for (int id : mapIds) {
             try (BpfMap found = BpfMap.ofId(id);

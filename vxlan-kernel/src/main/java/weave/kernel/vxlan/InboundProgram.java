@@ -30,7 +30,7 @@ import weave.linux.bpf.BpfTunnelKey;
  * It decides as {@link weave.core.forward.Forwarder#decideReceived} does, for frames of which
  * everything is known. All others go to user space by the upcall TAP, with an {@link
  * weave.core.fastdp.Upcall} header. Frames from peers that are not in the topology, and our own
- * frames that come back to us, are dropped.
+ * frames that come back to us, are dropped; so are those that fail the {@link SenderCheck}.
  *
  * <p>If no daemon runs, or it has no route to the sender, the program learns the source address
  * itself and passes the frame to the bridge. It also responds to probes.
@@ -140,14 +140,10 @@ final class InboundProgram {
         // The packet was steered to the plain device, but somebody has taken its socket away.
         Snippets.steeredSource(asm, R6, R8, "named");
         loadTunnelIdToSelf().label("named").store32(R10, SAVED_TUNNEL_ID, R7);
+        SenderCheck.verify(asm, maps, SAVED_REMOTE_IP, "upcall", "drop");
         Snippets.ethernet(asm, R6, R9, "drop");
         // Heartbeats have no MAC addresses.
-        asm.load64(R1, R9, 0)
-                .load32(R2, R9, Long.BYTES)
-                .or(R1, R2)
-                .load16(R2, R9, Long.BYTES + Integer.BYTES)
-                .or(R1, R2)
-                .jumpIf(R1, NOT_EQUAL, 0, "no heartbeat");
+        Snippets.jumpUnlessZeroHeader(asm, R9, "no heartbeat");
         ProbeCode.recognise(asm, 0, "upcall");
         asm.jump("frame or probe")
                 .label("no heartbeat")

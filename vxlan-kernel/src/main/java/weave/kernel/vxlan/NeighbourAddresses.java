@@ -13,8 +13,8 @@ import weave.core.udp.UdpAddress;
 
 /**
  * The underlay addresses in the kernel's maps, by neighbour index. The released layout of a
- * neighbour's entry only has room for IPv4, so IPv6 addresses are in two further maps. Used by one
- * thread.
+ * neighbour's entry only has room for IPv4, so IPv6 addresses are in two further maps. Each address
+ * is also one of the {@link AdmittedSenders}. Used by one thread.
  */
 final class NeighbourAddresses {
     private final DatapathMaps maps;
@@ -22,10 +22,12 @@ final class NeighbourAddresses {
     private final MemorySegment entry;
     private final MemorySegment pair;
     private final Map<Integer, InetAddress> ipv6 = new HashMap<>();
+    private final AdmittedSenders admitted;
 
     /** Reads a predecessor's addresses, which stay until they are replaced or removed. */
     NeighbourAddresses(DatapathMaps maps, Arena arena) {
         this.maps = maps;
+        admitted = new AdmittedSenders(maps, arena);
         key = arena.allocate(JAVA_INT);
         entry = arena.allocate(DatapathMaps.NEIGHBOUR_LENGTH, Long.BYTES);
         pair = arena.allocate(DatapathMaps.IPV6_PAIR_LENGTH, Long.BYTES);
@@ -48,10 +50,18 @@ final class NeighbourAddresses {
         return UdpAddress.inetOf(entry.get(JAVA_INT, DatapathMaps.NEIGHBOUR_IP));
     }
 
+    /** Goes on accepting a predecessor's neighbour as the predecessor did. */
+    void adopt(int index) {
+        maps.neighbours().lookup(key(index), entry);
+        boolean isEncrypted = entry.get(JAVA_INT, DatapathMaps.NEIGHBOUR_MARK) != 0;
+        admitted.put(index, at(index), isEncrypted);
+    }
+
     /** Must precede the write of the neighbour's entry, which refers to these addresses. */
-    void put(int index, InetAddress remote, InetAddress local) {
+    void put(int index, InetAddress remote, InetAddress local, boolean isEncrypted) {
+        admitted.put(index, remote, isEncrypted);
         if (!(remote instanceof Inet6Address)) {
-            remove(index);
+            removeIpv6(index);
             return;
         }
         if (!remote.equals(ipv6.get(index))) {
@@ -64,6 +74,11 @@ final class NeighbourAddresses {
     }
 
     void remove(int index) {
+        admitted.remove(index);
+        removeIpv6(index);
+    }
+
+    private void removeIpv6(int index) {
         if (ipv6.containsKey(index)) {
             release(index);
             maps.ipv6().update(key(index), pair.fill((byte) 0));

@@ -75,6 +75,7 @@ final class PeerEntries implements AutoCloseable {
         for (int shortId : programmed.kernelOnly().stream().toArray()) {
             freeIndexes.clear(programmed.nextHop(shortId));
             sendByDevice(programmed.nextHop(shortId));
+            addresses.adopt(programmed.nextHop(shortId));
         }
     }
 
@@ -129,7 +130,7 @@ final class PeerEntries implements AutoCloseable {
         neighbour.mark = mark;
         neighbour.forgotten = false;
         neighbour.awaited = false;
-        addresses.put(neighbour.index, ip, localIp);
+        addresses.put(neighbour.index, ip, localIp, mark != 0);
         write(neighbour);
         program();
     }

@@ -64,6 +64,16 @@ final class Snippets {
                 .jumpIf(R2, GREATER, R3, shorter);
     }
 
+    /** Jumps unless the Ethernet header at {@code data} is all zeros. Changes R1 and R2. */
+    static void jumpUnlessZeroHeader(BpfAssembler asm, Register data, String other) {
+        asm.load64(R1, data, 0)
+                .load32(R2, data, Long.BYTES)
+                .or(R1, R2)
+                .load16(R2, data, Long.BYTES + Integer.BYTES)
+                .or(R1, R2)
+                .jumpIf(R1, NOT_EQUAL, 0, other);
+    }
+
     /**
      * Loads the destination MAC address into {@code mac}, as a key, from the frame at {@code data}.
      */

@@ -40,6 +40,7 @@ import weave.linux.bpf.SkBuff;
  *
  * <pre>
  *   Ethernet | IPv4 without options, no fragment | UDP to our port, no checksum | VXLAN | frame
+ *   with a password: from a neighbour with which plaintext was agreed
  *   tunnel id names a known peer and us; macs[source] is at that peer, macs[destination] is here
  *   -> tunnel id of the plain device, source port 0, priority {@link #MARK} + source, its socket
  * </pre>
@@ -160,6 +161,7 @@ final class SteeringProgram {
      * of the source.
      */
     private void decide() {
+        SenderCheck.requirePlaintext(asm, maps, R9, IP_SOURCE, "next");
         asm.load32(R1, R9, VXLAN)
                 .jumpIf32(R1, NOT_EQUAL, network32(VxlanLayout.FLAG_VNI), "next")
                 .load32(R7, R9, VNI)

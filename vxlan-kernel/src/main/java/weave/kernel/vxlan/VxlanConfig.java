@@ -12,6 +12,7 @@ import weave.core.tuning.Dscp;
  * @param udpPort the port on which we receive VXLAN from peers that have dialled us
  * @param dscp the DSCP of outer headers
  * @param directRouting whether {@link DirectRouting} is enabled
+ * @param hasPassword whether only neighbours may send VXLAN; see {@link SenderCheck}
  */
 public record VxlanConfig(
         long self,
@@ -20,9 +21,10 @@ public record VxlanConfig(
         String upcallTap,
         int udpPort,
         Dscp dscp,
-        boolean directRouting) {
-    /** With the default DSCP, and without direct routing. */
+        boolean directRouting,
+        boolean hasPassword) {
+    /** With the default DSCP, and without direct routing or a password. */
     public VxlanConfig(long self, String bridge, String bridgeTap, String upcallTap, int udpPort) {
-        this(self, bridge, bridgeTap, upcallTap, udpPort, Dscp.AUTO, false);
+        this(self, bridge, bridgeTap, upcallTap, udpPort, Dscp.AUTO, false, false);
     }
 }

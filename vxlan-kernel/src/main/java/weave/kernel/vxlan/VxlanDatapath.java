@@ -85,6 +85,9 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         if (config.directRouting()) {
             maps.addRouting();
         }
+        if (config.hasPassword()) {
+            maps.addAdmitted();
+        }
         devices = new Devices(config.bridge(), config.udpPort(), maps, TunnelAddresses.keyLength());
         upcalls = UpcallTap.open(config.upcallTap());
         settings = new SettingsEntry(maps.settings());
@@ -103,7 +106,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
                         refusals,
                         controls);
         uplinks = new Uplinks(config, devices, settings, peers, refusals);
-        host = new HostEntry(maps.host(), config.self());
+        host = new HostEntry(maps.host(), config.self(), config.hasPassword());
         PeerProber prober = new PeerProber(maps, config.self(), this::sendProbe);
         unattended = new UnattendedWatch(peers, prober, tasks, refusals);
         paths = new PathMonitor(maps, peers, tasks, refusals, this::sendProbe);
@@ -154,12 +157,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         }
     }
 
-    /** Records that this daemon has a password, so that only trusted peers are unencrypted. */
-    public void markPassword() {
-        host.markPassword();
-    }
-
-    /** Whether the daemon that left a datapath on this bridge had called {@link #markPassword}. */
+    /** Whether the daemon that left a datapath on this bridge had a password. */
     public static boolean hadPassword(String bridge) {
         return Devices.mapsLeft(bridge).filter(HostEntry::hasPassword).isPresent();
     }
@@ -199,6 +197,9 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         standIn.adopt();
         vxlan(config.udpPort());
         uplinks.prepare();
+        if (config.hasPassword()) {
+            devices.replaceReceivingPrograms(config);
+        }
     }
 
     private Link link(String name) {

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.ProtocolFamily;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import weave.core.fastdp.EspException;
 
 /**
@@ -36,4 +37,7 @@ public interface EspRules {
 
     /** Checks the rules, and repairs what others have changed. */
     void look();
+
+    /** Why a family's rules could not be restored at the last attempt. Any thread may ask. */
+    Optional<String> trouble(ProtocolFamily family);
 }

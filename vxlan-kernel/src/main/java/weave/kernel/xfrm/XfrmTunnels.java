@@ -164,6 +164,11 @@ public final class XfrmTunnels implements EspKernel {
     }
 
     @Override
+    public boolean lacksRules(EspPath path) {
+        return rules.trouble(family(path)).isPresent();
+    }
+
+    @Override
     public int receive(EspPath path, byte[] key) throws EspException {
         Tunnel tunnel = tunnels.computeIfAbsent(path, _ -> new Tunnel());
         Integer spi = null;

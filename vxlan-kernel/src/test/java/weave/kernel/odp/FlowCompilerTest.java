@@ -74,6 +74,15 @@ class FlowCompilerTest {
     }
 
     @Test
+    void shouldDeliverOnlyDecryptedFramesWhenTheNeighbourIsEncrypted() {
+        neighbours.put(B, B_IP, 0, UDP_PORT, MARK);
+        TunnelKey decrypted = new TunnelKey(id(B_ID, A_ID), B_IP, true);
+
+        assertFlow(new FlowKey(VXLAN, decrypted, AT_B, HERE), new SetMark(0), out(BRIDGE));
+        assertOnce(fromTunnel(B_ID, A_ID, B_IP, AT_B, HERE));
+    }
+
+    @Test
     void shouldLeaveToUserSpaceWhenNeighbourDoesNotCarry() {
         neighbours.carry(B, false);
 
@@ -309,7 +318,7 @@ class FlowCompilerTest {
     private static FlowKey fromTunnel(
             int sourceId, int destinationId, int ip, long source, long destination) {
         return new FlowKey(
-                VXLAN, new TunnelKey(id(sourceId, destinationId), ip), source, destination);
+                VXLAN, new TunnelKey(id(sourceId, destinationId), ip, false), source, destination);
     }
 
     private static int id(int source, int destination) {

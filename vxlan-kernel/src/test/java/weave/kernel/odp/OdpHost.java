@@ -113,7 +113,7 @@ final class OdpHost implements AutoCloseable {
 
     static OdpSettings settings() {
         return new OdpSettings(
-                "datapath", "weave-tap", Optional.of("vethwe-datapath"), MTU, Dscp.AUTO);
+                "datapath", "weave-tap", Optional.of("vethwe-datapath"), MTU, Dscp.AUTO, false);
     }
 
     /** Ends both; the kernel goes on. */

@@ -35,7 +35,7 @@ class OpenvswitchGoldenTest {
     private static final FlowKey TO_TUNNEL =
             FlowKey.ofFrame(1, 0x0200_0000_0001L, 0x0200_0000_0002L);
     private static final FlowKey FROM_TUNNEL =
-            new FlowKey(2, new TunnelKey(0xEB_09BB, 0x0A00_0002), FlowKey.ANY, FlowKey.ANY);
+            new FlowKey(2, new TunnelKey(0xEB_09BB, 0x0A00_0002, false), FlowKey.ANY, FlowKey.ANY);
     private static final List<FlowAction> INTO_TUNNEL =
             List.of(
                     new FlowAction.SetTunnel(0xEB_09BB, 0x0A00_0002, 0, 0),

@@ -43,7 +43,7 @@ class UpcallMessageTest {
         assertEquals(SOURCE, message.tunnelSource());
         assertEquals(6784, message.udpPort());
         FlowKey key = missed(datagram).orElseThrow().key();
-        assertEquals(new FlowKey(7, new TunnelKey(TUNNEL_ID, SOURCE), 0x0203, 0x0405), key);
+        assertEquals(new FlowKey(7, new TunnelKey(TUNNEL_ID, SOURCE, false), 0x0203, 0x0405), key);
     }
 
     @Test
@@ -108,7 +108,7 @@ class UpcallMessageTest {
                         10_000,
                         () -> {
                             message.wrap(buffer, 0, datagram.length);
-                            sightings.offer(1, message.tunnelId(), 2, 3, 4);
+                            sightings.offer(1, message.tunnelId(), 2, false, 3, 4);
                         });
 
         assertEquals(0, bytes);
@@ -118,7 +118,7 @@ class UpcallMessageTest {
     void shouldTellWhatWasSeenInOrderAndNoMoreThanFits() {
         Sightings sightings = new Sightings();
         int offered = 0;
-        while (sightings.offer(1, offered, -2, 3, offered)) {
+        while (sightings.offer(1, offered, -2, offered % 2 == 0, 3, offered)) {
             offered++;
         }
         int[] next = {0};
@@ -126,14 +126,14 @@ class UpcallMessageTest {
         assertFalse(sightings.isEmpty());
         sightings.drain(key -> {
             int n = next[0]++;
-            assertEquals(new FlowKey(1, new TunnelKey(n, -2), 3, n), key);
+            assertEquals(new FlowKey(1, new TunnelKey(n, -2, n % 2 == 0), 3, n), key);
         });
 
         assertEquals(offered, next[0]);
         assertTrue(sightings.isEmpty());
-        assertTrue(sightings.offer(-1, 0xFF_FFFF, 2, 3, 4));
-        sightings.drain(
-                key -> assertEquals(new FlowKey(-1, new TunnelKey(0xFF_FFFF, 2), 3, 4), key));
+        assertTrue(sightings.offer(-1, 0xFF_FFFF, 2, false, 3, 4));
+        sightings.drain(key ->
+                assertEquals(new FlowKey(-1, new TunnelKey(0xFF_FFFF, 2, false), 3, 4), key));
     }
 
     private boolean wrap(byte[] datagram) {

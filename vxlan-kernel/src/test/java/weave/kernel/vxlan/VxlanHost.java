@@ -96,6 +96,9 @@ final class VxlanHost implements AutoCloseable {
 
     private final boolean routesDirectly;
 
+    /** For the next {@link #start}. */
+    boolean hasPassword;
+
     VxlanHost() throws Exception {
         this(false);
     }
@@ -157,7 +160,8 @@ final class VxlanHost implements AutoCloseable {
                                     "weave-up",
                                     PORT,
                                     Dscp.AUTO,
-                                    routesDirectly));
+                                    routesDirectly,
+                                    hasPassword));
             datapath.bypass(true);
             datapath.start(thread);
             return null;

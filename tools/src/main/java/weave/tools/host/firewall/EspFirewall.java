@@ -32,7 +32,16 @@ public final class EspFirewall implements EspRules {
 
     @Override
     public void set(ProtocolFamily family, Collection<Flow> flows) throws EspException {
-        (family == StandardProtocolFamily.INET ? ipv4 : ipv6).set(flows);
+        of(family).set(flows);
+    }
+
+    private FamilyEspRules of(ProtocolFamily family) {
+        return family == StandardProtocolFamily.INET ? ipv4 : ipv6;
+    }
+
+    @Override
+    public Optional<String> trouble(ProtocolFamily family) {
+        return of(family).trouble();
     }
 
     @Override

@@ -21,7 +21,8 @@ import weave.kernel.xfrm.EspRules.Flow;
  *   mangle  OUTPUT  WEAVE-IPSEC-OUT       marks VXLAN for those with whom it is encrypted
  *   filter  OUTPUT                        drops what is marked and yet not encrypted
  *   mangle  INPUT   WEAVE-IPSEC-IN        marks what came in ESP, which it keeps when decrypted
- *   filter  INPUT   WEAVE-IPSEC-IN        drops VXLAN of theirs that is not marked
+ *   filter  INPUT   WEAVE-IPSEC-IN        drops VXLAN of theirs that is not marked,
+ *                                         and any that is marked but was not decrypted
  * </pre>
  *
  * <p>To and from all addresses of ours, where Weave Net names the one of the connection. As with
@@ -93,6 +94,12 @@ record EspRuleSet(String bridge, Collection<Flow> flows, Map<String, List<String
             String vxlan = "-s " + hostPrefix(flow.remoteIp()) + " " + vxlan(flow);
             in.add(rule(vxlan + " -m mark ! --mark " + MASKED + reassembled(flow), "DROP"));
         }
+        // Other software may use the same bit of the mark.
+        flows.stream()
+                .map(EspRuleSet::vxlan)
+                .distinct()
+                .map(vxlan -> vxlan + " -m policy --dir in --pol none -m mark --mark " + MASKED)
+                .forEach(match -> in.add(rule(match, "DROP")));
         String inClear = "! -p esp -m policy --dir out --pol none -m mark --mark " + MASKED;
         Map<String, List<String>> first = new LinkedHashMap<>();
         first.put("INPUT", List.of(rule("", IN)));

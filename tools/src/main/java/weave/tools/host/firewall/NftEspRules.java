@@ -60,6 +60,9 @@ final class NftEspRules {
                             + (isIpv6 ? REASSEMBLED : "")
                             + " drop");
         }
+        flows.stream()
+                .map(flow -> "udp dport " + flow.udpPort() + " " + MARKED)
+                .forEach(marked -> dropIn.add(marked + " meta ipsec missing drop"));
         String protocol = isIpv6 ? "meta l4proto" : "ip protocol";
         String inClear = protocol + " != 50 " + MARKED + " rt ipsec missing drop";
         return new NftTable(NftTable.Kind.ESP, family, bridge)
