@@ -20,10 +20,10 @@ record EgressException(int group, boolean isReachable, List<Frontend> frontends)
 
     /**
      * @param targets the port is allowed if one of these is
-     * @param isEmpty whether no backend receives new connections. The port is then also allowed as
-     *     an ordinary one, so that the client receives kube-proxy's rejection
+     * @param isOrdinaryToo whether the port is also allowed as an ordinary one: if the node itself
+     *     may respond, or no backend receives new connections and kube-proxy rejects them
      */
-    record Frontend(Protocol protocol, int port, Set<Target> targets, boolean isEmpty) {
+    record Frontend(Protocol protocol, int port, Set<Target> targets, boolean isOrdinaryToo) {
         boolean isAllowed(Verdicts verdicts, PortSet ordinary) {
             for (Target target : targets) {
                 if (target.isReachable
@@ -31,7 +31,7 @@ record EgressException(int group, boolean isReachable, List<Frontend> frontends)
                     return true;
                 }
             }
-            return isEmpty && ordinary.contains(protocol, port);
+            return isOrdinaryToo && ordinary.contains(protocol, port);
         }
     }
 
@@ -44,15 +44,28 @@ record EgressException(int group, boolean isReachable, List<Frontend> frontends)
                         .toList());
     }
 
+    /** The exception for packets that no frontend has translated. */
+    EgressException withoutFrontends() {
+        return new EgressException(group, isReachable, List.of());
+    }
+
     /**
      * Unready backends count, for the sake of their established connections. The exception is a
-     * frontend that sends new connections outside the overlay, where no second evaluation would
-     * stop those to a forbidden backend.
+     * frontend that sends new connections outside the overlay, if no second evaluation would stop
+     * those to a forbidden backend.
      */
     private static Frontend frontend(Service service, Network network, Groups groups) {
         List<Backend> eligible = network.eligible(service);
+        boolean isFinalAtBridge = network.isFinalAtBridge(service.address());
+        boolean isServedByNode = network.isServedByNode(service);
+        if (isServedByNode && !isFinalAtBridge) {
+            // Nothing would stop a packet that the node takes although only a backend is allowed.
+            return new Frontend(service.protocol(), service.port(), Set.of(), true);
+        }
         boolean isEvaluatedAgain =
-                eligible.stream().allMatch(one -> network.workload(one.address()).isPresent());
+                isFinalAtBridge
+                        || eligible.stream()
+                                .allMatch(one -> network.workload(one.address()).isPresent());
         Set<Target> targets = new HashSet<>();
         for (Backend backend : isEvaluatedAgain ? service.backends() : eligible) {
             AddressPrefix address = backend.address();
@@ -62,7 +75,8 @@ record EgressException(int group, boolean isReachable, List<Frontend> frontends)
                             network.isAlwaysReachable(address),
                             backend.port()));
         }
-        return new Frontend(service.protocol(), service.port(), targets, eligible.isEmpty());
+        return new Frontend(
+                service.protocol(), service.port(), targets, isServedByNode || eligible.isEmpty());
     }
 
     /** The ports that an egress side allows. A port of several services needs one to allow it. */

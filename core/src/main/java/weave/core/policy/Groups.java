@@ -74,7 +74,7 @@ final class Groups {
     private record Signature(List<Integer> conditions, List<Workload.NamedPort> ports) {}
 
     /** What many containers have in common. */
-    private record LabelSet(String namespace, Map<String, String> labels) {}
+    private record LabelSet(String namespace, Map<String, String> labels, boolean isOutsider) {}
 
     /** Between two prefixes that rules name, all addresses are alike, except the network's. */
     Groups(Collection<Side> sides, Map<String, Map<String, String>> namespaces, Network network) {
@@ -169,7 +169,10 @@ final class Groups {
                 .ifPresent(workload ->
                         holding.addAll(
                                 ofLabelSets.computeIfAbsent(
-                                        new LabelSet(workload.namespace(), workload.labels()),
+                                        new LabelSet(
+                                                workload.namespace(),
+                                                workload.labels(),
+                                                workload.isOutsider()),
                                         labels -> fitting(labels, remote))));
         add(holding, ofOthers, remote);
         addBlocks(holding, remote.address(), remote);

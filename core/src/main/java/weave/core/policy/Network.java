@@ -21,6 +21,7 @@ public final class Network {
     private final List<Node> nodes;
     private final List<Service> services;
     private final boolean isEgressToNodeAllowed;
+    private final Set<AddressPrefix> finalAtBridge;
     private final Optional<Node> localNode;
     private final Map<AddressPrefix, Workload> workloadsByAddress = new LinkedHashMap<>();
     private final Map<AddressPrefix, Node> nodesByAddress = new HashMap<>();
@@ -29,16 +30,28 @@ public final class Network {
 
     private record FrontendKey(AddressPrefix address, Protocol protocol, int port) {}
 
-    /**
-     * @param workloads on all hosts; the first one counts if several have the same address
-     * @param isEgressToNodeAllowed whether this host's containers may connect to its addresses,
-     *     whatever their policies
-     */
+    /** For a host without {@code br_netfilter}. */
     public Network(
             Collection<Workload> workloads,
             Collection<Node> nodes,
             Collection<Service> services,
             boolean isEgressToNodeAllowed) {
+        this(workloads, nodes, services, isEgressToNodeAllowed, Set.of());
+    }
+
+    /**
+     * @param workloads on all hosts; the first one counts if several have the same address
+     * @param isEgressToNodeAllowed whether this host's containers may connect to its addresses,
+     *     whatever their policies
+     * @param finalAtBridge the address families for which {@link #isFinalAtBridge} holds
+     */
+    public Network(
+            Collection<Workload> workloads,
+            Collection<Node> nodes,
+            Collection<Service> services,
+            boolean isEgressToNodeAllowed,
+            Set<AddressPrefix> finalAtBridge) {
+        this.finalAtBridge = Set.copyOf(finalAtBridge);
         this.nodes = List.copyOf(nodes);
         this.services = services.stream().sorted(Comparator.comparing(Service::kind)).toList();
         this.isEgressToNodeAllowed = isEgressToNodeAllowed;
@@ -65,7 +78,7 @@ public final class Network {
         localAddresses.removeIf(workloadsByAddress::containsKey);
     }
 
-    /** Any service may claim any external IP, but that does not displace a ClusterIP. */
+    /** Any service may claim any external IP, but that displaces no ClusterIP or workload. */
     private void addFrontends() {
         Map<FrontendKey, Service.Kind> kinds = new HashMap<>();
         for (Service service : services) {
@@ -75,7 +88,8 @@ public final class Network {
                             : List.of(service.address());
             for (AddressPrefix address : addresses) {
                 FrontendKey key = new FrontendKey(address, service.protocol(), service.port());
-                if (kinds.computeIfAbsent(key, _ -> service.kind()) == service.kind()) {
+                if (!workloadsByAddress.containsKey(address)
+                        && kinds.computeIfAbsent(key, _ -> service.kind()) == service.kind()) {
                     frontends.computeIfAbsent(address, _ -> new ArrayList<>(1)).add(service);
                 }
             }
@@ -123,6 +137,20 @@ public final class Network {
     /** Whether this host's containers may connect to an address whatever their policies. */
     public boolean isAlwaysReachable(AddressPrefix address) {
         return isEgressToNodeAllowed && localAddresses.contains(address);
+    }
+
+    /**
+     * Whether this host applies DNAT before a packet to the address leaves the bridge, so that
+     * policy sees every backend, and knows when a frontend is not translated.
+     */
+    public boolean isFinalAtBridge(AddressPrefix address) {
+        return finalAtBridge.contains(address.isIpv4() ? AddressPrefix.IPV4 : AddressPrefix.IPV6);
+    }
+
+    /** Whether one of this host's interfaces has the ClusterIP, as with NodeLocal DNSCache. */
+    public boolean isServedByNode(Service service) {
+        return service.kind() == Service.Kind.CLUSTER_IP
+                && localAddresses.contains(service.address());
     }
 
     /** The frontends that this host translates at an address, including its own NodePorts. */

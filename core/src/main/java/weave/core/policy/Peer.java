@@ -18,8 +18,15 @@ public sealed interface Peer {
      * Containers.
      *
      * @param namespaces in which they are; empty for the policy's own
+     * @param isOfCluster whether it is part of a cluster's policy, and so matches no outsider
      */
-    record Workloads(Selector selector, Optional<Selector> namespaces) implements Peer {
+    record Workloads(Selector selector, Optional<Selector> namespaces, boolean isOfCluster)
+            implements Peer {
+        /** For a policy from a file. */
+        public Workloads(Selector selector, Optional<Selector> namespaces) {
+            this(selector, namespaces, false);
+        }
+
         @Override
         public boolean fits(
                 String home, Remote remote, Map<String, Map<String, String>> namespaceLabels) {
@@ -27,7 +34,8 @@ public sealed interface Peer {
                 return false;
             }
             Workload workload = remote.workload().get();
-            return fitsNamespace(home, workload.namespace(), namespaceLabels)
+            return !(isOfCluster && workload.isOutsider())
+                    && fitsNamespace(home, workload.namespace(), namespaceLabels)
                     && selector.selects(workload);
         }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import weave.core.policy.PolicyTables.Row;
 import weave.core.policy.PolicyTables.Sides;
+import weave.core.policy.PolicyTables.Untranslated;
 
 /**
  * Compiles policies into tables: sides, and {@link Groups} of addresses that they treat alike. A
@@ -19,6 +20,7 @@ public final class PolicyCompiler {
             new LinkedHashMap<>(Map.of(PortSet.ALL, PolicyTables.ALL_PORTS));
     private final List<Row> rows = new ArrayList<>();
     private final List<CompiledSide> compiled = new ArrayList<>();
+    private final Map<AddressPrefix, Untranslated> untranslated = new HashMap<>();
 
     private PolicyCompiler() {}
 
@@ -62,7 +64,8 @@ public final class PolicyCompiler {
                 List.copyOf(compiler.sides.keySet()),
                 groups.byAddress(),
                 compiler.rows,
-                List.copyOf(compiler.ports.keySet()));
+                List.copyOf(compiler.ports.keySet()),
+                compiler.untranslated);
     }
 
     /**
@@ -117,6 +120,13 @@ public final class PolicyCompiler {
         for (AddressPrefix address : network.egressExceptions()) {
             EgressException exception = EgressException.of(address, network, groups);
             int group = known.computeIfAbsent(exception, one -> group(one, added, groups.count()));
+            int ordinary =
+                    known.computeIfAbsent(
+                            exception.withoutFrontends(), one -> group(one, added, groups.count()));
+            if (group != ordinary) {
+                untranslated.put(
+                        address, new Untranslated(ordinary, network.isFinalAtBridge(address)));
+            }
             if (group != exception.group()) {
                 moved.put(address, group);
             }

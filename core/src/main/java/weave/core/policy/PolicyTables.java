@@ -17,13 +17,15 @@ import java.util.Map;
  * @param rows the ports that are allowed; where a group has no row, that of {@link #OTHER_GROUPS}
  *     counts, and without that nothing is
  * @param ports by their numbers, from 1 on, which is all
+ * @param untranslated the addresses whose group depends on the backends of their frontends
  */
 public record PolicyTables(
         Map<Workload, Sides> containers,
         List<Side> sides,
         Map<AddressPrefix, Integer> groups,
         List<Row> rows,
-        List<PortSet> ports) {
+        List<PortSet> ports,
+        Map<AddressPrefix, Untranslated> untranslated) {
     /** Nothing is in force, and nobody known. */
     public static final PolicyTables NONE =
             new PolicyTables(Map.of(), List.of(), Map.of(), List.of(), List.of(PortSet.ALL));
@@ -47,6 +49,24 @@ public record PolicyTables(
     public record Sides(int ingress, int egress) {
         public static final Sides BOTH_OPEN = new Sides(OPEN, OPEN);
     }
+
+    /** Without frontends. */
+    public PolicyTables(
+            Map<Workload, Sides> containers,
+            List<Side> sides,
+            Map<AddressPrefix, Integer> groups,
+            List<Row> rows,
+            List<PortSet> ports) {
+        this(containers, sides, groups, rows, ports, Map.of());
+    }
+
+    /**
+     * What applies to a packet that still has a frontend's address after DNAT.
+     *
+     * @param group of the address without its frontends
+     * @param isFinalAtBridge see {@link Network#isFinalAtBridge}
+     */
+    public record Untranslated(int group, boolean isFinalAtBridge) {}
 
     /** To which ports connections pass. */
     public record Row(int side, int group, int ports) {}

@@ -17,13 +17,23 @@ public final class TableLookup {
 
     /** The destination ports that a side allows with this address at the other end. */
     public PortSet allowed(int side, AddressPrefix address) {
+        return allowed(side, group(address));
+    }
+
+    /** The same for a packet that is delivered to the address, and not to a backend. */
+    public PortSet allowedFinal(int side, AddressPrefix address) {
+        PolicyTables.Untranslated entry = tables.untranslated().get(address);
+        return allowed(side, entry == null ? group(address) : entry.group());
+    }
+
+    private PortSet allowed(int side, int group) {
         if (side == PolicyTables.OPEN) {
             return PortSet.ALL;
         }
         int usual =
                 rows.getOrDefault(
                         new RowKey(side, PolicyTables.OTHER_GROUPS), PolicyTables.NO_PORTS);
-        int ports = rows.getOrDefault(new RowKey(side, group(address)), usual);
+        int ports = rows.getOrDefault(new RowKey(side, group), usual);
         return ports == PolicyTables.NO_PORTS ? PortSet.NONE : tables.ports().get(ports - 1);
     }
 

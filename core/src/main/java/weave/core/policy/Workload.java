@@ -8,20 +8,39 @@ import java.util.Map;
  * those on the network of their host are that host; neither is a workload.
  *
  * @param ports that have a name
+ * @param isOutsider whether it shares the network with a Kubernetes cluster without being its pod
  */
 public record Workload(
         String namespace,
         String name,
         Map<String, String> labels,
         List<AddressPrefix> addresses,
-        List<NamedPort> ports) {
+        List<NamedPort> ports,
+        boolean isOutsider) {
+
+    /** A workload that every selector can match. */
+    public Workload(
+            String namespace,
+            String name,
+            Map<String, String> labels,
+            List<AddressPrefix> addresses,
+            List<NamedPort> ports) {
+        this(namespace, name, labels, addresses, ports, false);
+    }
 
     /** Policies say {@code http} and mean the port that each container calls so. */
     public record NamedPort(String name, Protocol protocol, int port) {}
 
     /** The same with other addresses. */
     public Workload at(List<AddressPrefix> others) {
-        return new Workload(namespace, name, labels, others, ports);
+        return new Workload(namespace, name, labels, others, ports, isOutsider);
+    }
+
+    /** The same with another {@link #isOutsider}. */
+    public Workload asOutsider(boolean isOne) {
+        return isOne == isOutsider
+                ? this
+                : new Workload(namespace, name, labels, addresses, ports, isOne);
     }
 
     /** What people call it, like {@code default/web-1}. */

@@ -107,11 +107,26 @@ class NetworkCompilerTest {
 
         assertEquals(
                 PortSet.ALL.minus(tcp(80)), egress(block("192.0.2.0/24"), network, "192.0.2.12"));
-        assertEquals(PortSet.ALL.minus(tcp(80)), egress(to("db"), network, "10.44.0.3"));
-        assertEquals(tcp(80), egress(to("web"), network, "10.44.0.3"));
+        assertEquals(PortSet.ALL, egress(to("db"), network, "10.44.0.3"), "a workload's address");
+        assertEquals(PortSet.NONE, egress(to("web"), network, "10.44.0.3"));
         assertEquals(
                 PortSet.ALL,
                 allowed(block("192.0.2.0/24"), network, Direction.INGRESS, "192.0.2.12"));
+    }
+
+    @Test
+    void shouldMatchAnOutsiderOnlyWhenThePolicyIsNotTheClusters() {
+        Workload outsider = workload("web", ip("10.44.0.9")).asOutsider(true);
+        Network network = new Network(List.of(CLIENT, outsider, WEB), NODES, List.of(), false);
+        PolicyRule ofCluster =
+                new PolicyRule(
+                        List.of(new Peer.Workloads(app("web"), Optional.empty(), true)), List.of());
+
+        for (Direction direction : Direction.values()) {
+            assertEquals(PortSet.NONE, allowed(ofCluster, network, direction, "10.44.0.9"));
+            assertEquals(PortSet.ALL, allowed(ofCluster, network, direction, "10.44.0.2"));
+            assertEquals(PortSet.ALL, allowed(to("web"), network, direction, "10.44.0.9"));
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import weave.core.policy.Service.Backend;
@@ -21,7 +22,11 @@ class RandomNetworkTest {
 
     /** Uses neither {@link Network} nor the compiler. The first node is this host. */
     private record Model(
-            List<Workload> workloads, List<Node> nodes, List<Service> services, boolean isOpen) {
+            List<Workload> workloads,
+            List<Node> nodes,
+            List<Service> services,
+            boolean isOpen,
+            boolean isFinalAtBridge) {
         Optional<Workload> owner(AddressPrefix address) {
             return workloads.stream().filter(one -> one.addresses().contains(address)).findFirst();
         }
@@ -54,7 +59,8 @@ class RandomNetworkTest {
             List<Service> frontends =
                     services.stream()
                             .filter(one -> one.protocol() == protocol && one.port() == port)
-                            .filter(one -> one.address().contains(address))
+                            .filter(one ->
+                                    one.address().contains(address) && owner(address).isEmpty())
                             .filter(one -> one.kind() != Kind.NODE_PORT || isOwn(address))
                             .toList();
             if (side.isOpen() || side.direction() == Direction.INGRESS || frontends.isEmpty()) {
@@ -66,6 +72,10 @@ class RandomNetworkTest {
         }
 
         private boolean isAllowed(Side side, AddressPrefix address, Service service) {
+            if (service.kind() == Kind.CLUSTER_IP && isOwn(address)) {
+                return isOrdinarilyAllowed(side, address, service.protocol(), service.port())
+                        || isFinalAtBridge && isAnyAllowed(side, service, service.backends());
+            }
             List<Backend> eligible = new ArrayList<>();
             if (!service.isNodeLocal() || service.kind() != Kind.CLUSTER_IP) {
                 eligible.addAll(preferred(service.backends().stream()));
@@ -77,7 +87,8 @@ class RandomNetworkTest {
             if (isAnyAllowed(side, service, eligible)) {
                 return true;
             }
-            if (eligible.stream().anyMatch(one -> owner(one.address()).isEmpty())) {
+            if (!isFinalAtBridge
+                    && eligible.stream().anyMatch(one -> owner(one.address()).isEmpty())) {
                 return false;
             }
             return isAnyAllowed(side, service, service.backends())
@@ -153,33 +164,54 @@ class RandomNetworkTest {
             interesting.addAll(nodes.getFirst().addresses());
             interesting.addAll(nodes.getFirst().interfaceAddresses());
             List<Service> services = Stream.generate(() -> service(interesting)).limit(16).toList();
-            Model model = new Model(workloads, nodes, services, random.nextBoolean());
+            Model model =
+                    new Model(
+                            workloads, nodes, services, random.nextBoolean(), random.nextBoolean());
+            Set<AddressPrefix> families =
+                    model.isFinalAtBridge
+                            ? Set.of(AddressPrefix.IPV4, AddressPrefix.IPV6)
+                            : Set.of();
             List<Workload> here = workloads.subList(0, 3);
 
             PolicyTables tables =
                     PolicyCompiler.compile(
-                            policies, here, new Network(workloads, nodes, services, model.isOpen));
+                            policies,
+                            here,
+                            new Network(workloads, nodes, services, model.isOpen, families));
 
             TableLookup lookup = new TableLookup(tables);
             for (Workload one : here) {
                 PolicyTables.Sides sides = tables.containers().get(one);
                 for (AddressPrefix address : interesting) {
-                    PortSet ingress = lookup.allowed(sides.ingress(), address);
-                    compare(model, policies.side(one, Direction.INGRESS), address, ingress);
-                    PortSet egress = lookup.allowed(sides.egress(), address);
-                    compare(model, policies.side(one, Direction.EGRESS), address, egress);
+                    compare(
+                            model,
+                            policies.side(one, Direction.INGRESS),
+                            address,
+                            lookup,
+                            sides.ingress());
+                    compare(
+                            model,
+                            policies.side(one, Direction.EGRESS),
+                            address,
+                            lookup,
+                            sides.egress());
                 }
             }
         }
     }
 
-    private static void compare(Model model, Side side, AddressPrefix address, PortSet compiled) {
+    private static void compare(
+            Model model, Side side, AddressPrefix address, TableLookup lookup, int number) {
         for (Protocol protocol : List.of(Protocol.TCP, Protocol.UDP)) {
             for (int port : List.of(1, 80, 81, 82, 65_535)) {
                 assertEquals(
                         model.isAllowed(side, address, protocol, port),
-                        compiled.contains(protocol, port),
+                        lookup.allowed(number, address).contains(protocol, port),
                         () -> side.direction() + " " + address + " " + protocol + "/" + port);
+                assertEquals(
+                        model.isOrdinarilyAllowed(side, address, protocol, port),
+                        lookup.allowedFinal(number, address).contains(protocol, port),
+                        () -> "untranslated " + address + " " + protocol + "/" + port);
             }
         }
     }

@@ -30,6 +30,7 @@ public final class BpfHelpers {
     public static final int BPF_FUNC_redirect_map = 51;
     public static final int BPF_FUNC_sk_lookup_udp = 85;
     public static final int BPF_FUNC_sk_release = 86;
+    public static final int BPF_FUNC_get_netns_cookie = 122;
     public static final int BPF_FUNC_sk_assign = 124;
     public static final int BPF_FUNC_redirect_neigh = 152;
     public static final int BPF_FUNC_redirect_peer = 155;

@@ -93,6 +93,9 @@ public final class SkBuff {
     /** The number of segments, if the packet is to be cut; 0 if a guest or NIC has not said. */
     public static final int GSO_SEGS_OFFSET = (int) Layouts.offset(LAYOUT, "gso_segs");
 
+    /** The socket that owns the packet, or null; read with 64 bits. */
+    public static final int SK_OFFSET = (int) Layouts.offset(LAYOUT, "sk");
+
     /** The payload of each segment, if the packet is to be cut; 0 if not. */
     public static final int GSO_SIZE_OFFSET = (int) Layouts.offset(LAYOUT, "gso_size");
 

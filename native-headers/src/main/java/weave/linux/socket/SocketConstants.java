@@ -44,6 +44,7 @@ public final class SocketConstants {
     public static final int SO_ATTACH_REUSEPORT_CBPF = 51;
     public static final int SO_PREFER_BUSY_POLL = 69;
     public static final int SO_BUSY_POLL_BUDGET = 70;
+    public static final int SO_NETNS_COOKIE = 71;
 
     /** The ioctl that reports the bytes in a socket's send queue; {@code <linux/sockios.h>}. */
     public static final int SIOCOUTQ = 0x5411;

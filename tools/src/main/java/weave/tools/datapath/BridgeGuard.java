@@ -80,6 +80,9 @@ final class BridgeGuard {
      */
     void guardExits(List<Link> links, boolean keepsPredecessor) {
         exits.retainAll(indexes(links));
+        if (!links.isEmpty()) {
+            enforcer.describeHost(links.getFirst());
+        }
         try (AttachedPrograms programs = new AttachedPrograms()) {
             // The bridge device comes first, as new links inherit its program.
             for (Link link : links) {
@@ -98,6 +101,9 @@ final class BridgeGuard {
         } else if (!exits.contains(link.index())
                 && !(keepsPredecessor && programs.copyHostProgram(bridge, link))) {
             enforcer.guardHost(link);
+            if (link.index() == bridge.index()) {
+                enforcer.guardInput(bridge);
+            }
             exits.add(link.index());
         }
     }

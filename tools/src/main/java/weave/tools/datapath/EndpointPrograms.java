@@ -184,6 +184,18 @@ final class EndpointPrograms implements AutoCloseable {
         }
     }
 
+    /** Replaces a predecessor's programs on the bridge, once the policies are written. */
+    synchronized void takeOverBridge() {
+        if (enforcer != null) {
+            guard.guardExits(BridgeGuard.linksOf(bridge), false);
+        }
+    }
+
+    /** Whether the host's addresses must be watched for {@link #reconcile}. */
+    synchronized boolean followsAddresses() {
+        return enforcer != null && enforcer.needsHostAddresses();
+    }
+
     /** Whether the bridge's links must be watched for {@link #reconcile}. */
     synchronized boolean followsLinks() {
         return enforcer != null

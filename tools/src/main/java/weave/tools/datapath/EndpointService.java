@@ -85,6 +85,16 @@ public final class EndpointService implements Service {
     }
 
     /**
+     * Attaches this run's programs to the bridge. Call it after the first policies are written and
+     * before the ports are guarded: their programs rely on it to recognise the host's traffic.
+     *
+     * @throws LinuxException if the kernel refuses
+     */
+    public void takeOverBridge() {
+        programs.takeOverBridge();
+    }
+
+    /**
      * Sets the services, at any time; they are written before the first port is guarded. None is
      * translated while there is a {@link #translationObstacle}. May block.
      *
@@ -239,8 +249,9 @@ public final class EndpointService implements Service {
         trouble = Optional.empty();
         if (!programs.followsLinks()) {
             stopLinkWatch();
-        } else if (linkWatch == null) {
-            linkWatch = new LinkWatch(this::schedule);
+        } else if (linkWatch == null || programs.followsAddresses() && !linkWatch.hasAddresses()) {
+            stopLinkWatch();
+            linkWatch = new LinkWatch(this::schedule, programs.followsAddresses());
             // Links may have changed since they were read.
             schedule();
         }

@@ -9,12 +9,18 @@ final class LinkWatch implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
 
     private final LinkNotices notices = new LinkNotices();
+    private final boolean hasAddresses;
     private final Thread thread;
 
     /**
      * @param changed must not block
+     * @param hasAddresses whether a change of an address counts too
      */
-    LinkWatch(Runnable changed) {
+    LinkWatch(Runnable changed, boolean hasAddresses) {
+        this.hasAddresses = hasAddresses;
+        if (hasAddresses) {
+            notices.includeAddresses();
+        }
         thread =
                 Thread.ofPlatform()
                         .daemon()
@@ -24,6 +30,10 @@ final class LinkWatch implements AutoCloseable {
                                 changed.run();
                             }
                         });
+    }
+
+    boolean hasAddresses() {
+        return hasAddresses;
     }
 
     @Override

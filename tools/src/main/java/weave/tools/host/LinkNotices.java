@@ -20,6 +20,12 @@ public final class LinkNotices implements AutoCloseable {
         events.join(RtnetlinkConstants.RTNLGRP_LINK);
     }
 
+    /** Counts changes of the links' addresses too. Call it before the first {@link #await}. */
+    public void includeAddresses() {
+        events.join(RtnetlinkConstants.RTNLGRP_IPV4_IFADDR);
+        events.join(RtnetlinkConstants.RTNLGRP_IPV6_IFADDR);
+    }
+
     /**
      * Returns at the next change, or when the time is over. One thread waits.
      *

@@ -92,6 +92,11 @@ public final class ClusterPolicies implements PolicySource {
         return this;
     }
 
+    /** The node of a pod; empty if it has none. */
+    public Optional<String> nodeOf(Workload pod) {
+        return pods.find(pod.namespace(), pod.name()).map(Pod::node);
+    }
+
     /**
      * All policies.
      *
@@ -151,7 +156,7 @@ public final class ClusterPolicies implements PolicySource {
                         policies.view().all(),
                         pods.namespaces(),
                         withAddresses.apply(pods.all()),
-                        services.all())
+                        services.served())
                 : Snapshot.EMPTY;
     }
 

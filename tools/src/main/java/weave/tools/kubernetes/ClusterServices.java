@@ -33,6 +33,7 @@ public final class ClusterServices implements AutoCloseable {
     private List<ClusterService> list;
 
     private List<Service> model;
+    private List<Service> served;
 
     public ClusterServices(ApiClient api) {
         this(api, ObjectWatch.Timeouts.DEFAULT);
@@ -103,6 +104,18 @@ public final class ClusterServices implements AutoCloseable {
         return model;
     }
 
+    /** The same without the services that kube-proxy ignores, whose addresses grant nothing. */
+    synchronized List<Service> served() {
+        if (served == null) {
+            served =
+                    list().stream()
+                            .filter(service -> !service.frontend().hasOtherProxy())
+                            .flatMap(service -> service.model().stream())
+                            .toList();
+        }
+        return served;
+    }
+
     private void frontendChanged(String key, ServiceFrontend before, ServiceFrontend after) {
         join(key);
     }
@@ -134,6 +147,7 @@ public final class ClusterServices implements AutoCloseable {
         }
         list = null;
         model = null;
+        served = null;
     }
 
     private void notifyListeners() {

@@ -18,8 +18,8 @@ record EndpointSlice(String service, List<SliceEndpoint> endpoints, List<NamedPo
 
     private static final String SERVICE = "kubernetes.io/service-name";
 
-    /** kube-proxy does not watch slices with this label. */
-    private static final String HEADLESS = "service.kubernetes.io/headless";
+    /** kube-proxy watches no slices with this label, and in most versions no services. */
+    static final String HEADLESS = "service.kubernetes.io/headless";
 
     /** All slices of the cluster. */
     static ObjectWatch.Kind<EndpointSlice> kind(Interner interner) {

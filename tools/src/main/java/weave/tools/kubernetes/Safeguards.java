@@ -16,7 +16,8 @@ public final class Safeguards {
                     new Safeguard("refuse-container-peers", "--refuse-container-peers=true"),
                     new Safeguard("min-protocol-version", "--min-protocol-version=2"),
                     new Safeguard("address-annotations", "--address-annotations=range"),
-                    new Safeguard("strict-sources", "--strict-sources=true"));
+                    new Safeguard("strict-sources", "--strict-sources=true"),
+                    new Safeguard("select-pods-only", "--select-pods-only=true"));
 
     /** The record of an installation that begins with this release. */
     public static final String ALL = String.join(",", KNOWN.stream().map(Safeguard::name).toList());

@@ -20,7 +20,7 @@ import weave.core.policy.Protocol;
  * @param isInternalLocal whether {@code internalTrafficPolicy} is {@code Local}
  * @param isExternalLocal whether {@code externalTrafficPolicy} is {@code Local}
  * @param hasAffinity whether a client keeps its backend across connections
- * @param hasOtherProxy whether a label assigns the service to a proxy other than kube-proxy
+ * @param hasOtherProxy whether a label hides the service from kube-proxy
  */
 record ServiceFrontend(
         String fullName,
@@ -84,7 +84,8 @@ record ServiceFrontend(
                             isInternalLocal,
                             isExternalLocal,
                             hasAffinity,
-                            metadata.labels().containsKey(PROXY_NAME));
+                            metadata.labels().containsKey(PROXY_NAME)
+                                    || metadata.labels().containsKey(EndpointSlice.HEADLESS));
             return metadata.item(clusterIps.isEmpty() ? Optional.empty() : Optional.of(frontend));
         }
 

@@ -54,10 +54,10 @@ final class EndVerdicts {
                 });
     }
 
-    /** The destination ports that are allowed at {@code subject}. */
+    /** The destination ports that are allowed at {@code subject}, after any translation. */
     PortSet allowed(ConnectionEnd subject, Direction direction, AddressPrefix other) {
         if (subject.sides().isPresent()) {
-            return tables.allowed(number(subject.sides().get(), direction), other);
+            return tables.allowedFinal(number(subject.sides().get(), direction), other);
         }
         return side(subject, direction)
                 .map(side -> side.allowed(network.remote(other)))
@@ -82,6 +82,15 @@ final class EndVerdicts {
                 direction,
                 other,
                 port);
+    }
+
+    /** The verdict at a client's port, where a frontend is allowed if one of its backends is. */
+    Verdict beforeTranslation(ConnectionEnd client, AddressPrefix frontend, PortSet port) {
+        PortSet allowed =
+                client.sides()
+                        .map(sides -> tables.allowed(sides.egress(), frontend))
+                        .orElseGet(() -> allowed(client, Direction.EGRESS, frontend));
+        return explained(!allowed.common(port).isEmpty(), client, Direction.EGRESS, frontend, port);
     }
 
     /** Finds the reason for a verdict. */

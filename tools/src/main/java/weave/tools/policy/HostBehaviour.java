@@ -7,9 +7,13 @@ import java.util.Optional;
  *
  * @param egressToNode {@code --allow-egress-to-node}; empty if it is not set
  * @param keepsClientAddresses {@code --no-masq-local}
+ * @param selectsPodsOnly {@code --select-pods-only}
  */
 public record HostBehaviour(
-        Optional<Boolean> egressToNode, Takeover takeover, boolean keepsClientAddresses) {
+        Optional<Boolean> egressToNode,
+        Takeover takeover,
+        boolean keepsClientAddresses,
+        boolean selectsPodsOnly) {
     /** Whether egress-isolated containers may connect to this host, as Weave Net allowed. */
     boolean isEgressToNodeAllowed() {
         return egressToNode.orElseGet(takeover::isRecorded);

@@ -17,6 +17,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import weave.core.peer.PeerName;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Node;
 import weave.gossip.containers.Entry;
@@ -66,6 +67,8 @@ public final class HostService implements Service {
     /** This host first; empty until its addresses have been read. */
     private volatile List<Node> nodes = List.of();
 
+    private volatile Map<PeerName, Node> peers = Map.of();
+    private volatile Set<AddressPrefix> finalAtBridge = Set.of();
     private volatile Runnable listener = () -> {};
     private volatile Optional<String> trouble = Optional.empty();
 
@@ -103,7 +106,8 @@ public final class HostService implements Service {
     @Override
     public void begin() {
         try {
-            publish(localNode(LocalHost.read(config.bridge())), table.hosts().values());
+            LocalHost host = LocalHost.read(config.bridge());
+            publish(host, localNode(host), table.hosts().values());
         } catch (LinuxException refused) {
             failed(refused);
         }
@@ -158,23 +162,23 @@ public final class HostService implements Service {
                 updateTable(host);
             }
         } finally {
-            publish(local, hasPolicy ? table.hosts().values() : view.others());
+            publish(host, local, hasPolicy ? table.hosts().values() : view.others());
         }
     }
 
     private void updateTable(LocalHost host) throws InterruptedException, ExecutionException {
-        HostTable.Peers peers = onLoop(gossip::peers);
+        HostTable.Peers known = onLoop(gossip::peers);
         boolean areAllAnnounced =
-                peers.silent().isEmpty()
-                        && peers.announced().keySet().containsAll(table.hosts().keySet());
+                known.silent().isEmpty()
+                        && known.announced().keySet().containsAll(table.hosts().keySet());
         Map<AddressPrefix, Long> neighbours = Map.of();
         try {
             if (!areAllAnnounced && host.bridge().isPresent()) {
-                neighbours = probe.poll(host.bridge().get(), table, peers, loop.nanoTime());
+                neighbours = probe.poll(host.bridge().get(), table, known, loop.nanoTime());
             }
         } finally {
             // Announcements count even if the kernel refuses a probe.
-            table.update(peers, neighbours, loop.nanoTime());
+            table.update(known, neighbours, loop.nanoTime());
         }
     }
 
@@ -192,7 +196,15 @@ public final class HostService implements Service {
                 true);
     }
 
-    private void publish(Node local, Collection<Node> others) {
+    private void publish(LocalHost host, Node local, Collection<Node> others) {
+        if (hasPolicy) {
+            peers = Map.copyOf(table.hosts());
+            Set<AddressPrefix> families = host.finalAtBridge();
+            if (!families.equals(finalAtBridge)) {
+                finalAtBridge = families;
+                listener.run();
+            }
+        }
         List<Node> all = new ArrayList<>(List.of(local));
         all.addAll(others);
         if (!all.equals(nodes)) {
@@ -207,6 +219,11 @@ public final class HostService implements Service {
     /** All hosts, this one first; the same list until one changes. */
     public List<Node> nodes() {
         return nodes;
+    }
+
+    /** The other hosts, also absent ones; empty without policy. */
+    public Map<PeerName, Node> peers() {
+        return peers;
     }
 
     /** Supplies the hosts to network policy. */
@@ -233,6 +250,11 @@ public final class HostService implements Service {
             @Override
             public Optional<HostBehaviour> hostBehaviour() {
                 return Optional.of(behaviour);
+            }
+
+            @Override
+            public Set<AddressPrefix> finalAtBridge() {
+                return finalAtBridge;
             }
         };
     }

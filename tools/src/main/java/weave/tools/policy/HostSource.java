@@ -68,9 +68,15 @@ public final class HostSource implements PolicySource {
         return Identity.shown(parts.matches() ? parts.group(1) : ident);
     }
 
-    private static Optional<Workload> workload(
+    private Optional<Workload> workload(
             LocalEndpoint endpoint, String name, Map<String, String> labels) {
         return Optional.of(
-                new Workload(endpoint.namespace(), name, labels, endpoint.addresses(), List.of()));
+                new Workload(
+                        endpoint.namespace(),
+                        name,
+                        labels,
+                        endpoint.addresses(),
+                        List.of(),
+                        hasClusterSource));
     }
 }

@@ -1,16 +1,20 @@
 package weave.tools.policy;
 
+import java.io.IOException;
 import java.net.Inet6Address;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.kernel.link.Addresses;
 import weave.kernel.link.Link;
 import weave.kernel.link.LinkAddress;
 import weave.kernel.link.Links;
+import weave.kernel.netfilter.BridgeNetfilter;
+import weave.linux.LinuxException;
 
 /**
  * This host's addresses at one moment.
@@ -18,11 +22,15 @@ import weave.kernel.link.Links;
  * @param bridge empty while it does not exist
  * @param bridgeAddresses without link-local IPv6 addresses
  * @param addresses the addresses of all interfaces that a container can connect to
+ * @param hasIpvs whether IPVS translates services, which it does after the bridge and routing
  */
 record LocalHost(
-        Optional<Link> bridge, List<LinkAddress> bridgeAddresses, List<LinkAddress> addresses) {
-    /** In IPVS mode, kube-proxy puts every service address on this interface. */
-    private static final String IPVS_INTERFACE = "kube-ipvs0";
+        Optional<Link> bridge,
+        List<LinkAddress> bridgeAddresses,
+        List<LinkAddress> addresses,
+        boolean hasIpvs) {
+    /** In IPVS mode, kube-proxy and kube-router put every service address on these interfaces. */
+    private static final List<String> IPVS_INTERFACES = List.of("kube-ipvs0", "kube-dummy-if");
 
     /**
      * @throws weave.linux.LinuxException if the kernel refuses
@@ -32,10 +40,14 @@ record LocalHost(
                 Addresses addresses = new Addresses()) {
             Optional<Link> bridge = links.byName(bridgeName);
             int bridgeIndex = bridge.map(Link::index).orElse(0);
-            int ipvsIndex = links.byName(IPVS_INTERFACE).map(Link::index).orElse(0);
+            List<Integer> ipvs =
+                    IPVS_INTERFACES.stream()
+                            .flatMap(name -> links.byName(name).stream())
+                            .map(Link::index)
+                            .toList();
             List<LinkAddress> all =
                     addresses.all().stream()
-                            .filter(one -> one.linkIndex() != ipvsIndex)
+                            .filter(one -> !ipvs.contains(one.linkIndex()))
                             .filter(one -> !one.address().isLoopbackAddress())
                             .filter(one -> one.linkIndex() == bridgeIndex || !isLinkScoped(one))
                             .toList();
@@ -44,8 +56,26 @@ record LocalHost(
                     all.stream()
                             .filter(one -> one.linkIndex() == bridgeIndex && !isLinkScoped(one))
                             .toList(),
-                    all);
+                    all,
+                    !ipvs.isEmpty());
         }
+    }
+
+    /** The address families whose packets leave the bridge with their final destination. */
+    Set<AddressPrefix> finalAtBridge() {
+        if (hasIpvs || bridge.filter(link -> link.kind().equals("bridge")).isEmpty()) {
+            return Set.of();
+        }
+        BridgeNetfilter rules;
+        try {
+            rules = BridgeNetfilter.of(bridge.get().name());
+        } catch (IOException | LinuxException _) {
+            // The finding about services with outside backends then says to check the setting.
+            return Set.of();
+        }
+        return Stream.of(AddressPrefix.IPV4, AddressPrefix.IPV6)
+                .filter(family -> family.isIpv4() ? rules.iptables() : rules.ip6tables())
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     List<AddressPrefix> reachable() {

@@ -58,7 +58,7 @@ final class MeshSource implements PolicySource {
         Set<Workload> current =
                 registry.snapshot().gossiped().stream()
                         .filter(one -> cluster.isEmpty() || !one.isPod())
-                        .map(MeshSource::workload)
+                        .map(one -> workload(one).asOutsider(cluster.isPresent()))
                         .collect(Collectors.toSet());
         long now = loop.nanoTime();
         List<Workload> gone = announced.stream().filter(one -> !current.contains(one)).toList();
@@ -87,6 +87,11 @@ final class MeshSource implements PolicySource {
                 remote.labels(),
                 LocalEndpoint.prefixes(remote.addresses()),
                 List.of());
+    }
+
+    @Override
+    public boolean isOfOtherHosts() {
+        return true;
     }
 
     @Override

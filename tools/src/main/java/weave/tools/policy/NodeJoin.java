@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Node;
@@ -16,7 +17,8 @@ final class NodeJoin {
 
     /**
      * Joins each node with one of an earlier source that has the same name, or else one of its
-     * addresses. The earlier name is kept.
+     * addresses. The earlier name is kept. A name that a source has twice, as with two clusters in
+     * one mesh, decides nothing.
      */
     static List<Node> of(List<List<Node>> sources) {
         List<Node> all = new ArrayList<>();
@@ -29,8 +31,12 @@ final class NodeJoin {
                     byAddress.putIfAbsent(address, i);
                 }
             }
+            Map<String, Long> namesakes =
+                    source.stream()
+                            .collect(Collectors.groupingBy(Node::name, Collectors.counting()));
             for (Node node : source) {
                 Optional.ofNullable(byName.get(node.name()))
+                        .filter(_ -> node.isLocal() || namesakes.get(node.name()) == 1)
                         .or(() ->
                                 union(node.addresses(), node.interfaceAddresses()).stream()
                                         .map(byAddress::get)

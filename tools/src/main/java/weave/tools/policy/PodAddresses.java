@@ -1,7 +1,6 @@
 package weave.tools.policy;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import weave.core.peer.PeerName;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload;
@@ -20,18 +19,25 @@ import weave.tools.workload.WorkloadSnapshot;
 /**
  * Joins the API server's pods with the addresses that the daemons have attached under their names.
  * The API server learns an address only after the pod's init containers or postStart hook have
- * begun, and keeps it for a while after the address is released. Thread-safe.
+ * begun, and keeps it for a while after the address is released. Until it lists the address, a
+ * remote sandbox counts only on the pod's own node: another cluster may use the name. Thread-safe.
  */
 public final class PodAddresses {
     private final WorkloadRegistry registry;
+    private final Function<Workload, Optional<PeerName>> hostOf;
 
     /** The sandboxes whose addresses the API server has listed at some time. */
     private final Set<Sandbox> confirmed = new HashSet<>();
 
     /** One network namespace of a pod; a recreated pod has another. */
-    private record Sandbox(String pod, Optional<PeerName> host, String containerId) {}
+    private record Sandbox(
+            String pod, Optional<PeerName> host, String containerId, boolean isLocal) {}
 
-    public PodAddresses(WorkloadRegistry registry) {
+    /**
+     * @param hostOf the peer on a pod's node; empty if that is unknown, or this host
+     */
+    public PodAddresses(WorkloadRegistry registry, Function<Workload, Optional<PeerName>> hostOf) {
+        this.hostOf = hostOf;
         this.registry = registry;
     }
 
@@ -75,7 +81,11 @@ public final class PodAddresses {
             return addresses;
         }
         // A confirmed sandbox that is no longer listed belongs to a deleted pod of this name.
-        List<Sandbox> fresh = own.stream().filter(one -> !confirmed.contains(one)).toList();
+        List<Sandbox> fresh =
+                own.stream()
+                        .filter(one -> !confirmed.contains(one))
+                        .filter(one -> one.isLocal || hostOf.apply(pod).equals(one.host))
+                        .toList();
         if (fresh.size() == 1 && supersedes(sandboxes.get(fresh.getFirst()), pod.addresses())) {
             return new LinkedHashSet<>(sandboxes.get(fresh.getFirst()));
         }
@@ -92,16 +102,21 @@ public final class PodAddresses {
 
     private static Map<Sandbox, List<AddressPrefix>> sandboxes(WorkloadSnapshot snapshot) {
         Map<Sandbox, List<AddressPrefix>> sandboxes = new HashMap<>();
-        Stream.of(snapshot.local(), snapshot.gossiped())
-                .flatMap(Collection::stream)
-                .filter(one -> one.isPod() && !one.addresses().isEmpty())
-                .forEach(one ->
-                        sandboxes
-                                .computeIfAbsent(
-                                        new Sandbox(
-                                                one.displayName(), one.host(), one.containerId()),
-                                        _ -> new ArrayList<>())
-                                .addAll(LocalEndpoint.prefixes(one.addresses())));
+        snapshot.local().forEach(one -> add(sandboxes, one, true));
+        snapshot.gossiped().forEach(one -> add(sandboxes, one, false));
         return sandboxes;
+    }
+
+    private static void add(
+            Map<Sandbox, List<AddressPrefix>> sandboxes,
+            weave.tools.workload.Workload one,
+            boolean isLocal) {
+        if (one.isPod() && !one.addresses().isEmpty()) {
+            Sandbox sandbox =
+                    new Sandbox(one.displayName(), one.host(), one.containerId(), isLocal);
+            sandboxes
+                    .computeIfAbsent(sandbox, _ -> new ArrayList<>())
+                    .addAll(LocalEndpoint.prefixes(one.addresses()));
+        }
     }
 }

@@ -16,6 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
 import weave.core.policy.NamespacePolicy;
@@ -87,6 +89,8 @@ public final class PolicyControl implements AutoCloseable {
     private boolean hasApplied;
 
     private volatile PolicyState state = PolicyState.NONE;
+    private volatile List<Finding> findings = List.of();
+    private volatile Runnable beforeTakeover = () -> {};
 
     /**
      * @param sources queried in this order to identify a container
@@ -102,6 +106,11 @@ public final class PolicyControl implements AutoCloseable {
         this.enforcer = enforcer;
         this.sources = List.copyOf(sources);
         this.local = local;
+    }
+
+    /** Sets what runs once the first policies are written, before the ports are guarded. */
+    void beforeTakeover(Runnable task) {
+        beforeTakeover = task;
     }
 
     /**
@@ -272,12 +281,20 @@ public final class PolicyControl implements AutoCloseable {
             return;
         }
         long began = System.nanoTime();
-        PolicySource.Snapshot desired =
-                PolicySource.Snapshot.merge(sources.stream().map(PolicySource::snapshot).toList());
+        List<PolicySource.Snapshot> snapshots = new ArrayList<>();
+        Map<String, Workload> byName = new HashMap<>();
+        for (PolicySource source : sources) {
+            snapshots.add(source.snapshot());
+            if (!source.isOfOtherHosts()) {
+                snapshots
+                        .getLast()
+                        .workloads()
+                        .forEach(one -> byName.putIfAbsent(one.fullName(), one));
+            }
+        }
+        PolicySource.Snapshot desired = PolicySource.Snapshot.merge(snapshots);
         Map<String, Map<String, String>> namespaces = new HashMap<>(desired.namespaces());
         namespaces.computeIfAbsent(DEFAULT_NAMESPACE, name -> Map.of(NAMESPACE_LABEL, name));
-        Map<String, Workload> byName = new HashMap<>();
-        desired.workloads().forEach(one -> byName.putIfAbsent(one.fullName(), one));
         Map<Integer, Workload> localByPort = new LinkedHashMap<>();
         List<LocalEndpoint> unknown = new ArrayList<>();
         occupants.forEach((port, occupant) ->
@@ -301,12 +318,21 @@ public final class PolicyControl implements AutoCloseable {
                 .forEach(workloads::add);
         Optional<HostBehaviour> host =
                 sources.stream().flatMap(one -> one.hostBehaviour().stream()).findFirst();
+        List<Workload> selectedOutsiders = List.of();
+        if (host.filter(HostBehaviour::selectsPodsOnly).isEmpty()) {
+            selectedOutsiders = workloads.stream().filter(Workload::isOutsider).toList();
+            workloads.replaceAll(one -> one.asOutsider(false));
+            localByPort.replaceAll((_, one) -> one.asOutsider(false));
+        }
         Network network =
                 new Network(
                         workloads,
                         desired.nodes(),
                         desired.services(),
-                        host.filter(HostBehaviour::isEgressToNodeAllowed).isPresent());
+                        host.filter(HostBehaviour::isEgressToNodeAllowed).isPresent(),
+                        sources.stream()
+                                .flatMap(one -> one.finalAtBridge().stream())
+                                .collect(Collectors.toSet()));
         PolicyTables tables = PolicyCompiler.compile(policies, localByPort.values(), network);
         Map<Integer, Sides> subjects = new HashMap<>();
         localByPort.forEach((port, one) -> subjects.put(port, tables.containers().get(one)));
@@ -314,9 +340,15 @@ public final class PolicyControl implements AutoCloseable {
         Sources verified = sourceTable.build(localByPort, unknown, workloads, desired.nodes());
         String trouble = enforce(verified, tables, subjects);
         if (!hasApplied) {
+            beforeTakeover.run();
             guard(occupants.keySet());
             hasApplied = true;
         }
+        findings =
+                Stream.concat(
+                                ServiceFindings.of(network, tables).stream(),
+                                OutsiderFindings.of(tables, selectedOutsiders).stream())
+                        .toList();
         state =
                 new PolicyState(
                         policies,
@@ -404,9 +436,12 @@ public final class PolicyControl implements AutoCloseable {
                 .or(() -> sources.stream().flatMap(one -> one.trouble().stream()).findFirst());
     }
 
-    /** The problems that the sources have found in policies. */
+    /** The problems with the policies. */
     public List<Finding> findings() {
-        return sources.stream().flatMap(source -> source.findings().stream()).toList();
+        return Stream.concat(
+                        sources.stream().flatMap(source -> source.findings().stream()),
+                        findings.stream())
+                .toList();
     }
 
     /** Stops following changes; the kernel keeps enforcing the current policies. */

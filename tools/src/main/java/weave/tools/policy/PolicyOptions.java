@@ -46,6 +46,16 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
                             + " as <name> or <namespace>/<name>; * is a wildcard. [none]")
     List<String> exempt = new ArrayList<>();
 
+    @Option(
+            names = OutsiderFindings.FLAG,
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description =
+                    "The from and to selectors of the cluster's policies match only its own pods."
+                            + " [also containers outside the cluster, in the namespace default]")
+    boolean selectsPodsOnly;
+
     @Override
     public PolicySettings settings(NodeConfig node, Environment environment) {
         String accepted = "the path of a file";
@@ -56,6 +66,7 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
         return new PolicySettings(
                 Arguments.path("--policy", file, accepted),
                 ofCluster && node.isKubernetesNode(),
-                SourceRules.parse(isStrict, exempt));
+                SourceRules.parse(isStrict, exempt),
+                selectsPodsOnly);
     }
 }

@@ -48,12 +48,19 @@ public final class PolicyParser {
     private static final int GLOBS_MAX = 1 << 12;
 
     private final MemoryBudget budget;
+    private final boolean isOfCluster;
 
     /** Recent patterns by their glob, as patterns have no equality. */
     private final Map<String, Pattern> globs = new HashMap<>();
 
+    /** For a file. */
     PolicyParser(MemoryBudget budget) {
+        this(budget, false);
+    }
+
+    private PolicyParser(MemoryBudget budget, boolean isOfCluster) {
         this.budget = budget;
+        this.isOfCluster = isOfCluster;
     }
 
     /**
@@ -67,7 +74,7 @@ public final class PolicyParser {
         try (JsonParser parser = object.traverse()) {
             TokenStream in = new TokenStream(parser, budget, () -> {});
             in.next();
-            return new PolicyParser(budget)
+            return new PolicyParser(budget, true)
                     .policy(PolicyField.root(place, SyntaxNode.read(in, "", 0)));
         } catch (IOException | MemoryBudget.Exceeded e) {
             throw new PolicyException(place + ": " + e.getMessage(), e);
@@ -168,7 +175,8 @@ public final class PolicyParser {
             throw peer.invalid("podSelector, namespaceSelector or ipBlock");
         }
         return budget.share(
-                new Peer.Workloads(pods.orElse(Selector.ALL), namespaces), RECORD_BYTES);
+                new Peer.Workloads(pods.orElse(Selector.ALL), namespaces, isOfCluster),
+                RECORD_BYTES);
     }
 
     private Peer block(PolicyField block) {

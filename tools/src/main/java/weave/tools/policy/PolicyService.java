@@ -81,6 +81,7 @@ public final class PolicyService implements Service, WorkloadListener {
                         sources,
                         this::localEndpoints,
                         SourceOwners.table(rules, registry::snapshot));
+        control.beforeTakeover(endpoints::takeOverBridge);
         this.endpoints = endpoints;
         drops = new DropWatch(enforcer::drops, control::state);
     }

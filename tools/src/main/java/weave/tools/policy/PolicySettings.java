@@ -9,8 +9,10 @@ import java.util.Optional;
  * @param file the policy file, if any
  * @param ofCluster whether the Kubernetes cluster's policies are enforced
  * @param sources how source addresses are verified while policy is on
+ * @param selectsPodsOnly whether the peer selectors of the cluster's policies match only its pods
  */
-public record PolicySettings(Optional<Path> file, boolean ofCluster, SourceRules sources) {
+public record PolicySettings(
+        Optional<Path> file, boolean ofCluster, SourceRules sources, boolean selectsPodsOnly) {
     /** Whether network policy is enabled. */
     public boolean isOn() {
         return file.isPresent() || ofCluster;

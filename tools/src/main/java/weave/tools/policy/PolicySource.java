@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import weave.core.policy.AddressPrefix;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Node;
 import weave.core.policy.Service;
@@ -91,9 +93,19 @@ public interface PolicySource extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Whether its workloads are all remote, even if one has the name of a local workload. */
+    default boolean isOfOtherHosts() {
+        return false;
+    }
+
     /** This host's settings, if the source describes this host. */
     default Optional<HostBehaviour> hostBehaviour() {
         return Optional.empty();
+    }
+
+    /** The address families for which {@link weave.core.policy.Network#isFinalAtBridge} holds. */
+    default Set<AddressPrefix> finalAtBridge() {
+        return Set.of();
     }
 
     /** The source's current error in one line; empty if there is none. */

@@ -28,6 +28,7 @@ final class ServiceExplainer {
     List<Service> frontendsAt(ConnectionEnd end) {
         return network.services().stream()
                 .filter(one -> one.address().contains(end.address()))
+                .filter(one -> !end.isContainer() && !network.isServedByNode(one))
                 .filter(one -> one.kind() != Service.Kind.NODE_PORT || end.node().isPresent())
                 .toList();
     }
@@ -72,10 +73,15 @@ final class ServiceExplainer {
     private boolean mayLeave(ServicePath path, List<Backend> backends) {
         ConnectionEnd client = path.client();
         if (client.isLocalContainer() || !path.isAtClient() || backends.isEmpty()) {
-            return egress(client, path.frontend().address(), port(path.service())).isAllowed();
+            return atPort(path).isAllowed();
         }
         return backends.stream()
                 .anyMatch(one -> egress(client, one.address(), port(path, one)).isAllowed());
+    }
+
+    private Verdict atPort(ServicePath path) {
+        return verdicts.beforeTranslation(
+                path.client(), path.frontend().address(), port(path.service()));
     }
 
     private Verdict egress(ConnectionEnd client, AddressPrefix address, PortSet port) {
@@ -107,11 +113,11 @@ final class ServiceExplainer {
     private Verdict leaves(ServicePath path, ConnectionEnd end, PortSet port, boolean mayLeave) {
         ConnectionEnd client = path.client();
         if (!path.isAtClient()) {
-            return egress(client, path.frontend().address(), port(path.service()));
+            return atPort(path);
         }
-        // Only backends on the overlay are evaluated a second time.
+        boolean isEvaluatedAgain = end.isContainer() || network.isFinalAtBridge(end.address());
         boolean isAllowed =
-                mayLeave && (!end.isContainer() || egress(client, end.address(), port).isAllowed());
+                mayLeave && (!isEvaluatedAgain || egress(client, end.address(), port).isAllowed());
         return verdicts.explained(isAllowed, client, Direction.EGRESS, end.address(), port);
     }
 }

@@ -53,12 +53,8 @@ import weave.tools.ipam.IpamSettings;
 import weave.tools.ipam.Ipv6Service;
 import weave.tools.ipam.RangesOptions;
 import weave.tools.ipam.RangesService;
-import weave.tools.kubernetes.ApiClient;
 import weave.tools.kubernetes.ClusterMetadataService;
-import weave.tools.kubernetes.ClusterNodes;
 import weave.tools.kubernetes.ClusterPods;
-import weave.tools.kubernetes.ClusterPolicies;
-import weave.tools.kubernetes.ClusterServices;
 import weave.tools.kubernetes.KubernetesOptions;
 import weave.tools.kubernetes.KubernetesService;
 import weave.tools.kubernetes.NodePods;
@@ -73,15 +69,11 @@ import weave.tools.observe.page.LinksService;
 import weave.tools.observe.page.PageService;
 import weave.tools.observe.trace.PlaceResolver;
 import weave.tools.observe.trace.ProbeService;
-import weave.tools.policy.HostBehaviour;
 import weave.tools.policy.HostService;
-import weave.tools.policy.NodeEgressOptions;
-import weave.tools.policy.PodAddresses;
 import weave.tools.policy.PolicyOptions;
 import weave.tools.policy.PolicyService;
 import weave.tools.policy.PolicySettings;
 import weave.tools.policy.PolicySource;
-import weave.tools.policy.Takeover;
 import weave.tools.routing.DirectRoutingService;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.workload.AddressPool;
@@ -310,25 +302,15 @@ final class NodeServices {
                 .map(_ -> new HostService(node, mesh, loop, store, ring, this::mapping, hasPolicy));
     }
 
-    /** The cluster's nodes come first, so that their names are kept. */
-    private List<PolicySource> nodeSources(HostService hosts) {
-        Takeover takeover = new Takeover(store);
-        boolean showsCallers = ipamSettings.filter(IpamSettings::showsCallers).isPresent();
-        var egressToNode = config.of(NodeEgressOptions.class);
-        PolicySource peers = hosts.source(new HostBehaviour(egressToNode, takeover, showsCallers));
-        return config.of(KubernetesOptions.class)
-                .filter(_ -> config.of(PolicyOptions.class).ofCluster())
-                .map(KubernetesService::client)
-                .map(api -> List.of(new ClusterNodes(api, takeover), peers))
-                .orElse(List.of(peers));
-    }
-
     private Optional<PolicyService> policy(
             HostService hosts,
             Optional<ServiceTranslation> translation,
             Optional<ClusterPods> pods) {
-        Supplier<PolicySource> cluster = () -> clusterPolicies(translation, pods.orElseThrow());
-        Supplier<List<PolicySource>> nodes = () -> nodeSources(hosts);
+        PolicySources sources = new PolicySources(config, store, hosts);
+        Supplier<PolicySource> cluster =
+                () -> sources.cluster(translation, pods.orElseThrow(), workloads);
+        boolean showsCallers = ipamSettings.filter(IpamSettings::showsCallers).isPresent();
+        Supplier<List<PolicySource>> nodes = () -> sources.nodes(showsCallers);
         PolicySettings settings = config.of(PolicyOptions.class);
         host.datapath().ifPresent(_ -> workloads.protectIdentities(settings.isOn(), store));
         return host.datapath()
@@ -343,16 +325,6 @@ final class NodeServices {
                                 nodes,
                                 workloads,
                                 loop));
-    }
-
-    private PolicySource clusterPolicies(
-            Optional<ServiceTranslation> translation, ClusterPods pods) {
-        ApiClient api = KubernetesService.client(config.of(KubernetesOptions.class).orElseThrow());
-        ClusterServices shared =
-                translation
-                        .map(ServiceTranslation::services)
-                        .orElseGet(() -> new ClusterServices(api));
-        return new ClusterPolicies(api, shared, pods).joinedBy(new PodAddresses(workloads)::join);
     }
 
     private List<Workload> nodePods() throws IOException {

@@ -108,7 +108,7 @@ public final class WorkloadSnapshot {
 
     /**
      * Lists each pod once. A pod that Weave Net attached is announced without its name, and is
-     * recognised by its address.
+     * recognised by its address. So is any remote pod: another cluster may use the same name.
      */
     private List<Workload> merge() {
         List<Workload> ofCluster = pods.stream().map(WorkloadSnapshot::pod).toList();
@@ -117,15 +117,22 @@ public final class WorkloadSnapshot {
         Map<InetAddress, Workload> podsByAddress = index(ofCluster);
         List<Workload> merged = new ArrayList<>(local.values());
         merged.addAll(gossiped());
-        merged.replaceAll(one -> {
-            Optional<Workload> pod =
-                    one.isPod()
-                            ? Optional.ofNullable(podsByName.get(one.displayName()))
-                            : holder(podsByAddress, one);
-            return pod.map(it -> one.called(it.namespace(), it.name(), it.labels())).orElse(one);
-        });
         Set<String> listed = new HashSet<>();
-        merged.forEach(one -> listed.add(one.displayName()));
+        for (int i = 0; i < merged.size(); i++) {
+            Workload one = merged.get(i);
+            Optional<Workload> pod =
+                    one.isPod() && i < local.size()
+                            ? Optional.ofNullable(podsByName.get(one.displayName()))
+                            : holder(podsByAddress, one)
+                                    .filter(it ->
+                                            !one.isPod()
+                                                    || it.displayName().equals(one.displayName()));
+            if (pod.isPresent()) {
+                merged.set(
+                        i, one.called(pod.get().namespace(), pod.get().name(), pod.get().labels()));
+                listed.add(pod.get().displayName());
+            }
+        }
         ofCluster.stream().filter(pod -> !listed.contains(pod.displayName())).forEach(merged::add);
         return List.copyOf(merged);
     }

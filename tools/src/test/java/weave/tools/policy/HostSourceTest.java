@@ -91,6 +91,8 @@ class HostSourceTest {
     void shouldLeavePodsToTheClusterWhereOneIsServed() {
         HostSource source = new HostSource(registry, true);
         assertEquals(Optional.empty(), source.identify(endpoint(ID, "shop/web-1")));
-        assertEquals(called("default", "lab", Map.of()), source.identify(endpoint("lab", "")));
+        assertEquals(
+                called("default", "lab", Map.of()).map(one -> one.asOutsider(true)),
+                source.identify(endpoint("lab", "")));
     }
 }

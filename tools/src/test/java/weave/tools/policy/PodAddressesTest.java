@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import weave.core.peer.PeerName;
 import weave.core.policy.Workload;
 import weave.tools.workload.FakeGossip;
 
@@ -13,7 +15,8 @@ class PodAddressesTest {
     private static final String NEW = "10.32.0.2";
 
     private final FakeGossip gossip = new FakeGossip();
-    private final PodAddresses addresses = new PodAddresses(gossip.registry());
+    private Optional<PeerName> host = Optional.of(new PeerName(2));
+    private final PodAddresses addresses = new PodAddresses(gossip.registry(), _ -> host);
 
     private static Workload pod(String name, String... ips) {
         return new Workload("shop", name, Map.of("app", name), Texts.addresses(ips), List.of());
@@ -33,6 +36,17 @@ class PodAddressesTest {
         announce("a", "web", NEW);
         assertEquals(List.of(pod("web", NEW)), joined(pod("web")));
         assertEquals(List.of(pod("web", NEW)), joined(pod("web", OLD)));
+    }
+
+    @Test
+    void shouldIgnoreASandboxWhenItsHostIsNotThePodsNode() {
+        announce("a", "web", NEW);
+        for (Optional<PeerName> other :
+                List.of(Optional.of(new PeerName(77)), Optional.<PeerName>empty())) {
+            host = other;
+            assertEquals(List.of(), joined(pod("web")));
+            assertEquals(List.of(pod("web", OLD)), joined(pod("web", OLD)));
+        }
     }
 
     @Test

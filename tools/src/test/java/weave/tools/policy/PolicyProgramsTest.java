@@ -75,18 +75,18 @@ final class PolicyProgramsTest {
     }
 
     private void check(Probe probe, boolean isLeaving, PolicyTables tables) {
-        boolean isFromOwnNode = !isLeaving && probe.isWithinNode();
-        boolean isAllowed = isFromOwnNode || PolicyLookup.isAllowed(tables, probe, isLeaving);
-        int result = run(probe, isLeaving, isFromOwnNode);
+        // A test run has no socket, so the node's own probes count as foreign here.
+        boolean isAllowed = PolicyLookup.isAllowed(tables, probe, isLeaving);
+        int result = run(probe, isLeaving);
         assertEquals(
                 isAllowed ? PASSED : DROPPED, result, probe.name() + (isLeaving ? " out" : " in"));
     }
 
-    private int run(Probe probe, boolean isLeaving, boolean isFromOwnNode) {
+    private int run(Probe probe, boolean isLeaving) {
         byte[] frame = frame(probe);
         MemorySegment packet = arena.allocate(frame.length, Long.BYTES);
         MemorySegment.copy(frame, 0, packet, JAVA_BYTE, 0, frame.length);
-        context.set(JAVA_INT, SkBuff.INGRESS_IFINDEX_OFFSET, isFromOwnNode ? 0 : ELSEWHERE);
+        context.set(JAVA_INT, SkBuff.INGRESS_IFINDEX_OFFSET, ELSEWHERE);
         return enforcer.program(isLeaving)
                 .testRun(packet, after, context, contextAfter, 1)
                 .result();

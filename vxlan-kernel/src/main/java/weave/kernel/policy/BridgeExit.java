@@ -2,6 +2,7 @@ package weave.kernel.policy;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_set_hash;
 import static weave.linux.bpf.Condition.EQUAL;
+import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
@@ -9,6 +10,7 @@ import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R6;
 import static weave.linux.bpf.Register.R9;
 
+import weave.kernel.policy.PolicyLayouts.Untranslated;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
@@ -18,7 +20,9 @@ import weave.linux.bpf.StackAllocator;
 /**
  * The stage for a local container's packet where it leaves the bridge, after netfilter may have
  * translated it. It evaluates egress policy against the real destination, records that in the
- * connection, and keeps the connection on the bridge, where conntrack now follows it.
+ * connection, and keeps the connection on the bridge, where conntrack now follows it. With {@code
+ * br_netfilter}, DNAT precedes the bridge device's ingress, so this also covers packets that the
+ * host then routes elsewhere.
  *
  * <p>NAT may change every address, so the container's port tags the packet in two fields of its
  * {@code sk_buff} that netfilter and routing preserve: {@code tc_index} names the connection table,
@@ -73,7 +77,11 @@ final class BridgeExit {
     static void process(Pipeline pipeline) {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             BridgeExit stage = new BridgeExit(pipeline);
-            stage.findOrigin();
+            if (pipeline.hook == ProgramHook.BRIDGE_INPUT) {
+                stage.enterHost();
+                return;
+            }
+            stage.findOrigin(pipeline.drop);
             stage.evaluate();
             stage.keepOnBridge();
             if (!pipeline.isOutbound) {
@@ -83,19 +91,40 @@ final class BridgeExit {
         }
     }
 
-    private void findOrigin() {
+    private void enterHost() {
+        Label isFinal = new Label("destination is final");
+        Label done = new Label("entered the host");
+        findOrigin(done);
+        // A release without this program leaves it attached, with outdated policies.
+        asm.load(R1, Connection.GENERATION.at(R9))
+                .load(R2, pipeline.generation())
+                .jumpIf32(R1, GREATER, R2, done);
+        pipeline.jumpIfDifferent(
+                origin.get(ConnectionKey.OTHER_ADDRESS), pipeline.destination(), isFinal);
+        pipeline.jumpIfDifferent(
+                origin.get(ConnectionKey.OTHER_PORT), pipeline.destinationPort(), isFinal);
+        pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.TRANSLATED, done);
+        PolicyCheck.findFrontend(pipeline, pipeline.destination(), done);
+        pipeline.jumpIf(Untranslated.IS_FINAL_AT_BRIDGE.at(R0), EQUAL, 0, done);
+        asm.label(isFinal);
+        pipeline.setBits(Connection.FLAGS.at(R9), Connection.BRIDGED);
+        evaluate();
+        asm.label(done);
+    }
+
+    private void findOrigin(Label unknown) {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location slot = pipeline.stack.allocate(Integer.BYTES);
             asm.load(R1, ProgramWriter.context(SkBuff.HASH_OFFSET))
                     .and(R1, ConnectionAllocator.SLOTS - 1)
                     .store(slot, R1);
-            pipeline.lookUp(Table.SLOTS, slot, pipeline.drop);
+            pipeline.lookUp(Table.SLOTS, slot, unknown);
         }
         pipeline.copy(origin, ConnectionKey.LAYOUT.at(R0));
-        pipeline.findLive(origin, pipeline.drop);
+        pipeline.findLive(origin, unknown);
     }
 
-    /** The sender's port has evaluated the recorded peer, so only another destination is. */
+    /** The sender's port has evaluated the recorded peer, but as a frontend if it is one. */
     private void evaluate() {
         Label changed = new Label("destination changed");
         Label denied = new Label("real destination denied");
@@ -104,9 +133,14 @@ final class BridgeExit {
         pipeline.jumpIfDifferent(
                 Connection.SERVER_PORT.at(R9), pipeline.destinationPort(), changed);
         FlowCounter.jumpIfNewlyMasqueraded(pipeline, origin, changed);
-        asm.jump(done).label(changed);
+        if (pipeline.hasPolicy) {
+            PolicyCheck.findFrontend(pipeline, pipeline.destination(), done);
+        } else {
+            asm.jump(done);
+        }
+        asm.label(changed);
         FlowCounter.withdraw(pipeline, origin);
-        PolicyCheck.evaluate(
+        PolicyCheck.evaluateFinal(
                 pipeline,
                 new PolicyCheck.Query(
                         origin.get(ConnectionKey.IFINDEX),

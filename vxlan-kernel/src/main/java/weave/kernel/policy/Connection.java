@@ -82,6 +82,9 @@ final class Connection {
     /** A flag: the port rewrites the connection's packets. */
     static final int TRANSLATED = 4;
 
+    /** A flag: the verdict assumes that netfilter translates a frontend; implies BRIDGED. */
+    static final int PROVISIONAL = 8;
+
     static final int FIN = 0x01;
     static final int RST = 0x04;
     static final int ACK = 0x10;

@@ -37,8 +37,13 @@ final class ConnectionKey {
     /** A translated connection, by the addresses that the container uses. */
     static final int ALIAS = 3;
 
-    /** A port's latest DHCP request; addresses, ports and protocol are 0. */
+    /**
+     * A port's DHCP request, with the transaction id as its ports; addresses and protocol are 0.
+     */
     static final int DHCP_REQUEST = 4;
+
+    /** A neighbour solicitation to the container; only the other address is set. */
+    static final int SOLICITATION = 5;
 
     private ConnectionKey() {}
 }

@@ -65,6 +65,7 @@ final class ConnectionTracker {
         Label alias = new Label("try an alias");
         pipeline.findLive(pipeline.key, alias);
         pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.TRANSLATED, alias);
+        reopenIfEchoRequest();
         pipeline.jumpIf(pipeline.opens, EQUAL, 0, known);
         asm.jump(fresh).label(alias);
         ServiceTranslator.followAlias(pipeline, fresh);
@@ -103,9 +104,19 @@ final class ConnectionTracker {
         pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.BRIDGED, direct);
         pipeline.returnIfPossible();
         asm.label(direct);
+        reopenIfEchoRequest();
         // Forwarded packets must not inherit the exemption of the host's own connection.
         pipeline.jumpIf(Connection.OPENER.at(R9), NOT_EQUAL, Connection.OPENED_BY_HOST, known);
+        pipeline.jumpIf(pipeline.isFromHostStack, NOT_EQUAL, 0, known);
         pipeline.jumpIf(pipeline.opener, NOT_EQUAL, Connection.OPENED_BY_HOST, fresh);
+    }
+
+    /** An echo request is no reply, even if it has the identifier of the other end's ping. */
+    private void reopenIfEchoRequest() {
+        Label other = new Label("no echo request");
+        pipeline.jumpIf(pipeline.isEchoRequest, EQUAL, 0, other);
+        pipeline.jumpIfDifferent(Connection.OPENER.at(R9), pipeline.opener, fresh);
+        asm.label(other);
     }
 
     /**
@@ -127,14 +138,7 @@ final class ConnectionTracker {
         asm.label(known);
         pipeline.jumpIfDifferent(Connection.GENERATION.at(R9), pipeline.generation(), outdated);
         asm.jump(current).label(outdated);
-        PolicyCheck.evaluate(
-                pipeline,
-                new PolicyCheck.Query(
-                        pipeline.key.get(ConnectionKey.IFINDEX),
-                        Connection.OPENER.at(R9),
-                        Connection.PEER.at(R9),
-                        Connection.SERVER_PORT.at(R9)),
-                denied);
+        PolicyCheck.evaluate(pipeline, PolicyCheck.Query.ofEntry(pipeline), denied);
         pipeline.copy(Connection.GENERATION.at(R9), pipeline.generation());
         asm.jump(current).label(denied);
         // Without a SYN the flow starts anew: its other end may be allowed to open it, or
@@ -165,6 +169,7 @@ final class ConnectionTracker {
                         pipeline.serverPort),
                 denied);
         choosePath();
+        markIfProvisional();
         asm.label(allowed);
         pipeline.mergeStates();
         store();
@@ -194,6 +199,19 @@ final class ConnectionTracker {
         asm.label(bridged);
         pipeline.setBits(pipeline.flags, Connection.BRIDGED);
         asm.label(done);
+    }
+
+    /** {@link BridgeExit} must see every packet to a frontend that the port has not translated. */
+    private void markIfProvisional() {
+        if (pipeline.isOutbound && pipeline.hasPolicy) {
+            Label done = new Label("verdict is final");
+            pipeline.jumpIfSet(pipeline.flags, Connection.TRANSLATED, done);
+            // The side is set only if the container is isolated.
+            pipeline.jumpIf(pipeline.side, EQUAL, PolicyCheck.UNKNOWN_SUBJECT, done);
+            PolicyCheck.findFrontend(pipeline, pipeline.peer, done);
+            pipeline.setBits(pipeline.flags, Connection.PROVISIONAL | Connection.BRIDGED);
+            asm.label(done);
+        }
     }
 
     private void store() {

@@ -35,30 +35,37 @@ final class EndpointProgram {
     private final Pipeline pipeline;
     private final BpfAssembler asm;
     private final ProgramHook hook;
-    private final int arrivalOffset;
+    private final HostIdentity host;
+    private final ContextOffsets offsets;
 
     /** The frame's {@code tc_index} on arrival. */
     private final Location tag;
 
     private final Label forward = new Label("forward");
 
-    private EndpointProgram(EndpointMaps maps, ProgramHook hook, int arrivalOffset) {
+    private EndpointProgram(
+            EndpointMaps maps, ProgramHook hook, HostIdentity host, ContextOffsets offsets) {
         this.pipeline = new Pipeline(maps, hook);
         this.asm = pipeline.asm;
         this.hook = hook;
-        this.arrivalOffset = arrivalOffset;
+        this.host = host;
+        this.offsets = offsets;
         this.tag = pipeline.stack.allocate(Integer.BYTES);
     }
 
     /**
      * @param clock the helper that {@link Clock#findHelper} has found
-     * @param arrivalOffset of the context's field with the interface that a frame arrived by
      */
-    static BpfCode assemble(EndpointMaps maps, ProgramHook hook, int clock, int arrivalOffset) {
-        EndpointProgram program = new EndpointProgram(maps, hook, arrivalOffset);
+    static BpfCode assemble(
+            EndpointMaps maps,
+            ProgramHook hook,
+            int clock,
+            HostIdentity host,
+            ContextOffsets offsets) {
+        EndpointProgram program = new EndpointProgram(maps, hook, host, offsets);
         program.begin(clock);
         program.parse();
-        if (hook == ProgramHook.BRIDGE_EXIT) {
+        if (hook.isAtBridge()) {
             program.leaveBridge();
             program.asm.jump(program.forward);
         } else {
@@ -70,9 +77,14 @@ final class EndpointProgram {
 
     private void begin(int clock) {
         asm.mov(R6, R1);
-        pipeline.copy(tag, ProgramWriter.context(SkBuff.TC_INDEX_OFFSET));
+        pipeline.copy(tag, ProgramWriter.context(offsets.tag()));
         if (hook == ProgramHook.BRIDGE_EXIT) {
             // The tag stays: after the bridge device, the frame may reach a local container.
+            Label tagged = new Label("from a local container");
+            pipeline.jumpIf(tag, EQUAL, BridgeExit.tagValue(pipeline.maps), tagged);
+            HostOrigin.tag(pipeline, host, ProgramWriter.context(offsets.arrival()), forward);
+            asm.label(tagged);
+        } else if (hook == ProgramHook.BRIDGE_INPUT) {
             pipeline.jumpIf(tag, NOT_EQUAL, BridgeExit.tagValue(pipeline.maps), forward);
         } else {
             pipeline.setContext(SkBuff.TC_INDEX_OFFSET, 0);
@@ -94,23 +106,17 @@ final class EndpointProgram {
         }
     }
 
-    /** What the host sends itself has come from no interface; what it forwards has. */
     private void classifyArrival() {
         Label bridged = new Label("crossed the bridge");
-        Label forwarded = new Label("not the host's own");
+        Label done = new Label("arrival classified");
         if (hook == ProgramHook.TO_CONTAINER) {
             pipeline.jumpIf(tag, NOT_EQUAL, PortHandover.DIRECT, bridged);
         }
         asm.store(pipeline.isDirect, 1);
         pipeline.copy(pipeline.bridgeEntry, ProgramWriter.context(PortHandover.BRIDGE_ENTRY));
-        asm.jump(forwarded).label(bridged);
-        pipeline.jumpIf(ProgramWriter.context(arrivalOffset), NOT_EQUAL, 0, forwarded);
-        pipeline.jumpIf(
-                ProgramWriter.context(SkBuff.PRIORITY_OFFSET),
-                EQUAL,
-                PortHandover.REINJECTED,
-                forwarded);
-        asm.store(pipeline.opener, Connection.OPENED_BY_HOST).label(forwarded);
+        asm.jump(done).label(bridged);
+        HostOrigin.recognise(pipeline, tag, ProgramWriter.context(offsets.arrival()));
+        asm.label(done);
     }
 
     private void parse() {
@@ -133,6 +139,7 @@ final class EndpointProgram {
         Label tracked = new Label("tracked packet");
         Label fragment = new Label("later fragment");
         Label error = new Label("ICMP error");
+        Label arp = new Label("ARP");
         Label untracked = new Label("untracked frame");
         RelatedPackets related = new RelatedPackets(pipeline);
         if (hook == ProgramHook.FROM_CONTAINER) {
@@ -143,12 +150,14 @@ final class EndpointProgram {
         pipeline.jumpIf(ProgramWriter.context(SkBuff.VLAN_PRESENT_OFFSET), NOT_EQUAL, 0, untracked);
         asm.load(R1, pipeline.packetClass)
                 .jumpIf(R1, EQUAL, PacketParser.TRACKED, tracked)
-                .jumpIf(R1, EQUAL, PacketParser.ARP, pipeline.accept)
+                .jumpIf(R1, EQUAL, PacketParser.ARP, arp)
                 .jumpIf(R1, EQUAL, PacketParser.LATER_FRAGMENT, fragment)
                 .jumpIf(R1, EQUAL, PacketParser.ICMP_ERROR, error)
                 .jumpIf(R1, NOT_EQUAL, PacketParser.CONTROL, untracked);
-        pipeline.returnIfPossible();
-        asm.jump(pipeline.accept).label(fragment);
+        ControlMessages.pass(pipeline, related);
+        asm.label(arp);
+        ControlMessages.passArp(pipeline, untracked);
+        asm.label(fragment);
         related.passLaterFragment(untracked);
         asm.label(error);
         related.passError(untracked);
@@ -170,6 +179,10 @@ final class EndpointProgram {
     private void allowBypass() {
         Label tcp = new Label("TCP may bypass");
         Label done = new Label("bypass decided");
+        Label decided = new Label("destination is final");
+        pipeline.jumpIfClear(pipeline.flags, Connection.PROVISIONAL, decided);
+        pipeline.setContext(PortHandover.VERDICT, PortHandover.MUST_CROSS);
+        asm.label(decided);
         pipeline.jumpIfSet(pipeline.flags, Connection.BRIDGED, done);
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, tcp);
         pipeline.jumpIf(pipeline.isFirstFragment, NOT_EQUAL, 0, done);

@@ -15,6 +15,7 @@ import weave.kernel.policy.PolicyLayouts.RowKey;
 import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.PolicyLayouts.Subject;
 import weave.kernel.policy.PolicyLayouts.SubjectKey;
+import weave.kernel.policy.PolicyLayouts.Untranslated;
 
 /**
  * The entries of one epoch in the kernel's tables: written as a whole, and removed as a whole. It
@@ -30,6 +31,7 @@ final class Epoch {
     private final EndpointMaps maps;
     private final int number;
     private final List<AddressPrefix> prefixes;
+    private final Map<AddressPrefix, PolicyTables.Untranslated> untranslated;
     private final List<PolicyTables.Row> rows;
     private final List<Integer> ports;
     private final List<PortPrefix> portPrefixes;
@@ -42,6 +44,7 @@ final class Epoch {
         this.maps = maps;
         this.number = number;
         this.prefixes = List.copyOf(tables.groups().keySet());
+        this.untranslated = tables.untranslated();
         this.rows = tables.rows();
         this.ports = List.copyOf(ports);
         this.portPrefixes = portPrefixes(tables.ports());
@@ -71,6 +74,15 @@ final class Epoch {
                 this::groupKey,
                 (value, prefix) -> Scalar.VALUE.set(value, groups.get(prefix)));
         MapEntries.put(
+                maps.of(Table.UNTRANSLATED),
+                untranslated.keySet(),
+                this::groupKey,
+                (value, address) -> {
+                    PolicyTables.Untranslated entry = untranslated.get(address);
+                    Untranslated.GROUP.set(value, entry.group());
+                    Untranslated.IS_FINAL_AT_BRIDGE.set(value, entry.isFinalAtBridge() ? 1 : 0);
+                });
+        MapEntries.put(
                 maps.of(Table.ROWS),
                 rows,
                 this::rowKey,
@@ -94,6 +106,7 @@ final class Epoch {
     void remove() {
         MapEntries.remove(maps.of(Table.SUBJECTS), ports, this::subjectKey);
         MapEntries.remove(maps.of(Table.GROUPS), prefixes, this::groupKey);
+        MapEntries.remove(maps.of(Table.UNTRANSLATED), untranslated.keySet(), this::groupKey);
         MapEntries.remove(maps.of(Table.ROWS), rows, this::rowKey);
         MapEntries.remove(maps.of(Table.PORTS), portPrefixes, this::portsKey);
     }

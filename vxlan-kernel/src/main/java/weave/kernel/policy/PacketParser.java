@@ -2,9 +2,7 @@ package weave.kernel.policy;
 
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
-import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.LESS;
-import static weave.linux.bpf.Condition.LESS_OR_EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R1;
@@ -29,12 +27,13 @@ import weave.linux.bpf.StackAllocator;
  */
 final class PacketParser {
     static final int ICMP = Ipv4.PROTOCOL_ICMP;
+    static final int IGMP = 2;
     static final int TCP = Ipv4.PROTOCOL_TCP;
     static final int UDP = Ipv4.PROTOCOL_UDP;
     static final int ICMPV6 = 58;
     static final int SCTP = 132;
 
-    /** A packet class: not IP, truncated, or an ICMP message of no other class. */
+    /** A packet class: not IP, or truncated. */
     static final int UNTRACKED = 0;
 
     /** A packet class: part of a connection, or of a flow of another protocol. */
@@ -42,7 +41,7 @@ final class PacketParser {
 
     static final int ARP = 2;
 
-    /** A packet class: IGMP, MLD and IPv6 neighbour discovery. */
+    /** A packet class: multicast IGMP, and ICMP other than echoes and errors. */
     static final int CONTROL = 3;
 
     /** A packet class: a fragment without a transport header. */
@@ -56,7 +55,6 @@ final class PacketParser {
     static final List<Integer> EXTENSIONS =
             List.of(Ipv6.HOP_BY_HOP, 43, PacketParser.FRAGMENT, Ipv6.DESTINATION_OPTIONS);
 
-    private static final int IGMP = 2;
     private static final int FRAGMENT = 44;
 
     /** A packet with more extension headers has no ports for us. */
@@ -66,16 +64,12 @@ final class PacketParser {
     private static final int SCTP_CHUNK_TYPE_OFFSET = 12;
     private static final int SCTP_INIT = 1;
     private static final int ECHO_ID_OFFSET = 4;
-    private static final List<Integer> ECHOES = List.of(0, 8);
-    private static final List<Integer> ECHOES_V6 = List.of(128, 129);
+    private static final int ECHO_REPLY = 0;
+    private static final int ECHO_REQUEST = 8;
+    private static final int ECHO_REQUEST_V6 = 128;
+    private static final int ECHO_REPLY_V6 = 129;
     private static final List<Integer> ERRORS = List.of(3, 11, 12);
-    private static final int ERROR_V6_MAX = 4;
-
-    /** MLD and neighbour discovery have the types from 130 to 137; MLDv2 reports have 143. */
-    private static final int CONTROL_V6_MIN = 130;
-
-    private static final int CONTROL_V6_MAX = 137;
-    private static final int MLD2_REPORT = 143;
+    private static final List<Integer> ERRORS_V6 = List.of(1, 2, 3, 4);
 
     private final Pipeline pipeline;
     private final BpfAssembler asm;
@@ -222,6 +216,7 @@ final class PacketParser {
         Label tcp = new Label("TCP");
         Label udp = new Label("UDP");
         Label sctp = new Label("SCTP");
+        Label ipv6 = new Label("protocols of IPv6");
         Label icmp = new Label("ICMP");
         Label opens = new Label("opens");
         Label ports = new Label("ports");
@@ -229,12 +224,13 @@ final class PacketParser {
         asm.load(R8, pipeline.protocol())
                 .jumpIf(R8, EQUAL, TCP, tcp)
                 .jumpIf(R8, EQUAL, UDP, udp)
-                .jumpIf(R8, EQUAL, SCTP, sctp)
-                .jumpIf(R8, EQUAL, ICMP, icmp)
-                .jumpIf(R8, EQUAL, ICMPV6, icmp)
-                .jumpIf(R8, NOT_EQUAL, IGMP, tracked);
-        finish(CONTROL, done);
-        asm.label(icmp);
+                .jumpIf(R8, EQUAL, SCTP, sctp);
+        // In the other family, the numbers of ICMP and IGMP are those of any other protocol.
+        pipeline.jumpIfIpv6(ipv6);
+        asm.jumpIf(R8, EQUAL, ICMP, icmp).jumpIf(R8, NOT_EQUAL, IGMP, tracked);
+        pipeline.jumpUnlessIpv4Multicast(
+                address(false).get(Addresses.IPV4).slice(0, Byte.BYTES), tracked);
+        asm.jump(icmp).label(ipv6).jumpIf(R8, NOT_EQUAL, ICMPV6, tracked).label(icmp);
         icmp(tracked, done);
         asm.label(sctp);
         load(SCTP_CHUNK_TYPE_OFFSET + 1, done);
@@ -265,29 +261,31 @@ final class PacketParser {
                 pipeline.wire.get(ConnectionKey.OTHER_PORT), header.slice(other, Short.BYTES));
     }
 
-    /** The identifier of an echo serves as both ports. R8 is the protocol. */
+    /** The identifier of an echo serves as both ports. R8 is the protocol, which may be IGMP. */
     private void icmp(Label tracked, Label done) {
         Label version6 = new Label("ICMPv6");
+        Label request = new Label("echo request");
         Label echo = new Label("echo");
         Label error = new Label("ICMP error");
         Label control = new Label("control message");
         load(ICMP_HEADER_LENGTH, done);
         asm.load(R1, header.slice(0, Byte.BYTES))
                 .store(pipeline.icmpType, R1)
-                .jumpIf(R8, EQUAL, ICMPV6, version6);
-        ECHOES.forEach(type -> asm.jumpIf(R1, EQUAL, type, echo));
+                .jumpIf(R8, EQUAL, IGMP, control)
+                .jumpIf(R8, EQUAL, ICMPV6, version6)
+                .jumpIf(R1, EQUAL, ECHO_REQUEST, request)
+                .jumpIf(R1, EQUAL, ECHO_REPLY, echo);
         ERRORS.forEach(type -> asm.jumpIf(R1, EQUAL, type, error));
-        asm.jump(done).label(version6);
-        ECHOES_V6.forEach(type -> asm.jumpIf(R1, EQUAL, type, echo));
-        asm.jumpIf(R1, LESS_OR_EQUAL, ERROR_V6_MAX, error)
-                .jumpIf(R1, EQUAL, MLD2_REPORT, control)
-                .jumpIf(R1, LESS, CONTROL_V6_MIN, done)
-                .jumpIf(R1, GREATER, CONTROL_V6_MAX, done)
-                .label(control);
+        asm.jump(control)
+                .label(version6)
+                .jumpIf(R1, EQUAL, ECHO_REQUEST_V6, request)
+                .jumpIf(R1, EQUAL, ECHO_REPLY_V6, echo);
+        ERRORS_V6.forEach(type -> asm.jumpIf(R1, EQUAL, type, error));
+        asm.label(control);
         finish(CONTROL, done);
         asm.label(error);
         finish(ICMP_ERROR, done);
-        asm.label(echo);
+        asm.label(request).store(pipeline.isEchoRequest, 1).label(echo);
         ports(ECHO_ID_OFFSET, ECHO_ID_OFFSET);
         asm.jump(tracked);
     }

@@ -7,7 +7,6 @@ import static weave.linux.bpf.BpfHelpers.BPF_FUNC_l3_csum_replace;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_l4_csum_replace;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
-import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
@@ -26,7 +25,6 @@ import weave.core.frame.Udp;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
-import weave.linux.bpf.SkBuff;
 import weave.linux.bpf.StackAllocator;
 
 /**
@@ -64,11 +62,7 @@ final class PacketRewriter {
         Label ethernet = new Label("rewrite the MAC address");
         Label done = new Label("rewritten");
         pipeline.jumpIfClear(pipeline.flags, Connection.TRANSLATED, done);
-        pipeline.jumpIf(
-                ProgramWriter.context(SkBuff.PROTOCOL_OFFSET),
-                EQUAL,
-                network16(Ethernet.TYPE_IPV6),
-                ipv6);
+        pipeline.jumpIfIpv6(ipv6);
         rewriteFamily(pipeline, /* isIpv6= */ false);
         pipeline.asm.jump(ethernet).label(ipv6);
         rewriteFamily(pipeline, /* isIpv6= */ true);

@@ -4,14 +4,17 @@ import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.LESS_OR_EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
+import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R9;
 
+import weave.core.frame.Ethernet;
 import weave.kernel.policy.PolicyLayouts.State;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
+import weave.linux.bpf.SkBuff;
 
 /**
  * What the stages of one endpoint program share: its variables, which are zero at the start, and
@@ -77,9 +80,16 @@ final class Pipeline extends ProgramWriter {
     /** 1 if the frame arrives without having crossed the bridge. */
     final Location isDirect = stack.allocate(Byte.BYTES);
 
+    /** 1 if the frame has {@link HostOrigin#stackTag}. */
+    final Location isFromHostStack = stack.allocate(Byte.BYTES);
+
+    /** 1 for an ICMP echo request. */
+    final Location isEchoRequest = stack.allocate(Byte.BYTES);
+
     /** 1 if the parser has read an IP header. */
     final Location hasAddresses = stack.allocate(Byte.BYTES);
 
+    /** The type of an ICMP or IGMP message. */
     final Location icmpType = stack.allocate(Byte.BYTES);
 
     /** Why the packet is dropped, as {@link DropCounter.Key#REASON}. */
@@ -164,6 +174,15 @@ final class Pipeline extends ProgramWriter {
 
     void jumpIfClear(Location bits, int mask, Label target) {
         asm.load(R1, bits).and(R1, mask).jumpIf(R1, EQUAL, 0, target);
+    }
+
+    void jumpIfIpv6(Label target) {
+        jumpIf(context(SkBuff.PROTOCOL_OFFSET), EQUAL, network16(Ethernet.TYPE_IPV6), target);
+    }
+
+    /** Tests the first byte of an IPv4 address. */
+    void jumpUnlessIpv4Multicast(Location first, Label target) {
+        asm.load(R1, first).and(R1, 0xF0).jumpIf(R1, NOT_EQUAL, 0xE0, target);
     }
 
     /** Jumps if the protocol is neither TCP nor UDP, the two that may bypass the bridge. */

@@ -4,6 +4,7 @@ import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R2;
+import static weave.linux.bpf.Register.R9;
 
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.PolicyTables;
@@ -33,10 +34,28 @@ final class PolicyCheck {
      * @param ifindex the port of the container whose policies apply
      * @param opener as {@link Connection#OPENER}
      */
-    record Query(Location ifindex, Location opener, Location peer, Location serverPort) {}
+    record Query(Location ifindex, Location opener, Location peer, Location serverPort) {
+        /** The connection in R9, at the program's own port. */
+        static Query ofEntry(Pipeline pipeline) {
+            return new Query(
+                    pipeline.key.get(ConnectionKey.IFINDEX),
+                    Connection.OPENER.at(R9),
+                    Connection.PEER.at(R9),
+                    Connection.SERVER_PORT.at(R9));
+        }
+    }
 
     /** Continues if the connection is allowed. Keeps R7 to R9. */
     static void evaluate(Pipeline pipeline, Query query, Label denied) {
+        evaluate(pipeline, query, /* isFinal= */ false, denied);
+    }
+
+    /** The same for a peer that netfilter will not translate: a frontend there grants nothing. */
+    static void evaluateFinal(Pipeline pipeline, Query query, Label denied) {
+        evaluate(pipeline, query, /* isFinal= */ true, denied);
+    }
+
+    private static void evaluate(Pipeline pipeline, Query query, boolean isFinal, Label denied) {
         if (!pipeline.hasPolicy) {
             return;
         }
@@ -51,7 +70,14 @@ final class PolicyCheck {
                 .label(sideFound)
                 .jumpIf(R2, EQUAL, PolicyTables.OPEN, allowed)
                 .store(pipeline.side, R2);
-        findGroup(pipeline, query.peer(), denied);
+        Label found = new Label("group found");
+        if (isFinal) {
+            Label ordinary = new Label("no frontend");
+            findFrontend(pipeline, query.peer(), ordinary);
+            asm.jump(found).label(ordinary);
+        }
+        findGroup(pipeline, Table.GROUPS, query.peer(), denied);
+        asm.label(found);
         findPortSet(pipeline, denied);
         asm.load(R2, Scalar.VALUE.at(R0))
                 .jumpIf(R2, EQUAL, PolicyTables.NO_PORTS, denied)
@@ -71,14 +97,19 @@ final class PolicyCheck {
         }
     }
 
-    private static void findGroup(Pipeline pipeline, Location peer, Label missing) {
+    /** R0 then points to the {@link PolicyLayouts.Untranslated} of an address with frontends. */
+    static void findFrontend(Pipeline pipeline, Location address, Label none) {
+        findGroup(pipeline, Table.UNTRANSLATED, address, none);
+    }
+
+    private static void findGroup(Pipeline pipeline, Table table, Location peer, Label missing) {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location key = pipeline.stack.allocate(GroupKey.LAYOUT);
             pipeline.asm.store(
                     key.get(GroupKey.PREFIX_BITS), GroupKey.FIXED_BITS + AddressPrefix.LENGTH_MAX);
             pipeline.copy(key.get(GroupKey.EPOCH), pipeline.state.get(State.EPOCH));
             pipeline.copy(key.get(GroupKey.ADDRESS), peer);
-            pipeline.lookUp(Table.GROUPS, key, missing);
+            pipeline.lookUp(table, key, missing);
         }
     }
 

@@ -17,7 +17,6 @@ import weave.linux.LinuxException;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
-import weave.linux.bpf.SkBuff;
 
 /**
  * Loads the endpoint programs, attaches them to containers' ports and writes their tables. The
@@ -29,7 +28,8 @@ import weave.linux.bpf.SkBuff;
  */
 public final class PolicyEnforcer implements AutoCloseable {
     private final EndpointMaps maps;
-    private final int arrivalOffset;
+    private final ContextOffsets offsets;
+    private final HostIdentity host;
     private final PortPrograms attachments = new PortPrograms();
     private final Map<ProgramHook, BpfProgram> programs = new EnumMap<>(ProgramHook.class);
     private final SourceTable sources;
@@ -47,9 +47,10 @@ public final class PolicyEnforcer implements AutoCloseable {
         FLOWS
     }
 
-    private PolicyEnforcer(EndpointMaps maps, int arrivalOffset) {
+    private PolicyEnforcer(EndpointMaps maps, HostIdentity host, ContextOffsets offsets) {
         this.maps = maps;
-        this.arrivalOffset = arrivalOffset;
+        this.host = host;
+        this.offsets = offsets;
         this.sources = new SourceTable(maps);
         this.services = new ServiceTable(maps);
         this.flows =
@@ -79,17 +80,17 @@ public final class PolicyEnforcer implements AutoCloseable {
 
     /** The same with a choice of the optional stages. */
     public static PolicyEnforcer open(String bridge, Set<Stage> stages) {
-        return open(bridge, stages, SkBuff.INGRESS_IFINDEX_OFFSET);
+        return open(bridge, stages, ContextOffsets.REAL);
     }
 
-    /** Tests pass another offset where the kernel's test runs cannot set that field. */
-    static PolicyEnforcer open(String bridge, Set<Stage> stages, int arrivalOffset) {
+    static PolicyEnforcer open(String bridge, Set<Stage> stages, ContextOffsets offsets) {
+        HostIdentity host = new HostIdentity();
         EndpointMaps maps =
                 EndpointMaps.open(
                         predecessorMaps(bridge),
                         stages.contains(Stage.POLICY),
                         stages.contains(Stage.FLOWS));
-        PolicyEnforcer enforcer = new PolicyEnforcer(maps, arrivalOffset);
+        PolicyEnforcer enforcer = new PolicyEnforcer(maps, host, offsets);
         try {
             enforcer.publishNextGeneration();
             int clock = Clock.findHelper();
@@ -97,6 +98,9 @@ public final class PolicyEnforcer implements AutoCloseable {
             enforcer.load(PortPrograms.TO_CONTAINER, ProgramHook.TO_CONTAINER, clock);
             enforcer.load(PortPrograms.PAST_PORT, ProgramHook.PAST_PORT, clock);
             enforcer.load(PortPrograms.FROM_HOST, ProgramHook.BRIDGE_EXIT, clock);
+            if (stages.contains(Stage.POLICY)) {
+                enforcer.load(PortPrograms.TO_HOST, ProgramHook.BRIDGE_INPUT, clock);
+            }
             return enforcer;
         } catch (RuntimeException refused) {
             enforcer.close();
@@ -105,7 +109,7 @@ public final class PolicyEnforcer implements AutoCloseable {
     }
 
     private void load(String name, ProgramHook hook, int clock) {
-        BpfCode code = EndpointProgram.assemble(maps, hook, clock, arrivalOffset);
+        BpfCode code = EndpointProgram.assemble(maps, hook, clock, host, offsets);
         programs.put(hook, BpfProgram.load(name, BPF_PROG_TYPE_SCHED_CLS, code));
     }
 
@@ -131,12 +135,33 @@ public final class PolicyEnforcer implements AutoCloseable {
     }
 
     /**
-     * Evaluates containers' packets again where they leave the bridge, after any NAT.
+     * Evaluates containers' packets again where they leave the bridge, after any NAT. On the bridge
+     * device it also marks the host's own packets, which are foreign to the ports without that.
      *
      * @param link the bridge, or a port of it that is not a container's
      */
     public synchronized void guardHost(Link link) {
         attachments.attach(link, PortPrograms.FROM_HOST, programs.get(ProgramHook.BRIDGE_EXIT));
+    }
+
+    /** Evaluates containers' packets again where they enter the host's stack, after DNAT. */
+    public synchronized void guardInput(Link bridge) {
+        BpfProgram program = programs.get(ProgramHook.BRIDGE_INPUT);
+        if (program == null) {
+            attachments.detach(bridge, PortPrograms.TO_HOST);
+        } else {
+            attachments.attach(bridge, PortPrograms.TO_HOST, program);
+        }
+    }
+
+    /** Whether {@link #describeHost} must be called when the host's addresses change. */
+    public boolean needsHostAddresses() {
+        return host.namespaceCookie().isEmpty();
+    }
+
+    /** Writes the bridge's MAC and the host's addresses, if the programs need them. */
+    public synchronized void describeHost(Link bridge) {
+        host.update(maps.of(Table.HOST), bridge);
     }
 
     /**
@@ -250,6 +275,10 @@ public final class PolicyEnforcer implements AutoCloseable {
     /** The program that a datapath tail-calls to deliver a frame; see {@link PortHandover}. */
     public BpfProgram pastPort() {
         return programs.get(ProgramHook.PAST_PORT);
+    }
+
+    EndpointMaps maps() {
+        return maps;
     }
 
     /** Closes the handles; attached programs keep running. */

@@ -52,6 +52,15 @@ final class PolicyLayouts {
         private GroupKey() {}
     }
 
+    /** See {@link weave.core.policy.PolicyTables.Untranslated}. It begins like a group's value. */
+    static final class Untranslated {
+        static final Struct LAYOUT = new Struct();
+        static final Field GROUP = LAYOUT.u32();
+        static final Field IS_FINAL_AT_BRIDGE = LAYOUT.u32();
+
+        private Untranslated() {}
+    }
+
     /** A side and a group; the value is a port set's {@link Scalar}. */
     static final class RowKey {
         static final Struct LAYOUT = new Struct();

@@ -23,6 +23,9 @@ public final class PortHandover {
     /** The frame belongs to a connection that conntrack does not follow on this host. */
     public static final int MAY_BYPASS = 0x5756_4259;
 
+    /** The verdict is final only where the frame leaves the bridge, whatever netfilter does. */
+    public static final int MUST_CROSS = 0x5756_4243;
+
     /** The offset of the destination port's interface index. */
     public static final int PORT = SkBuff.CB_OFFSET;
 
@@ -37,8 +40,8 @@ public final class PortHandover {
 
     /**
      * The {@code priority} of a frame that Open vSwitch gets back after an upcall. It has lost its
-     * ingress interface, and would pass for the host's own. The low bits, which select a qdisc's
-     * band, are 0.
+     * ingress interface, and the programs of earlier releases, which run during an upgrade, would
+     * take it for the host's own. The low bits, which select a qdisc's band, are 0.
      */
     public static final int REINJECTED = 0x5756_0000;
 

@@ -22,15 +22,15 @@ public final class PortPrograms implements AutoCloseable {
     static final String FROM_CONTAINER = PREFIX + "_o";
     static final String TO_CONTAINER = PREFIX + "_i";
     static final String FROM_HOST = PREFIX + "_h";
+    static final String TO_HOST = PREFIX + "_n";
     static final String PAST_PORT = PREFIX + "_p";
 
-    private static final List<String> ATTACHED = List.of(FROM_CONTAINER, TO_CONTAINER, FROM_HOST);
+    private static final List<String> ATTACHED =
+            List.of(FROM_CONTAINER, TO_CONTAINER, FROM_HOST, TO_HOST);
     private static final String FILTER = "weave policy";
 
     /** Before those that carry frames away. */
     private static final int PRIORITY = 6783;
-
-    private static final int HANDLE = 1;
 
     private final TrafficControl control = new TrafficControl();
     private final boolean hasTcx = Bpf.hasTcx();
@@ -47,7 +47,12 @@ public final class PortPrograms implements AutoCloseable {
 
     /** Whether a program is where frames arrive at the link; else where they leave it. */
     private static boolean isIngress(String name) {
-        return name.equals(FROM_CONTAINER);
+        return name.equals(FROM_CONTAINER) || name.equals(TO_HOST);
+    }
+
+    /** Without TCX, only the handle tells the bridge's ingress filter from a container's. */
+    private static int handle(String name) {
+        return name.equals(TO_HOST) ? 2 : 1;
     }
 
     private static Hook hook(String name) {
@@ -58,7 +63,7 @@ public final class PortPrograms implements AutoCloseable {
     void attach(Link link, String name, BpfProgram program) {
         if (!hasTcx) {
             control.addClsactKeepingRedirect(link);
-            control.setFilter(link, hook(name), PRIORITY, HANDLE, FILTER, program);
+            control.setFilter(link, hook(name), PRIORITY, handle(name), FILTER, program);
             return;
         }
         Tcx.put(program, link.index(), isIngress(name), true);
@@ -68,20 +73,25 @@ public final class PortPrograms implements AutoCloseable {
     boolean detach(Link link) {
         boolean had = false;
         for (String name : ATTACHED) {
-            Optional<BpfProgram> program = find(link, name);
-            if (program.isPresent()) {
-                had = true;
-                try (BpfProgram found = program.get()) {
-                    if (hasTcx) {
-                        Tcx.detach(found, link.index(), isIngress(name));
-                    } else {
-                        control.removeFilter(link, hook(name), PRIORITY, HANDLE, FILTER);
-                        control.removeUnusedClsact(link);
-                    }
+            had |= detach(link, name);
+        }
+        return had;
+    }
+
+    /** Returns whether the link had that program. */
+    boolean detach(Link link, String name) {
+        Optional<BpfProgram> program = find(link, name);
+        if (program.isPresent()) {
+            try (BpfProgram found = program.get()) {
+                if (hasTcx) {
+                    Tcx.detach(found, link.index(), isIngress(name));
+                } else {
+                    control.removeFilter(link, hook(name), PRIORITY, handle(name), FILTER);
+                    control.removeUnusedClsact(link);
                 }
             }
         }
-        return had;
+        return program.isPresent();
     }
 
     /** Whether a program of that name is attached to a link, and has the policy stage. */
@@ -117,7 +127,7 @@ public final class PortPrograms implements AutoCloseable {
             return Tcx.find(name, link.index(), isIngress(name));
         }
         return control.hasClsact(link)
-                ? control.filter(link, hook(name), PRIORITY, HANDLE)
+                ? control.filter(link, hook(name), PRIORITY, handle(name))
                         .filter(filter -> isPolicyFilter(filter.name()))
                         .flatMap(filter -> BpfProgram.find(filter.programId()))
                 : Optional.empty();

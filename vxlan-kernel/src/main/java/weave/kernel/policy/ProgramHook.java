@@ -12,10 +12,18 @@ enum ProgramHook {
     PAST_PORT,
 
     /** The egress of the bridge device, and of each bridge port that is not a container's. */
-    BRIDGE_EXIT;
+    BRIDGE_EXIT,
+
+    /** The ingress of the bridge device, where packets leave the bridge for the host's stack. */
+    BRIDGE_INPUT;
 
     /** Whether a local container is the packet's source. */
     boolean isOutbound() {
-        return this == FROM_CONTAINER || this == BRIDGE_EXIT;
+        return this == FROM_CONTAINER || isAtBridge();
+    }
+
+    /** Whether the program only evaluates again what a container's port has passed. */
+    boolean isAtBridge() {
+        return this == BRIDGE_EXIT || this == BRIDGE_INPUT;
     }
 }

@@ -1,11 +1,15 @@
 package weave.kernel.policy;
 
 import static weave.linux.bpf.Condition.EQUAL;
+import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.NetworkOrder.network16;
+import static weave.linux.bpf.NetworkOrder.network32;
+import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R9;
 
 import weave.core.frame.Ethernet;
+import weave.core.frame.Udp;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
@@ -14,11 +18,20 @@ import weave.linux.bpf.StackAllocator;
 
 /**
  * The stage for packets that belong to earlier ones without having their ports: later fragments,
- * ICMP errors and DHCP replies. They get the verdict, translation and path of those.
+ * ICMP errors, DHCP replies and neighbour advertisements. They get the verdict, translation and
+ * path of those.
  */
 final class RelatedPackets {
     private static final int DHCP_SERVER = network16(67);
     private static final int DHCP_CLIENT = network16(68);
+    private static final int BOOT_REQUEST = 1;
+    private static final int BOOT_REPLY = 2;
+    private static final int DHCP_ID_OFFSET = 4;
+    private static final int DHCP_COOKIE_OFFSET = 236;
+    private static final int DHCP_COOKIE = network32(0x6382_5363);
+
+    /** The frame with the longest message that every server must accept (RFC 2131). */
+    private static final int DHCP_REQUEST_MAX = Ethernet.HEADER_LENGTH + 576;
 
     /** Longer than Linux waits for a packet's fragments, or a DHCP client for a reply. */
     private static final int TIMEOUT = Clock.ticks(64);
@@ -36,7 +49,7 @@ final class RelatedPackets {
 
     /**
      * A container without an address cannot be evaluated by it. It may broadcast DHCP requests, and
-     * then receives the replies. Continues for all other packets.
+     * then receives the replies with their transaction id. Continues for all other packets.
      */
     void passDhcp() {
         if (!pipeline.hasPolicy) {
@@ -46,32 +59,67 @@ final class RelatedPackets {
         pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, other);
         pipeline.jumpIf(pipeline.wire.get(ConnectionKey.OWN_PORT), NOT_EQUAL, DHCP_CLIENT, other);
         pipeline.jumpIf(pipeline.wire.get(ConnectionKey.OTHER_PORT), NOT_EQUAL, DHCP_SERVER, other);
+        pipeline.jumpIfIpv6(other);
+        pipeline.jumpIf(pipeline.isFirstFragment, NOT_EQUAL, 0, other);
         if (pipeline.isOutbound) {
-            Location destination = pipeline.destination();
-            pipeline.jumpIf(destination.get(Addresses.IPV4), NOT_EQUAL, -1, other);
+            pipeline.jumpIf(pipeline.destination().get(Addresses.IPV4), NOT_EQUAL, -1, other);
             pipeline.jumpIf(
-                    ProgramWriter.context(SkBuff.PROTOCOL_OFFSET),
-                    NOT_EQUAL,
-                    network16(Ethernet.TYPE_IPV4),
-                    other);
-            dhcpKey(pipeline.key);
-            asm.jump(record);
-        } else {
-            try (StackAllocator.Scope _ = pipeline.stack.scope()) {
-                Location key = pipeline.stack.allocate(ConnectionKey.LAYOUT);
-                dhcpKey(key);
+                    ProgramWriter.context(SkBuff.LEN_OFFSET), GREATER, DHCP_REQUEST_MAX, other);
+        }
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            Location key = portKey(ConnectionKey.DHCP_REQUEST);
+            Location word = key.get(ConnectionKey.PORTS);
+            loadDhcp(word, DHCP_COOKIE_OFFSET, other);
+            pipeline.jumpIf(word, NOT_EQUAL, DHCP_COOKIE, other);
+            loadDhcp(word, 0, other);
+            int operation = pipeline.isOutbound ? BOOT_REQUEST : BOOT_REPLY;
+            pipeline.jumpIf(word.slice(0, Byte.BYTES), NOT_EQUAL, operation, other);
+            loadDhcp(word, DHCP_ID_OFFSET, other);
+            if (pipeline.isOutbound) {
+                pipeline.copy(pipeline.key, key);
+                asm.jump(record);
+            } else {
                 pipeline.findLive(key, other);
+                pipeline.returnIfPossible();
+                asm.jump(pipeline.accept);
             }
-            pipeline.returnIfPossible();
-            asm.jump(pipeline.accept);
         }
         asm.label(other);
     }
 
-    private void dhcpKey(Location key) {
+    private void loadDhcp(Location word, int offset, Label truncated) {
+        asm.load(R2, pipeline.transportOffset).add(R2, Udp.HEADER_LENGTH + offset);
+        pipeline.loadBytes(word, truncated);
+    }
+
+    /** Allocates a key that has only the container's port and a kind. */
+    private Location portKey(int kind) {
+        Location key = pipeline.stack.allocate(ConnectionKey.LAYOUT);
         pipeline.clear(key);
         pipeline.copy(key.get(ConnectionKey.IFINDEX), pipeline.wire.get(ConnectionKey.IFINDEX));
-        asm.store(key.get(ConnectionKey.KIND), ConnectionKey.DHCP_REQUEST);
+        asm.store(key.get(ConnectionKey.KIND), kind);
+        return key;
+    }
+
+    /** Accepts a neighbour solicitation, and records that its sender is on the link. */
+    void acceptSolicitation() {
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            pipeline.copy(pipeline.key, solicitationKey());
+        }
+        asm.jump(record);
+    }
+
+    /** Continues if the packet's destination has lately sent a neighbour solicitation. */
+    void requireSolicitation(Label unsolicited) {
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            pipeline.findLive(solicitationKey(), unsolicited);
+        }
+    }
+
+    private Location solicitationKey() {
+        Location key = portKey(ConnectionKey.SOLICITATION);
+        pipeline.copy(key.get(ConnectionKey.OTHER_ADDRESS), pipeline.peer);
+        return key;
     }
 
     /**
@@ -97,8 +145,18 @@ final class RelatedPackets {
         asm.jump(pipeline.accept);
     }
 
+    /**
+     * Only IPv4 identifies a packet by its protocol too; IPv6 may name it in the first fragment.
+     */
     private void fragmentKey() {
+        Label ipv4 = new Label("fragment with a protocol");
         pipeline.copy(pipeline.key, pipeline.wire);
+        pipeline.jumpIf(
+                ProgramWriter.context(SkBuff.PROTOCOL_OFFSET),
+                EQUAL,
+                network16(Ethernet.TYPE_IPV4),
+                ipv4);
+        asm.store(pipeline.key.get(ConnectionKey.PROTOCOL), 0).label(ipv4);
         pipeline.copy(pipeline.key.get(ConnectionKey.PORTS), pipeline.fragmentId);
         asm.store(
                 pipeline.key.get(ConnectionKey.KIND),
@@ -120,10 +178,26 @@ final class RelatedPackets {
         if (pipeline.isOutbound) {
             findQuotedOutbound(unrelated);
         } else {
+            // The key still has the error's own destination, which must be the quoted sender.
+            pipeline.jumpIfDifferent(
+                    pipeline.key.get(ConnectionKey.OWN_ADDRESS),
+                    pipeline.wire.get(ConnectionKey.OWN_ADDRESS),
+                    unrelated);
             pipeline.findLive(pipeline.wire, unrelated);
         }
+        requireStillAllowed(unrelated);
         FlowCounter.countError(pipeline);
         follow();
+    }
+
+    /** Errors must not outlive the verdict of their connection in R9. */
+    private void requireStillAllowed(Label denied) {
+        Label outdated = new Label("quoted verdict outdated");
+        Label allowed = new Label("quoted connection allowed");
+        pipeline.jumpIfDifferent(Connection.GENERATION.at(R9), pipeline.generation(), outdated);
+        asm.jump(allowed).label(outdated);
+        PolicyCheck.evaluate(pipeline, PolicyCheck.Query.ofEntry(pipeline), denied);
+        asm.label(allowed);
     }
 
     /** An error to a third party would be a way out of egress isolation. */

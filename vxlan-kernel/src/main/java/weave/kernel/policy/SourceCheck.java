@@ -28,10 +28,10 @@ import weave.linux.bpf.StackAllocator;
 final class SourceCheck {
     private static final int ARP_SENDER_MAC_OFFSET = 22;
     private static final int ARP_SENDER_IP_OFFSET = 28;
-    private static final int ROUTER_SOLICITATION = 133;
-    private static final int ROUTER_ADVERTISEMENT = 134;
-    private static final int NEIGHBOUR_SOLICITATION = 135;
-    private static final int NEIGHBOUR_ADVERTISEMENT = 136;
+    static final int ROUTER_SOLICITATION = 133;
+    static final int ROUTER_ADVERTISEMENT = 134;
+    static final int NEIGHBOUR_SOLICITATION = 135;
+    static final int NEIGHBOUR_ADVERTISEMENT = 136;
     private static final int REDIRECT = 137;
     private static final int SOURCE_MAC_OPTION = 1;
     private static final int TARGET_MAC_OPTION = 2;

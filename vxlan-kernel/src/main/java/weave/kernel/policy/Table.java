@@ -15,6 +15,7 @@ import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.PolicyLayouts.State;
 import weave.kernel.policy.PolicyLayouts.Subject;
 import weave.kernel.policy.PolicyLayouts.SubjectKey;
+import weave.kernel.policy.PolicyLayouts.Untranslated;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfMapDescription;
 import weave.linux.bpf.Struct;
@@ -34,10 +35,12 @@ enum Table {
     BACKENDS(BPF_MAP_TYPE_HASH, ServiceTable.BackendKey.LAYOUT, Translation.LAYOUT, 1 << 18),
     MEMBERS(BPF_MAP_TYPE_HASH, ServiceTable.MemberKey.LAYOUT, Scalar.LAYOUT, 1 << 19),
     LEASE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
+    HOST(BPF_MAP_TYPE_LPM_TRIE, HostIdentity.Sender.LAYOUT, Scalar.LAYOUT, 1 << 18),
     TRAFFIC(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, TrafficCounter.LAYOUT, 1),
 
     SUBJECTS(BPF_MAP_TYPE_HASH, SubjectKey.LAYOUT, Subject.LAYOUT, 65_536),
     GROUPS(BPF_MAP_TYPE_LPM_TRIE, GroupKey.LAYOUT, Scalar.LAYOUT, 1 << 20),
+    UNTRANSLATED(BPF_MAP_TYPE_LPM_TRIE, GroupKey.LAYOUT, Untranslated.LAYOUT, 1 << 20),
     ROWS(BPF_MAP_TYPE_HASH, RowKey.LAYOUT, Scalar.LAYOUT, 1 << 20),
     PORTS(BPF_MAP_TYPE_LPM_TRIE, PortsKey.LAYOUT, Scalar.LAYOUT, 1 << 18),
     SENDERS(BPF_MAP_TYPE_HASH, Scalar.LAYOUT, SourceTable.Sender.LAYOUT, 65_536),

@@ -75,6 +75,7 @@ final class OutboundProgram {
                 .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_TRACKED, "allowed");
         PortDelivery.requireVerdict(asm, "bridge");
         asm.mov(R8, DatapathMaps.LOCAL_GUARDED).label("allowed");
+        PortDelivery.jumpIfMustCross(asm, "bridge");
         Snippets.findMac(asm, maps, R7, "pass");
         asm.load32(R7, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R7, EQUAL, DatapathMaps.REMOTE, "remote")

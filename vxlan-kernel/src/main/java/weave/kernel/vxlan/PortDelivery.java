@@ -63,6 +63,11 @@ final class PortDelivery {
                 .jumpIf(R1, NOT_EQUAL, PortHandover.MAY_BYPASS, otherwise);
     }
 
+    /** Jumps if policy evaluates the frame again where it leaves the bridge. Changes R1. */
+    static void jumpIfMustCross(BpfAssembler asm, String bridge) {
+        asm.load32(R1, R6, PortHandover.VERDICT).jumpIf(R1, EQUAL, PortHandover.MUST_CROSS, bridge);
+    }
+
     /** Handles all kinds but {@link DatapathMaps#LOCAL_TRACKED}, whose code follows. */
     private static void unlessTracked(BpfAssembler asm, GuardCall guard, String otherwise) {
         asm.jumpIf(R7, EQUAL, DatapathMaps.LOCAL_TRACKED, "tracked")

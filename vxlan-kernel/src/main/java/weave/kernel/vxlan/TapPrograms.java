@@ -32,9 +32,9 @@ final class TapPrograms {
         findDestination(asm, macs);
         asm.jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_TRACKED, "allowed");
         PortDelivery.requireVerdict(asm, "pass");
-        asm.mov(R8, DatapathMaps.LOCAL_GUARDED)
-                .label("allowed")
-                .jumpIf(R7, EQUAL, TapBypass.BEHIND_TAP, "tap")
+        asm.mov(R8, DatapathMaps.LOCAL_GUARDED).label("allowed");
+        PortDelivery.jumpIfMustCross(asm, "pass");
+        asm.jumpIf(R7, EQUAL, TapBypass.BEHIND_TAP, "tap")
                 .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_GUARDED, "pass");
         PortDelivery.fromContainer(asm, guard, "pass");
         Snippets.clearTag(asm.label("tap"), R6);

@@ -105,13 +105,37 @@ class ConnectionTrackerTest {
     }
 
     @Test
-    void shouldBlockDhcpRepliesWhenTheContainerHasSentNoRequest() {
+    void shouldBlockAFrameWhenItOnlyLacksAnArrivalInterface() {
         port.enforce(CLOSED, CLOSED);
-        byte[] reply = ip(OTHER, OWN, UDP, udp(67, 68));
-        assertFalse(port.receive(reply).passed());
-        AddressPrefix everybody = TestPort.address("255.255.255.255");
-        assertTrue(port.send(ip(OWN, everybody, UDP, udp(68, 67))).passed());
-        assertTrue(port.receive(reply).passed());
+        assertFalse(port.receiveTagged(in(1000, 80, SYN), 0).passed());
+        int withoutSocket = HostOrigin.stackTag(port.enforcer.maps());
+        assertFalse(port.receiveTagged(in(1000, 80, SYN), withoutSocket).passed());
+        assertFalse(port.receiveTagged(in(1000, 80, ACK), withoutSocket).passed());
+        assertTrue(port.receiveFromHost(in(1000, 80, SYN)).passed());
+        assertTrue(port.receiveTagged(in(1000, 80, ACK), withoutSocket).passed());
+        assertFalse(port.receiveTagged(in(1000, 80, ACK), 0).passed());
+    }
+
+    @Test
+    void shouldBlockAnEchoRequestWhenItReusesTheOtherEndsIdentifier() {
+        port.enforce(CLOSED, OPEN);
+        assertTrue(port.send(ip(OWN, OTHER, ICMP, icmp(8, 7, new byte[8]))).passed());
+        assertFalse(port.receive(ip(OTHER, OWN, ICMP, icmp(8, 7, new byte[8]))).passed());
+        assertTrue(port.receive(ip(OTHER, OWN, ICMP, icmp(0, 7, new byte[8]))).passed());
+        port.enforce(OPEN, CLOSED);
+        assertTrue(port.receive(ip(OTHER, OWN, ICMP, icmp(8, 9, new byte[8]))).passed());
+        assertFalse(port.send(ip(OWN, OTHER, ICMP, icmp(8, 9, new byte[8]))).passed());
+        assertTrue(port.send(ip(OWN, OTHER, ICMP, icmp(0, 9, new byte[8]))).passed());
+    }
+
+    @Test
+    void shouldBlockAnErrorWhenItsConnectionIsNoLongerAllowed() {
+        port.enforce(CLOSED, OPEN);
+        port.send(ip(OWN, OTHER, UDP, udp(1000, 53)));
+        byte[] error = ip(OTHER, OWN, ICMP, icmp(3, 0, packet(OWN, OTHER, UDP, udp(1000, 53))));
+        assertTrue(port.receive(error).passed());
+        port.enforce(CLOSED, CLOSED);
+        assertFalse(port.receive(error).passed());
     }
 
     @Test

@@ -116,6 +116,22 @@ final class Packets {
                 ByteBuffer.allocate(8).put((byte) type).putShort(4, (short) id).array(), about);
     }
 
+    /** An ARP request. */
+    static byte[] arp() {
+        return frame(0x0806, ByteBuffer.allocate(28).putLong(0x0001_0800_0604_0001L).array());
+    }
+
+    /** A DHCP request or reply with its UDP header. */
+    static byte[] dhcp(boolean isRequest, int transaction) {
+        return ByteBuffer.allocate(8 + 300)
+                .putShort((short) (isRequest ? 68 : 67))
+                .putShort((short) (isRequest ? 67 : 68))
+                .put(8, (byte) (isRequest ? 1 : 2))
+                .putInt(8 + 4, transaction)
+                .putInt(8 + 236, 0x6382_5363)
+                .array();
+    }
+
     /** An IPv6 header in front of another one. */
     static byte[] extension(int next, int units, byte[] content) {
         return joined(

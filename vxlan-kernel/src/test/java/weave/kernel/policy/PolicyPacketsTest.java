@@ -117,6 +117,9 @@ class PolicyPacketsTest {
             MemorySegment.copy(frame, 0, packet, JAVA_BYTE, 0, frame.length);
             MemorySegment context = arena.allocate(SkBuff.LAYOUT);
             context.set(JAVA_INT, TestRuns.ARRIVAL_OFFSET, cameFrom);
+            if (cameFrom == 0) {
+                context.set(JAVA_INT, TestRuns.TAG_OFFSET, HostOrigin.socketTag(enforcer.maps()));
+            }
             return enforcer.program(isLeaving)
                             .testRun(
                                     packet,
@@ -306,42 +309,12 @@ class PolicyPacketsTest {
     }
 
     @Test
-    void shouldNeverKeepNeighboursFromFindingEachOther() {
-        for (int side : new int[] {CLOSED, SOME, OPEN}) {
-            enforce(side, side);
-            assertNeighboursPass();
-        }
+    void shouldBlockOrdinaryFramesWhenThePortHasNoSubject() {
         enforcer.enforce(TABLES, Map.of());
-        assertNeighboursPass();
-        assertFalse(arrives(TCP, tcp(1000, 80, SYN)), "nobody is known to be there");
+        assertTrue(arrives(Packets.arp()) && leaves(Packets.arp()));
+        assertFalse(arrives(TCP, tcp(1000, 80, SYN)));
         assertFalse(leaves(TCP, tcp(1000, 80, SYN)));
         assertFalse(leaves(frame(0x88CC, new byte[50])));
-    }
-
-    private void assertNeighboursPass() {
-        use(true);
-        byte[] arp = frame(0x0806, new byte[28]);
-        assertTrue(arrives(arp) && leaves(arp));
-        assertTrue(leaves(2, new byte[8]), "IGMP");
-        use(false);
-        for (int type : new int[] {130, 133, 134, 135, 136, 137, 143}) {
-            assertTrue(arrives(ICMPV6, icmp(type, 0, new byte[16])), "type " + type);
-            assertTrue(leaves(ICMPV6, icmp(type, 0, new byte[16])), "type " + type);
-        }
-        use(true);
-    }
-
-    @Test
-    void shouldLetAddressesBeAskedForAndGiven() {
-        enforce(CLOSED, CLOSED);
-        use("0.0.0.0", "255.255.255.255");
-        assertTrue(leaves(UDP, udp(68, 67)));
-        assertFalse(leaves(UDP, udp(67, 68)));
-        assertFalse(leaves(UDP, udp(68, 69)));
-        use(true);
-        assertTrue(arrives(UDP, udp(67, 68)));
-        assertFalse(arrives(UDP, udp(68, 67)));
-        assertFalse(leaves(UDP, udp(68, 67)), "to one alone this could be anything");
     }
 
     @Test

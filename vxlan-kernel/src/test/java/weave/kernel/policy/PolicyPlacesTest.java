@@ -95,7 +95,7 @@ class PolicyPlacesTest {
                 assertEquals(DROPPED, run(past, bad, PORT));
                 assertEquals(REDIRECTED, run(past, bad, PORT + 1));
                 assertEquals(DROPPED, run(past, good, PORT + 2), "nobody is known there");
-                assertEquals(REDIRECTED, run(past, frame(0x0806, new byte[28]), PORT + 2));
+                assertEquals(REDIRECTED, run(past, Packets.arp(), PORT + 2));
             }
             return null;
         });

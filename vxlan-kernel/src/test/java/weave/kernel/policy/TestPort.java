@@ -38,7 +38,7 @@ final class TestPort implements AutoCloseable {
                             PortSet.of(Protocol.TCP, 80, 80)
                                     .plus(PortSet.of(Protocol.UDP, 53, 53))));
 
-    private static final int FRAME_LENGTH_MAX = 256;
+    private static final int FRAME_LENGTH_MAX = 1024;
     private static final int CONTEXT_ROOM = 512;
 
     final PolicyEnforcer enforcer;
@@ -85,7 +85,17 @@ final class TestPort implements AutoCloseable {
 
     /** The host's own frame arrives. */
     Result receiveFromHost(byte[] frame) {
-        return run(enforcer.program(false), frame, 0, 0);
+        return receiveTagged(frame, HostOrigin.socketTag(enforcer.maps()));
+    }
+
+    /** A frame without an arrival interface has this {@code tc_index}. */
+    Result receiveTagged(byte[] frame, int tag) {
+        context.set(JAVA_INT, TestRuns.TAG_OFFSET, tag);
+        try {
+            return run(enforcer.program(false), frame, 0, 0);
+        } finally {
+            context.set(JAVA_INT, TestRuns.TAG_OFFSET, 0);
+        }
     }
 
     /** Whether a frame that arrives past the bridge is delivered, and not returned to it. */

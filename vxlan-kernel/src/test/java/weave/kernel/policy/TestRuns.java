@@ -11,13 +11,18 @@ final class TestRuns {
                     ? SkBuff.PRIORITY_OFFSET
                     : SkBuff.INGRESS_IFINDEX_OFFSET;
 
+    /** No test run can set {@code tc_index}, so the last word of {@code cb} stands in. */
+    static final int TAG_OFFSET = SkBuff.CB_OFFSET + 4 * Integer.BYTES;
+
+    private static final ContextOffsets OFFSETS = new ContextOffsets(ARRIVAL_OFFSET, TAG_OFFSET);
+
     private TestRuns() {}
 
     static PolicyEnforcer open() {
-        return PolicyEnforcer.open("lo", Set.of(PolicyEnforcer.Stage.values()), ARRIVAL_OFFSET);
+        return PolicyEnforcer.open("lo", Set.of(PolicyEnforcer.Stage.values()), OFFSETS);
     }
 
     static PolicyEnforcer openWithoutPolicy() {
-        return PolicyEnforcer.open("lo", Set.of(PolicyEnforcer.Stage.FLOWS), ARRIVAL_OFFSET);
+        return PolicyEnforcer.open("lo", Set.of(PolicyEnforcer.Stage.FLOWS), OFFSETS);
     }
 }

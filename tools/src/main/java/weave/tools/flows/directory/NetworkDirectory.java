@@ -80,7 +80,8 @@ public final class NetworkDirectory implements EndDirectory {
     /** A pod that the API server has not listed is its own workload, of no kind. */
     private FlowEnd pod(Workload workload, List<String> addresses) {
         Optional<Pod> listed =
-                cluster.flatMap(all -> all.pod(workload.namespace(), workload.name()));
+                cluster.flatMap(all -> all.pod(workload.namespace(), workload.name()))
+                        .filter(pod -> isSame(pod, workload));
         Owner owner = listed.map(Pod::owner).orElseGet(() -> new Owner("", workload.name()));
         return new FlowEnd(
                 FlowEnd.Kind.POD,
@@ -92,6 +93,20 @@ public final class NetworkDirectory implements EndDirectory {
                 addresses,
                 listed.map(pod -> pod.workload().labels()).orElse(workload.labels()),
                 listed.map(pod -> pod.workload().ports()).orElse(List.of()));
+    }
+
+    /** Another cluster in the mesh may have a pod of the same name. */
+    private boolean isSame(Pod pod, Workload workload) {
+        if (workload.interfaces().stream()
+                .noneMatch(one -> one.source() == Workload.Source.GOSSIP)) {
+            return true;
+        }
+        List<AddressPrefix> listed = pod.workload().addresses();
+        return listed.isEmpty()
+                ? workload.host().map(nicknames).equals(Optional.of(pod.node()))
+                : workload.addresses().stream()
+                        .flatMap(cidr -> AddressPrefix.of(cidr.address().getAddress()).stream())
+                        .anyMatch(listed::contains);
     }
 
     private FlowEnd container(Workload workload, List<String> addresses) {

@@ -1,0 +1,62 @@
+package weave.tools.policy;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import weave.core.policy.PolicyTables;
+import weave.core.policy.PortSet;
+import weave.core.policy.Remote;
+import weave.core.policy.Side;
+import weave.core.policy.Workload;
+import weave.tools.daemon.findings.Finding;
+
+/**
+ * Finds the cluster's policies that allow a container outside the cluster only because {@link
+ * #FLAG} is off.
+ */
+final class OutsiderFindings {
+    static final String FLAG = "--select-pods-only";
+
+    private OutsiderFindings() {}
+
+    /**
+     * @param outsiders with {@link Workload#isOutsider} set
+     */
+    static List<Finding> of(PolicyTables tables, Collection<Workload> outsiders) {
+        Map<String, Finding> byPolicy = new TreeMap<>();
+        for (Side side : tables.sides()) {
+            for (Workload outsider : outsiders) {
+                List<String> policies = policiesAllowing(side, outsider);
+                policies.forEach(name -> byPolicy.putIfAbsent(name, finding(name, outsider)));
+                if (!policies.isEmpty()) {
+                    break;
+                }
+            }
+        }
+        return List.copyOf(byPolicy.values());
+    }
+
+    private static List<String> policiesAllowing(Side side, Workload outsider) {
+        if (outsider.addresses().isEmpty()) {
+            return List.of();
+        }
+        Remote selected = remote(outsider.asOutsider(false));
+        PortSet extra = side.allowed(selected).minus(side.allowed(remote(outsider)));
+        return extra.isEmpty() ? List.of() : side.judge(selected, extra).policies();
+    }
+
+    private static Remote remote(Workload workload) {
+        return new Remote(workload.addresses().getFirst(), Optional.of(workload));
+    }
+
+    private static Finding finding(String policy, Workload outsider) {
+        return Finding.warn(
+                "SelectorMatchesOutsider",
+                policy,
+                "policy %s allows the container %s, which is not a pod of this cluster"
+                        .formatted(policy, outsider.name()),
+                "allow it with an ipBlock if that is intended, then set " + FLAG);
+    }
+}

@@ -1,0 +1,116 @@
+package weave.tools.policy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import weave.core.policy.AddressPrefix;
+import weave.core.policy.Network;
+import weave.core.policy.PolicyTables;
+import weave.core.policy.Service;
+import weave.core.policy.Service.Backend;
+import weave.core.policy.TableLookup;
+import weave.tools.daemon.findings.Finding;
+
+/** Finds the services for which this host's egress policies do not do what they seem to say. */
+final class ServiceFindings {
+    private final Network network;
+    private final TableLookup lookup;
+
+    /** The first container of each isolated egress side, by the side's number. */
+    private final Map<Integer, String> clients = new TreeMap<>();
+
+    private ServiceFindings(Network network, PolicyTables tables) {
+        this.network = network;
+        this.lookup = new TableLookup(tables);
+        tables.containers()
+                .forEach((client, sides) ->
+                        clients.merge(sides.egress(), client.fullName(), ServiceFindings::first));
+        clients.remove(PolicyTables.OPEN);
+    }
+
+    private static String first(String one, String other) {
+        return one.compareTo(other) <= 0 ? one : other;
+    }
+
+    static List<Finding> of(Network network, PolicyTables tables) {
+        if (tables.containers().values().stream()
+                .allMatch(one -> one.egress() == PolicyTables.OPEN)) {
+            return List.of();
+        }
+        List<Service> suspects =
+                network.services().stream()
+                        .filter(one -> network.isServedByNode(one) || isUnchecked(network, one))
+                        .toList();
+        if (suspects.isEmpty()) {
+            return List.of();
+        }
+        ServiceFindings finder = new ServiceFindings(network, tables);
+        Map<String, Finding> byService = new TreeMap<>();
+        for (Service service : suspects) {
+            finder.check(service).ifPresent(one -> byService.putIfAbsent(service.name(), one));
+        }
+        return new ArrayList<>(byService.values());
+    }
+
+    private static boolean isUnchecked(Network network, Service service) {
+        return !network.isFinalAtBridge(service.address())
+                && service.backends().stream().anyMatch(one -> isOutside(network, one));
+    }
+
+    private static boolean isOutside(Network network, Backend backend) {
+        return network.workload(backend.address()).isEmpty();
+    }
+
+    private Optional<Finding> check(Service service) {
+        List<Backend> backends = network.eligible(service);
+        for (int side : clients.keySet()) {
+            List<Backend> forbidden =
+                    backends.stream()
+                            .filter(one -> !allows(side, service, one.address(), one.port()))
+                            .toList();
+            if (forbidden.size() == backends.size()) {
+                continue;
+            }
+            Optional<Finding> finding =
+                    network.isServedByNode(service)
+                            ? servedByNode(side, service)
+                            : forbidden.stream()
+                                    .filter(one -> isOutside(network, one))
+                                    .findFirst()
+                                    .map(one -> unchecked(side, service, one));
+            if (finding.isPresent()) {
+                return finding;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean allows(int side, Service service, AddressPrefix address, int port) {
+        return lookup.allowedFinal(side, address).contains(service.protocol(), port);
+    }
+
+    private Optional<Finding> servedByNode(int side, Service service) {
+        if (allows(side, service, service.address(), service.port())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Finding.warn(
+                        "ServiceAddressOnNode",
+                        service.name(),
+                        "%s may reach the backends of service %s, but not its address %s, which this node serves itself"
+                                .formatted(clients.get(side), service.name(), service.address()),
+                        "allow " + service.address() + " with an ipBlock in the egress policy"));
+    }
+
+    private Finding unchecked(int side, Service service, Backend backend) {
+        return Finding.warn(
+                "ServiceBackendUnchecked",
+                service.name(),
+                "%s can reach %s through service %s, although its policy allows only other backends"
+                        .formatted(clients.get(side), backend.address(), service.name()),
+                "allow all of the service's backends or none, or use br_netfilter with kube-proxy"
+                        + " in iptables or nftables mode");
+    }
+}

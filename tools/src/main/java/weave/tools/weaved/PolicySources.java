@@ -1,0 +1,77 @@
+package weave.tools.weaved;
+
+import java.util.List;
+import java.util.Optional;
+import weave.core.peer.PeerName;
+import weave.gossip.store.StateStore;
+import weave.tools.kubernetes.ApiClient;
+import weave.tools.kubernetes.ClusterNodes;
+import weave.tools.kubernetes.ClusterPods;
+import weave.tools.kubernetes.ClusterPolicies;
+import weave.tools.kubernetes.ClusterServices;
+import weave.tools.kubernetes.KubernetesOptions;
+import weave.tools.kubernetes.KubernetesService;
+import weave.tools.kubernetes.ServiceTranslation;
+import weave.tools.policy.HostBehaviour;
+import weave.tools.policy.HostService;
+import weave.tools.policy.NodeEgressOptions;
+import weave.tools.policy.NodePeers;
+import weave.tools.policy.PodAddresses;
+import weave.tools.policy.PolicyOptions;
+import weave.tools.policy.PolicySource;
+import weave.tools.policy.Takeover;
+import weave.tools.workload.WorkloadRegistry;
+
+/** Creates the sources of network policy that describe the cluster and the hosts. */
+final class PolicySources {
+    private final DaemonConfig config;
+    private final StateStore store;
+    private final HostService hosts;
+
+    /** Set by {@link #nodes}, before any source begins. */
+    private Optional<ClusterNodes> clusterNodes = Optional.empty();
+
+    PolicySources(DaemonConfig config, StateStore store, HostService hosts) {
+        this.config = config;
+        this.store = store;
+        this.hosts = hosts;
+    }
+
+    PolicySource cluster(
+            Optional<ServiceTranslation> translation,
+            ClusterPods pods,
+            WorkloadRegistry workloads) {
+        ApiClient api = KubernetesService.client(config.of(KubernetesOptions.class).orElseThrow());
+        ClusterServices services =
+                translation
+                        .map(ServiceTranslation::services)
+                        .orElseGet(() -> new ClusterServices(api));
+        ClusterPolicies policies = new ClusterPolicies(api, services, pods);
+        PodAddresses addresses =
+                new PodAddresses(workloads, pod -> policies.nodeOf(pod).flatMap(this::peerOn));
+        return policies.joinedBy(addresses::join);
+    }
+
+    private Optional<PeerName> peerOn(String node) {
+        return clusterNodes.flatMap(
+                all -> NodePeers.find(node, all.snapshot().nodes(), hosts.peers()));
+    }
+
+    /** The cluster's nodes come first, so that their names are kept. */
+    List<PolicySource> nodes(boolean keepsClientAddresses) {
+        Takeover takeover = new Takeover(store);
+        PolicySource peers =
+                hosts.source(
+                        new HostBehaviour(
+                                config.of(NodeEgressOptions.class),
+                                takeover,
+                                keepsClientAddresses,
+                                config.of(PolicyOptions.class).selectsPodsOnly()));
+        clusterNodes =
+                config.of(KubernetesOptions.class)
+                        .filter(_ -> config.of(PolicyOptions.class).ofCluster())
+                        .map(settings ->
+                                new ClusterNodes(KubernetesService.client(settings), takeover));
+        return clusterNodes.map(nodes -> List.of(nodes, peers)).orElse(List.of(peers));
+    }
+}

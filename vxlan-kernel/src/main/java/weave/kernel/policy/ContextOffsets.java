@@ -1,0 +1,14 @@
+package weave.kernel.policy;
+
+import weave.linux.bpf.SkBuff;
+
+/**
+ * Where the programs read the fields of {@code __sk_buff} that the kernel's test runs cannot set.
+ *
+ * @param arrival of the interface that a frame arrived by
+ * @param tag of {@code tc_index}
+ */
+record ContextOffsets(int arrival, int tag) {
+    static final ContextOffsets REAL =
+            new ContextOffsets(SkBuff.INGRESS_IFINDEX_OFFSET, SkBuff.TC_INDEX_OFFSET);
+}
