@@ -2,8 +2,10 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -114,11 +116,19 @@ class EspIT {
 
     @Test
     @Order(2)
-    void shouldTakeNoVxlanInClear() throws Exception {
-        String mark = "MARK --set-xmark 0x0/0x20000";
-        run(two, ("iptables -t mangle -A OUTPUT -p udp --sport 7777 -j " + mark).split(" "));
-
-        two.namespace().call(() -> sendVxlan(one.address()));
+    void shouldDropPlaintextWhenItComesFromThePeersAddress() throws Exception {
+        assertThrows(
+                IOException.class,
+                () -> two.namespace().call(() -> sendVxlan(one.address())),
+                "a local user's datagram would be encrypted");
+        // The daemon keeps its own rules first in OUTPUT, but root can stop it.
+        two.pause();
+        try {
+            run(two, "iptables -t mangle -I OUTPUT -p udp --sport 7777 -j ACCEPT".split(" "));
+            two.namespace().call(() -> sendVxlan(one.address()));
+        } finally {
+            two.resume();
+        }
 
         Await.until(
                 () -> "dropped: " + droppedIn(one),
@@ -175,6 +185,25 @@ class EspIT {
         left.awaitReaches(right, Host.SOON);
         assertNothingInClear();
         awaitCarriedBy("fastdp");
+    }
+
+    @Test
+    @Order(4)
+    void shouldGoBySleeveWhenTheRulesCannotBeRestored() {
+        String iptables = run(two, "sh", "-c", "realpath $(command -v iptables-restore)").strip();
+        String inDaemon = "nsenter --mount --target=" + two.pid();
+        run(two, (inDaemon + " mount --bind /bin/false " + iptables).split(" "));
+        try {
+            run(two, "iptables", "-t", "mangle", "-F");
+            awaitCarriedBy("sleeve");
+            left.awaitReaches(right, Host.SOON);
+            assertTrue(two.get("/status").contains("EspRulesMissing"), two.get("/status"));
+        } finally {
+            run(two, (inDaemon + " umount --lazy " + iptables).split(" "));
+        }
+        awaitCarriedBy("fastdp");
+        left.awaitReaches(right, Host.SOON);
+        assertNothingInClear();
     }
 
     @Test

@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import weave.kernel.xfrm.EspRules.Flow;
 
 /**
- * The rules about encrypted VXLAN, the same as Weave Net's, in the same chains. They serve
- * ip6tables too.
+ * The rules about encrypted VXLAN, in the same chains as Weave Net's. They serve ip6tables too.
  *
  * <pre>
- *   mangle  OUTPUT  WEAVE-IPSEC-OUT       marks VXLAN for those with whom it is encrypted
+ *   mangle  OUTPUT  WEAVE-IPSEC-OUT       drops VXLAN for an encrypted peer unless the datapath
+ *                                         has marked it: any local user can send UDP
  *   filter  OUTPUT                        drops what is marked and yet not encrypted
  *   mangle  INPUT   WEAVE-IPSEC-IN        marks what came in ESP, which it keeps when decrypted
  *   filter  INPUT   WEAVE-IPSEC-IN        drops VXLAN of theirs that is not marked,
@@ -69,6 +69,7 @@ record EspRuleSet(String bridge, Collection<Flow> flows, Map<String, List<String
         Map<String, List<String>> chains = new LinkedHashMap<>();
         String marking = rule("", "MARK --set-xmark " + MASKED);
         chains.put(IN_MARK, List.of(marking));
+        // A predecessor's rules jump to it.
         chains.put(OUT_MARK, List.of(marking));
         List<String> in = new ArrayList<>();
         List<String> out = new ArrayList<>();
@@ -78,7 +79,8 @@ record EspRuleSet(String bridge, Collection<Flow> flows, Map<String, List<String
                 in.add(rule(esp, IN_MARK));
             }
             // From whichever of our addresses: from another than the policy's it is dropped.
-            out.add(rule("-d " + hostPrefix(flow.remoteIp()) + " " + vxlan(flow), OUT_MARK));
+            String to = "-d " + hostPrefix(flow.remoteIp()) + " " + vxlan(flow);
+            out.add(rule(to + " -m mark ! --mark " + MASKED, "DROP"));
         }
         chains.put(IN, withLeft("mangle " + IN, in));
         chains.put(OUT, withLeft("mangle " + OUT, out));

@@ -50,7 +50,7 @@ final class NftEspRules {
                 markIn.add(esp + Integer.toUnsignedString(spi) + MARKING);
             }
             String vxlan = remote + " udp dport " + flow.udpPort();
-            markOut.add(ip + " daddr " + vxlan + MARKING);
+            markOut.add(ip + " daddr " + vxlan + " " + UNMARKED + " drop");
             dropIn.add(
                     ip
                             + " saddr "
@@ -67,7 +67,7 @@ final class NftEspRules {
         String inClear = protocol + " != 50 " + MARKED + " rt ipsec missing drop";
         return new NftTable(NftTable.Kind.ESP, family, bridge)
                 .chain(MARK_IN, "filter hook input priority -150", markIn)
-                // A route chain repeats the IPsec policy lookup when the mark changes.
+                // A route chain repeats the policy lookup when a predecessor's rule sets the mark.
                 .chain(MARK_OUT, "route hook output priority -150", markOut)
                 .chain(DROP_IN, "filter hook input priority 0", dropIn)
                 .chain("drop-out", "filter hook output priority 0", List.of(inClear));

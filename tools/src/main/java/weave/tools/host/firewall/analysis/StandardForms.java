@@ -14,6 +14,7 @@ import weave.tools.host.firewall.analysis.Match.Side;
  */
 record StandardForms(HostFacts host, RuleTable table, EntryChain entry) {
     private static final String ESP_MARK = "0x%1$x/0x%1$x".formatted(EspKernel.MARK);
+    private static final Set<String> ESP_CHAINS = Set.of("WEAVE-IPSEC-OUT", "mark-out");
     private static final Set<List<AddressSpan>> MULTICAST =
             Set.of(
                     List.of(AddressSpan.parse("224.0.0.0/4").orElseThrow()),
@@ -98,12 +99,17 @@ record StandardForms(HostFacts host, RuleTable table, EntryChain entry) {
                 && rule.excludedAddresses(outside).equals(subnet);
     }
 
-    /** weaved marks VXLAN for the peers that it encrypts to, which is never sent directly. */
-    boolean marksForEncryption(Rule rule) {
+    /**
+     * VXLAN for the peers that weaved encrypts to is never sent directly. weaved drops it if it is
+     * unmarked; Weave Net and earlier releases mark it.
+     */
+    boolean guardsEncryption(String chain, Rule rule) {
+        boolean isOwnDrop = rule.target() == Target.Kind.DROP && ESP_CHAINS.contains(chain);
         return rule.address(Side.DESTINATION).isPresent()
                 && rule.has(Match.Kind.DESTINATION_PORT)
-                && table.markSetBy(rule.target())
-                        .filter(mark -> mark.operand().equals(ESP_MARK))
-                        .isPresent();
+                && (isOwnDrop
+                        || table.markSetBy(rule.target())
+                                .filter(mark -> mark.operand().equals(ESP_MARK))
+                                .isPresent());
     }
 }

@@ -82,7 +82,8 @@ public final class TableAnalysis {
             Optional<List<AddressSpan>> exposed = Optional.empty();
             for (Rule rule : table.rules(chain)) {
                 Outcome outcome = matcher.evaluate(rule);
-                if (isHarmless(rule, outcome) || StandardForms.masqueradesAtBorder(rule, exposed)) {
+                if (isHarmless(chain, rule, outcome)
+                        || StandardForms.masqueradesAtBorder(rule, exposed)) {
                     continue;
                 }
                 Result result = apply(rule, outcome, chain, depth);
@@ -103,13 +104,13 @@ public final class TableAnalysis {
          * VXLAN inherits the mark of the frame inside, so only the standard drop rules are trusted
          * not to match it.
          */
-        private boolean isHarmless(Rule rule, Outcome outcome) {
+        private boolean isHarmless(String chain, Rule rule, Outcome outcome) {
             if (traffic != Traffic.VXLAN) {
                 return outcome == Outcome.NEVER || forms.isStandardOnBridge(rule);
             }
             boolean refuses =
                     rule.target() == Target.Kind.DROP || rule.target() == Target.Kind.PORT_MAP;
-            return (refuses && outcome == Outcome.NEVER) || forms.marksForEncryption(rule);
+            return (refuses && outcome == Outcome.NEVER) || forms.guardsEncryption(chain, rule);
         }
 
         private Result apply(Rule rule, Outcome outcome, String chain, int depth) {
