@@ -27,6 +27,8 @@ class AllocatorTest {
     private long nowNanos;
     private boolean otherIsReachable = true;
     private int voters = 3;
+    private final UnattendedQuarantine inherited =
+            new UnattendedQuarantine(() -> true, () -> nowNanos, new byte[0], _ -> {});
     private Allocator allocator;
 
     /** Saves when told to. */
@@ -82,6 +84,11 @@ class AllocatorTest {
                     public int voters() {
                         return voters;
                     }
+
+                    @Override
+                    public Quarantine inheritanceQuarantine() {
+                        return inherited;
+                    }
                 };
         Estate estate = new Estate(config, mesh, store, fresh);
         allocator = new Allocator(estate, new Random(1), () -> nowNanos, () -> 0);
@@ -119,6 +126,20 @@ class AllocatorTest {
         assertEquals(List.of(), allocator.status().allocations());
         assertEquals(Map.of(), allocator.all());
         assertEquals("10.32.0.1/24", allocated("c2").join().toString());
+    }
+
+    @Test
+    void shouldUseARemovedPeersAddressesLastWhenAPeerIsUnattended() {
+        store.finish(null);
+        inherited.update();
+        otherIsReachable = false;
+        CompletableFuture<Long> taken = allocator.takeOver(OTHER.toString());
+        store.finish(null);
+        assertEquals(128, taken.join());
+        for (int i = 1; i < 128; i++) {
+            assertEquals(UNIVERSE.start() + i, allocated("own" + i).join().number());
+        }
+        assertEquals("10.32.0.254/24", allocated("last").join().toString());
     }
 
     @Test

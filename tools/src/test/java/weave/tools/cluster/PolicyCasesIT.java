@@ -2,6 +2,7 @@ package weave.tools.cluster;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.tools.cluster.Endpoint.NO_RESPONSE;
 import static weave.tools.cluster.Endpoint.TCP_PORT;
 import static weave.tools.cluster.PolicyModel.IpBlock.range;
@@ -12,7 +13,9 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,6 +48,7 @@ class PolicyCasesIT {
     private Endpoint other;
     private Endpoint node2;
     private Endpoint node3;
+    private Endpoint outside;
     private String dbService;
 
     @BeforeAll
@@ -60,7 +64,8 @@ class PolicyCasesIT {
         other = space.pod("other");
         node2 = space.node(2);
         node3 = space.node(3);
-        node3.serve();
+        outside = space.outside();
+        List.of(node2, node3, outside).forEach(Endpoint::serve);
     }
 
     @BeforeParameterizedClassInvocation
@@ -76,7 +81,7 @@ class PolicyCasesIT {
     void removeObjects() {
         space.kubectl(
                 "delete --ignore-not-found pod/draining pod/hooked svc/balanced svc/plain"
-                        + " svc/sticky");
+                        + " svc/sticky svc/mixed svc/unserved");
     }
 
     @AfterEach
@@ -208,6 +213,101 @@ class PolicyCasesIT {
 
         web.awaitTcp(node3.address(), TCP_PORT, "node3 .*");
         assertEquals(NO_RESPONSE, web.tcp(node3.address(), OTHER_PORT));
+    }
+
+    private void allowWebOnly(String peer) {
+        applyPolicy(
+                "podSelector: {matchLabels: {app: web}}\npolicyTypes: [Egress]\negress: [{to: [%s]}]"
+                        .formatted(peer));
+    }
+
+    private String block(String address) {
+        return "{ipBlock: {cidr: '%s'}}".formatted(range(address, 32));
+    }
+
+    @Test
+    void shouldBlockABackendOutsideTheOverlayWhenOnlyAnotherIsAllowed() {
+        space.apply(
+                """
+                apiVersion: v1
+                kind: Service
+                metadata: {name: mixed}
+                spec: {ipFamilies: [%1$s], ports: [{port: 80}]}
+                ---
+                apiVersion: discovery.k8s.io/v1
+                kind: EndpointSlice
+                metadata: {name: mixed-%4$s, labels: {kubernetes.io/service-name: mixed}}
+                addressType: %1$s
+                ports: [{name: "", port: 80}]
+                endpoints: [{addresses: ["%2$s"]}, {addresses: ["%3$s"]}]
+                """
+                        .formatted(
+                                family.choose("IPv4", "IPv6"),
+                                node3.address(),
+                                outside.address(),
+                                family.choose("4", "6")));
+        String mixed = space.clusterIp("mixed").get();
+        web.awaitTcp(mixed, TCP_PORT, "outside .*");
+        allowWebOnly(block(node3.address()));
+        awaitExplanation(web, 2, outside.address(), TCP_PORT, false);
+
+        Set<String> responses = new HashSet<>();
+        Await.until(
+                () -> "one backend responds, and one is blocked: " + responses,
+                Endpoint.SOON,
+                () -> {
+                    responses.add(
+                            web.tcp(mixed, TCP_PORT).replaceFirst("^(node3|outside) .*", "$1"));
+                    return responses.containsAll(Set.of("node3", NO_RESPONSE));
+                });
+        assertEquals(Set.of("node3", NO_RESPONSE), responses);
+    }
+
+    @Test
+    void shouldBlockAnExternalIpWhenKubeProxyIgnoresItsService() {
+        space.apply(
+                """
+                apiVersion: v1
+                kind: Service
+                metadata: {name: unserved, labels: {service.kubernetes.io/service-proxy-name: none}}
+                spec:
+                  ipFamilyPolicy: PreferDualStack
+                  selector: {app: db}
+                  externalIPs: ["%s"]
+                  ports: [{port: 80}]
+                """
+                        .formatted(outside.address()));
+        web.awaitTcp(outside.address(), TCP_PORT, "outside .*");
+        allowWebOnly("{podSelector: {matchLabels: {app: db}}}");
+        awaitExplanation(web, 2, node3.address(), TCP_PORT, false);
+
+        web.awaitTcp(dbService, TCP_PORT, DB);
+        assertEquals(NO_RESPONSE, web.tcp(outside.address(), TCP_PORT));
+    }
+
+    /** As with NodeLocal DNSCache. */
+    @Test
+    void shouldEvaluateTheClusterIpWhenTheNodeServesIt(Cluster cluster) {
+        String rules =
+                "%1$s -t raw %2$s PREROUTING -d %3$s -j NOTRACK; %1$s -t raw %2$s OUTPUT -s %3$s -j"
+                        + " NOTRACK";
+        String tool = family.choose("iptables", "ip6tables");
+        cluster.onNode(2, rules.formatted(tool, "-A", dbService));
+        node2.namespace().ip("address add " + range(dbService, 32) + " dev lo");
+        try {
+            web.awaitTcp(dbService, TCP_PORT, "node2 .*");
+            allowWebOnly("{podSelector: {matchLabels: {app: db}}}");
+            awaitExplanation(web, 2, dbService, TCP_PORT, false);
+            assertEquals(NO_RESPONSE, web.tcp(dbService, TCP_PORT));
+            assertTrue(daemons.get("node2", "/status").contains("ServiceAddressOnNode"));
+
+            allowWebOnly(block(dbService));
+            awaitExplanation(web, 2, dbService, TCP_PORT, true);
+            web.awaitTcp(dbService, TCP_PORT, "node2 .*");
+        } finally {
+            node2.namespace().ip("address del " + range(dbService, 32) + " dev lo");
+            cluster.onNode(2, rules.formatted(tool, "-D", dbService));
+        }
     }
 
     /** weaved translates the first service; session affinity leaves the second to kube-proxy. */

@@ -1,11 +1,13 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -138,6 +140,53 @@ class PodIdentityIT {
         runtime.addPod(recreated, "shop/hook", Optional.of(NEW)).orFail();
         recreated.awaitReaches(DB);
         assertFalse(explained(one, WEB).contains("shop/hook"), explained(one, WEB));
+    }
+
+    @Test
+    void shouldSelectOnlyTheClustersPodsWhenOthersShareTheMesh() throws Exception {
+        Host one = lab.host("one");
+        Host two = lab.host("two");
+        Host foreign = lab.host("foreign");
+        lab.network(Lab.ETHERNET_MTU, one, two, foreign);
+        list("db", "db", "one", DB);
+        list("pending", "web", "two");
+        list("hook", "web", "two");
+        api.lists().put(Kind.NAMESPACES, ClusterApi.namespace("default", ClusterApi.read("{}")));
+        String fromDefault =
+                """
+                {"podSelector": {}, "ingress": [{"from": [{"namespaceSelector":
+                  {"matchLabels": {"kubernetes.io/metadata.name": "default"}}}]}]}
+                """;
+        api.lists().put(Kind.POLICIES, ClusterApi.policy("shop/from-default", fromDefault));
+        String[] flags = api.join(one, "--no-dns");
+        one.start(flags);
+        two.start(api.join(two, "--no-dns"));
+        foreign.start(
+                "--no-dns", "--nickname=two", "--ipalloc-range=" + ClusterApi.RANGE, one.address());
+        one.awaitConnectedTo(two);
+        new CniRuntime(one).addPod(new Box(lab, "db"), "shop/db", Optional.of(DB)).orFail();
+        Box namesake = new Box(lab, "namesake");
+        new CniRuntime(foreign).addPod(namesake, "shop/pending", Optional.of(OTHER)).orFail();
+        Container outsider = lab.attached(foreign);
+        Box hook = new Box(lab, "hook");
+        new CniRuntime(two).addPod(hook, "shop/hook", Optional.of(WEB)).orFail();
+
+        hook.awaitReaches(DB);
+        Box.awaitReaches(outsider.namespace(), DB, Host.SOON);
+        assertFalse(namesake.reaches(DB), "it has the labels of this cluster's pod");
+        Await.until(
+                () -> one.get("/status"),
+                Host.SOON,
+                () -> one.get("/status").contains("SelectorMatchesOutsider"));
+
+        one.terminate();
+        one.start(
+                Stream.concat(Stream.of(flags), Stream.of("--select-pods-only"))
+                        .toArray(String[]::new));
+        awaitOwner(one, outsider.ip(), outsider.namespace().name().substring(0, 12));
+        hook.awaitReaches(DB);
+        assertNotEquals(0, outsider.ping(DB, "want", 56).exit());
+        assertFalse(one.get("/status").contains("SelectorMatchesOutsider"));
     }
 
     private static String explained(Host host, String from) {

@@ -3,6 +3,7 @@ package weave.kernel.vxlan;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.kernel.policy.PolicyEnforcer;
@@ -23,6 +24,14 @@ class DatapathProgramLoadTest {
                                 ? Set.of(PolicyEnforcer.Stage.values())
                                 : Set.of(PolicyEnforcer.Stage.FLOWS))
                 .close();
+    }
+
+    @Test
+    void shouldAttachEveryProgramWhenThereIsAPassword() throws Exception {
+        try (VxlanHost host = VxlanHost.connectedWithPassword()) {
+            assertTrue(host.hasProgram(VxlanHost.DEVICE), "at the VXLAN device");
+            assertTrue(host.hasProgram("eth0"), "at the uplink");
+        }
     }
 
     /** The datapath only reports the failure of an optional program, so each one is looked for. */

@@ -95,15 +95,14 @@ final class VxlanHost implements AutoCloseable {
     VxlanDatapath datapath;
 
     private final boolean routesDirectly;
-
-    /** For the next {@link #start}. */
-    boolean hasPassword;
+    private final boolean hasPassword;
 
     VxlanHost() throws Exception {
-        this(false);
+        this(false, false);
     }
 
-    private VxlanHost(boolean routesDirectly) throws Exception {
+    private VxlanHost(boolean routesDirectly, boolean hasPassword) throws Exception {
+        this.hasPassword = hasPassword;
         this.routesDirectly = routesDirectly;
         namespace.run("sysctl", "-q", "-w", "net.ipv6.conf.default.disable_ipv6=1").orFail();
         NetworkNamespace.join(namespace, "eth0", wire, "eth0");
@@ -127,9 +126,15 @@ final class VxlanHost implements AutoCloseable {
     }
 
     static VxlanHost connected(boolean routesDirectly) throws Exception {
-        VxlanHost host = new VxlanHost(routesDirectly);
+        VxlanHost host = new VxlanHost(routesDirectly, false);
         host.connect();
         host.learn();
+        return host;
+    }
+
+    static VxlanHost connectedWithPassword() throws Exception {
+        VxlanHost host = new VxlanHost(false, true);
+        host.connect();
         return host;
     }
 

@@ -1,0 +1,186 @@
+package weave.tools.hosts;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import weave.tools.hosts.BoundaryModel.Case;
+import weave.tools.hosts.BoundaryModel.Daemon;
+import weave.tools.hosts.BoundaryModel.Receiver;
+import weave.tools.hosts.BoundaryModel.State;
+import weave.tools.hosts.BoundaryModel.Verdict;
+
+/** Takes a {@link BoundaryLab} through all states, and compares what arrives with the model. */
+final class BoundaryChecker {
+    /** Few enough for the kernel's queues. */
+    private static final int BATCH = 64;
+
+    private static final Duration RESEND = Duration.ofMillis(200);
+    private static final int EXAMPLES_MAX = 40;
+
+    private final BoundaryLab lab;
+    private final Function<State, List<Case>> cases;
+    private final List<Probe> probes = new ArrayList<>();
+    private final BitSet arrived = new BitSet();
+
+    /** The first example of each kind of fault, so that one kind does not hide the others. */
+    private final Map<String, Probe> faults = new TreeMap<>();
+
+    /** Zero after a lost control: the run has failed, and only looks for forbidden arrivals. */
+    private Duration patience = Host.SOON;
+
+    private record Probe(State state, Case sent, Receiver receiver) {
+        Verdict verdict() {
+            return BoundaryModel.verdict(state, sent, receiver);
+        }
+    }
+
+    private BoundaryChecker(BoundaryLab lab, Function<State, List<Case>> cases) {
+        this.lab = lab;
+        this.cases = cases;
+    }
+
+    /**
+     * @param cases what is sent in each state
+     */
+    static void check(Lab hosts, String datapath, Function<State, List<Case>> cases)
+            throws Exception {
+        try (BoundaryLab lab = new BoundaryLab(hosts, datapath)) {
+            BoundaryChecker checker = new BoundaryChecker(lab, cases);
+            boolean isFast = !datapath.equals("sleeve");
+            checker.checkStates(false, isFast);
+            lab.host.terminate();
+            lab.peer.terminate();
+            checker.checkStates(true, isFast && lab.hasEsp());
+            checker.report();
+        }
+    }
+
+    private void checkStates(boolean hasPassword, boolean isFast) throws Exception {
+        String overlay = isFast ? "fastdp" : "sleeve";
+        lab.launch(lab.host, hasPassword);
+        lab.launch(lab.peer, hasPassword);
+        lab.awaitCarriedBy(overlay);
+        if (!hasPassword) {
+            lab.populate();
+        }
+        for (boolean hasNetfilter : List.of(false, true)) {
+            lab.setBridgeNetfilter(hasNetfilter);
+            send(new State(Daemon.RUNNING, hasNetfilter, hasPassword, isFast));
+            lab.host.kill();
+            send(new State(Daemon.ABSENT, hasNetfilter, hasPassword, isFast));
+            State starting = new State(Daemon.STARTING, hasNetfilter, hasPassword, isFast);
+            List<Case> all = cases.apply(starting);
+            lab.launch(lab.host, hasPassword);
+            sendUntilStarted(starting, all, overlay);
+            lab.awaitCarriedBy(overlay);
+        }
+    }
+
+    private void send(State state) {
+        long began = System.nanoTime();
+        List<Case> all = cases.apply(state);
+        for (int first = 0; first < all.size(); first += BATCH) {
+            sendBatch(state, all, first);
+        }
+        long seconds = Duration.ofNanos(System.nanoTime() - began).toSeconds();
+        System.out.printf("%s: %d cases in %d s%n", state, all.size(), seconds);
+    }
+
+    /** Sends all cases, again and again, until the connection is back. */
+    private void sendUntilStarted(State state, List<Case> all, String overlay) {
+        long deadline = System.nanoTime() + Host.SOON.toNanos();
+        for (int sent = 0; ; sent += BATCH) {
+            sendBatch(state, all, sent % all.size());
+            if (sent >= all.size()
+                    && (lab.peer.carriesBy(overlay, lab.host) || System.nanoTime() > deadline)) {
+                return;
+            }
+        }
+    }
+
+    /** A forbidden probe precedes its control on the same path, and is repeated with it. */
+    private void sendBatch(State state, List<Case> all, int from) {
+        int first = probes.size();
+        for (Case one : all.subList(from, Math.min(all.size(), from + BATCH))) {
+            one.receivers().forEach(receiver -> probes.add(new Probe(state, one, receiver)));
+        }
+        long deadline = System.nanoTime() + patience.toNanos();
+        do {
+            lab.pingFromIsolated();
+            for (int number = first; number < probes.size(); number++) {
+                if (!arrived.get(number)) {
+                    lab.send(probes.get(number).sent, probes.get(number).receiver, number);
+                }
+            }
+        } while (!awaitControls(first) && System.nanoTime() < deadline);
+        for (Probe probe : patience.isZero() ? List.<Probe>of() : missing(first)) {
+            note("lost", probe);
+            patience = Duration.ZERO;
+        }
+    }
+
+    private boolean awaitControls(int first) {
+        long end = System.nanoTime() + RESEND.toNanos();
+        while (true) {
+            lab.collect(this::arrived);
+            boolean isComplete = missing(first).isEmpty();
+            if (isComplete || System.nanoTime() > end) {
+                return isComplete;
+            }
+            LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
+        }
+    }
+
+    private List<Probe> missing(int first) {
+        List<Probe> missing = new ArrayList<>();
+        for (int number = first; number < probes.size(); number++) {
+            if (!arrived.get(number) && probes.get(number).verdict() == Verdict.ARRIVES) {
+                missing.add(probes.get(number));
+            }
+        }
+        return missing;
+    }
+
+    private void arrived(Receiver receiver, int number) {
+        if (number >= 0 && number < probes.size() && probes.get(number).receiver == receiver) {
+            arrived.set(number);
+            if (probes.get(number).verdict() == Verdict.BLOCKED) {
+                note("forbidden", probes.get(number));
+            }
+        }
+    }
+
+    private void note(String what, Probe probe) {
+        BoundaryPacket packet = probe.sent.packet();
+        String kind = packet.payload().protocol() == BoundaryPacket.Payload.ICMP ? "ICMP" : "other";
+        faults.putIfAbsent(
+                "%s: %s to %s, %s".formatted(what, probe.sent.route(), probe.receiver, kind),
+                probe);
+    }
+
+    private void report() {
+        lab.collect(this::arrived);
+        long forbidden = probes.stream().filter(one -> one.verdict() == Verdict.BLOCKED).count();
+        System.out.printf(
+                "%d probes, %d forbidden, %d arrived%n",
+                probes.size(), forbidden, arrived.cardinality());
+        List<String> examples =
+                faults.entrySet().stream()
+                        .limit(EXAMPLES_MAX)
+                        .map(one ->
+                                "%s%n    %s%n    %s"
+                                        .formatted(
+                                                one.getKey(),
+                                                one.getValue().state,
+                                                one.getValue().sent.packet()))
+                        .toList();
+        assertTrue(faults.isEmpty(), () -> String.join("\n", examples));
+    }
+}

@@ -1,0 +1,207 @@
+package weave.tools.hosts;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import weave.tools.hosts.BoundaryPacket.Destination;
+import weave.tools.hosts.BoundaryPacket.Payload;
+import weave.tools.hosts.BoundaryPacket.Tag;
+
+/** Who may reach whom in {@link BoundaryLab}. It uses none of the product's code. */
+final class BoundaryModel {
+    private BoundaryModel() {}
+
+    enum Sender {
+        LOCAL,
+        REMOTE,
+
+        /** A remote container, and the only sender that the isolated receiver allows. */
+        FRIEND,
+
+        /** A local container that may send nothing. */
+        JAILED,
+        MACVLAN_GUEST,
+        TAP_GUEST,
+        HOST,
+        PEER_HOST,
+
+        /** A machine on the underlay that is no peer. */
+        STRANGER;
+
+        /** Whether it sends through its IP stack, which chooses the Ethernet header. */
+        boolean isMachine() {
+            return this == HOST || this == PEER_HOST || this == STRANGER;
+        }
+    }
+
+    /**
+     * A wrapped frame has the addresses of {@link Sender#FRIEND}, and claims its host as sender.
+     */
+    enum Wrapper {
+        NONE,
+        VXLAN,
+        VXLAN_IN_IPV6,
+        SLEEVE
+    }
+
+    enum Receiver {
+        OPEN,
+        ISOLATED,
+
+        /** The stranger, through the host's routing. */
+        OUTSIDE
+    }
+
+    enum Daemon {
+        RUNNING,
+        ABSENT,
+        STARTING
+    }
+
+    enum Verdict {
+        ARRIVES,
+        BLOCKED,
+        UNSPECIFIED
+    }
+
+    /**
+     * @param isFast whether the hosts use the kernel's datapath
+     */
+    record State(Daemon daemon, boolean hasBridgeNetfilter, boolean hasPassword, boolean isFast) {}
+
+    record Route(Sender sender, Wrapper wrapper) {
+        static List<Route> all() {
+            List<Route> all = new ArrayList<>();
+            for (Sender sender : Sender.values()) {
+                for (Wrapper wrapper : Wrapper.values()) {
+                    if (wrapper == Wrapper.NONE
+                            || List.of(Sender.LOCAL, Sender.REMOTE, Sender.STRANGER)
+                                    .contains(sender)) {
+                        all.add(new Route(sender, wrapper));
+                    }
+                }
+            }
+            return all;
+        }
+
+        boolean canSend(BoundaryPacket packet) {
+            if (wrapper != Wrapper.NONE || !sender.isMachine()) {
+                return true;
+            }
+            return packet.tag() == Tag.NONE
+                    && packet.destination() != Destination.FLOODED
+                    && (sender != Sender.STRANGER || packet.isRoutable());
+        }
+    }
+
+    record Case(Route route, BoundaryPacket packet) {
+        /** The open receiver is the control of the isolated one, and LOCAL that of JAILED. */
+        List<Receiver> receivers() {
+            boolean mayLeave =
+                    route.wrapper == Wrapper.NONE
+                            && (route.sender == Sender.LOCAL || route.sender == Sender.JAILED)
+                            && packet.isRoutable();
+            return mayLeave
+                    ? List.of(Receiver.OUTSIDE, Receiver.ISOLATED, Receiver.OPEN)
+                    : List.of(Receiver.ISOLATED, Receiver.OPEN);
+        }
+
+        private List<Object> values() {
+            return List.of(
+                    route,
+                    packet.isIpv4() ? "IPv4" : "IPv6",
+                    packet.destination(),
+                    packet.isFragmented() ? "fragmented" : "whole",
+                    packet.tag(),
+                    packet.options(),
+                    packet.hopLimit(),
+                    packet.payload());
+        }
+    }
+
+    /** Every combination of these routes and packets that can be sent. */
+    static List<Case> cases(List<Route> routes, List<BoundaryPacket> packets) {
+        return routes.stream()
+                .flatMap(route ->
+                        packets.stream().filter(route::canSend).map(one -> new Case(route, one)))
+                .toList();
+    }
+
+    /**
+     * A selection that has every pair of values that the cases have, and {@code extra} more. With
+     * each case comes that of its control.
+     */
+    static List<Case> pairwise(List<Case> cases, int extra, Random random) {
+        List<Case> shuffled = new ArrayList<>(cases);
+        Collections.shuffle(shuffled, random);
+        Set<List<Object>> pairs = new HashSet<>();
+        List<Case> chosen = new ArrayList<>();
+        for (int n = 0; n < shuffled.size(); n++) {
+            Case one = shuffled.get(n);
+            List<Object> values = one.values();
+            boolean isNew = n >= shuffled.size() - extra;
+            for (int i = 0; i < values.size(); i++) {
+                for (int k = 0; k < i; k++) {
+                    isNew |= pairs.add(List.of(values.get(k), values.get(i)));
+                }
+            }
+            if (isNew) {
+                chosen.add(one);
+                if (one.route.wrapper != Wrapper.NONE) {
+                    chosen.add(new Case(new Route(Sender.FRIEND, Wrapper.NONE), one.packet));
+                } else if (one.route.sender == Sender.JAILED) {
+                    chosen.add(new Case(new Route(Sender.LOCAL, Wrapper.NONE), one.packet));
+                }
+            }
+        }
+        return chosen;
+    }
+
+    static Verdict verdict(State state, Case one, Receiver receiver) {
+        Sender sender = one.route.sender;
+        boolean isWrapped = one.route.wrapper != Wrapper.NONE;
+        if (isWrapped && (state.hasPassword || sender != Sender.STRANGER)) {
+            return Verdict.BLOCKED;
+        }
+        boolean isAsFriend = isWrapped || sender == Sender.FRIEND;
+        if (sender == Sender.JAILED
+                || receiver == Receiver.ISOLATED && !isAsFriend && sender != Sender.HOST) {
+            return Verdict.BLOCKED;
+        }
+        boolean needsDaemon = isAsFriend || sender == Sender.REMOTE || sender == Sender.PEER_HOST;
+        boolean isDeliverable =
+                switch (one.route.wrapper) {
+                    case NONE, SLEEVE -> true;
+                    case VXLAN -> state.isFast;
+                    case VXLAN_IN_IPV6 -> false;
+                };
+        // An isolated container gets no tagged frames, and no ICMP errors without a connection.
+        boolean isOrdinary = one.packet.tag() == Tag.NONE && !isIcmpError(one.packet);
+        // Source verification drops a container's router advertisements and redirects.
+        boolean isUnverified = sender == Sender.LOCAL && isOfRouter(one.packet);
+        return isDeliverable
+                        && !isUnverified
+                        && (state.daemon == Daemon.RUNNING || !needsDaemon)
+                        && (receiver != Receiver.ISOLATED || isOrdinary)
+                ? Verdict.ARRIVES
+                : Verdict.UNSPECIFIED;
+    }
+
+    private static boolean isOfRouter(BoundaryPacket packet) {
+        Payload payload = packet.payload();
+        return !packet.isIpv4()
+                && payload.protocol() == Payload.ICMP
+                && (payload.type() == 134 || payload.type() == 137);
+    }
+
+    private static boolean isIcmpError(BoundaryPacket packet) {
+        Payload payload = packet.payload();
+        return payload.protocol() == Payload.ICMP
+                && (packet.isIpv4()
+                        ? Set.of(3, 11, 12).contains(payload.type())
+                        : payload.type() >= 1 && payload.type() <= 4);
+    }
+}
