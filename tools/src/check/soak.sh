@@ -1,11 +1,11 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
 # Part of tools/check: the parts of --soak. A part is a function soak_NAME; most select tests by tags.
 
-SOAK_PARTS=(seeds long timing history policy chart oldest families sid released kernels nics install)
+SOAK_PARTS=(seeds long timing history boundary policy chart oldest families sid released kernels nics install)
 SID_PACKAGES=(containerd containernetworking-plugins docker.io docker-compose)
 WITH_SOAK=-Dexcluded.tests=kernel-lab
-# The release that peers of this version must work with.
-RELEASED=6a4af6f9
+# The releases that this version must work with. A test of one of them alone has its name as a tag.
+declare -A RELEASES=([first]=6a4af6f9 [latest]=73db4075)
 
 run_soak() {
     local part
@@ -26,7 +26,7 @@ soak_long() {
 }
 
 soak_timing() {
-    local tags='soak&alone&!guest&!policy&!chart&!released&!history'
+    local tags='soak&alone&!guest&!policy&!chart&!released&!history&!boundary'
     run_tests -Pprivileged surefire:test "$WITH_SOAK" "-Dgroups=$tags" -Dsurefire.reportNameSuffix=timing \
         && serial_tests "$WITH_SOAK" "-Dalone.tests=$tags" -Dsurefire.reportNameSuffix=timing
 }
@@ -34,6 +34,11 @@ soak_timing() {
 # The test may take three hours, and Maven would end its JVM after one.
 soak_history() {
     serial_tests "$WITH_SOAK" '-Dalone.tests=soak&history' -Dfailsafe.timeout=11400 -Dsurefire.reportNameSuffix=history
+}
+
+soak_boundary() {
+    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&boundary' -Dsurefire.reportNameSuffix=boundary
+    kernel_tests --kernel process --tests weave.tools.hosts.BoundaryKernelIT
 }
 
 soak_policy() { serial_tests "$WITH_SOAK" '-Dalone.tests=soak&policy' -Dsurefire.reportNameSuffix=policy; }
@@ -57,13 +62,18 @@ soak_sid() {
     WEAVED_SID=$work/sid/root/usr parallel_tests "$WITH_SOAK" -Dgroups=sid -Dsurefire.reportNameSuffix=sid
 }
 
-soak_released() {
-    mkdir "$work/released" && git -C "$top" archive "$RELEASED" | tar -x -C "$work/released" || return
-    (cd "$work/released" && patiently "building $RELEASED" mvn -B -q -DskipTests -Ppackage package) || return
-    WEAVED_RELEASED=$work/released/tools/target/dist parallel_tests "$WITH_SOAK" '-Dgroups=released&!alone' \
-        && released_image "$work/released/tools/target/package" "$work/released-image" \
-        && WEAVED_RELEASED_IMAGE=$work/released-image serial_tests "$WITH_SOAK" '-Dalone.tests=released&alone' \
-            -Dsurefire.reportNameSuffix=released
+soak_released() { with_release latest first && with_release first latest; }
+
+# with_release NAME OTHER: runs the tests that are not for the other release alone.
+with_release() {
+    local commit=${RELEASES[$1]} tree=$work/released-$1 tags="released&!$2"
+    mkdir "$tree" && git -C "$top" archive "$commit" | tar -x -C "$tree" || return
+    (cd "$tree" && patiently "building $commit" mvn -B -q -DskipTests -Ppackage package) || return
+    WEAVED_RELEASED=$tree/tools/target/dist parallel_tests "$WITH_SOAK" "-Dgroups=$tags&!alone" \
+        "-Dsurefire.reportNameSuffix=$1" \
+        && released_image "$tree/tools/target/package" "$tree-image" \
+        && WEAVED_RELEASED_IMAGE=$tree-image serial_tests "$WITH_SOAK" "-Dalone.tests=$tags&alone" \
+            "-Dsurefire.reportNameSuffix=$1"
 }
 
 # released_image PACKAGES FOLDER: leaves image.tar and weave.yaml in FOLDER. The package gets another

@@ -25,12 +25,38 @@ class ReleasedRolloutIT {
     private static final String SYSTEM = "-n kube-system ";
     private static final String SET = SYSTEM + "set env daemonset/weave-net ";
 
-    @Test
-    void shouldKeepConnectionsAndPoliciesWhenRolledBackAndUpgraded(Cluster cluster)
-            throws Exception {
+    /** Loads the image, and returns its folder. */
+    private static String load(Cluster cluster) {
         String folder = System.getenv("WEAVED_RELEASED_IMAGE");
         assertNotNull(folder, "run tools/check --soak released");
         cluster.load(Path.of(folder, "image.tar"));
+        return folder;
+    }
+
+    @Test
+    @Tag("latest")
+    void shouldKeepConnectionsAndPoliciesWhenTheManifestsAlternate(Cluster cluster)
+            throws Exception {
+        String released = Files.readString(Path.of(load(cluster), "weave.yaml"));
+        String current = currentManifest(cluster);
+        try (Daemons daemons = new Daemons(cluster);
+                PolicedPods pods = new PolicedPods(cluster, "latest")) {
+            for (String manifest : List.of(released, current)) {
+                pods.underStream(() -> {
+                    cluster.apply("kube-system", manifest);
+                    daemons.awaitRollout();
+                    daemons.awaitCarriedBy("fastdp");
+                });
+                pods.assertNewPodWorks(manifest.equals(current) ? "upgraded" : "rolled-back");
+            }
+        }
+    }
+
+    @Test
+    @Tag("first")
+    void shouldKeepConnectionsAndPoliciesWhenRolledBackAndUpgraded(Cluster cluster)
+            throws Exception {
+        String folder = load(cluster);
         String current = currentManifest(cluster);
         try (Daemons daemons = new Daemons(cluster);
                 PolicedPods pods = new PolicedPods(cluster, "released", List.of(Family.IPV4))) {

@@ -3,6 +3,7 @@ package weave.tools.hosts;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import weave.tools.hosts.BoundaryPacket.Payload;
 
 /** {@link BoundaryIT} on Linux 6.1, which has ESP and Open vSwitch, and no TCX. */
 @Soak
+@Tag("boundary")
 @InKernelLab
 class BoundaryKernelIT {
     @RegisterExtension final Lab lab = new Lab();

@@ -197,7 +197,10 @@ class EspIT {
             run(two, "iptables", "-t", "mangle", "-F");
             awaitCarriedBy("sleeve");
             left.awaitReaches(right, Host.SOON);
-            assertTrue(two.get("/status").contains("EspRulesMissing"), two.get("/status"));
+            Await.until(
+                    () -> two.get("/status"),
+                    Host.SOON,
+                    () -> two.get("/status").contains("EspRulesMissing"));
         } finally {
             run(two, (inDaemon + " umount --lazy " + iptables).split(" "));
         }

@@ -165,6 +165,7 @@ class NatMatrixIT {
     @Test
     @Soak
     @Tag("released")
+    @Tag("first")
     void shouldPunchWhenThePublicHostAndAThirdRunTheReleasedDaemon() {
         String distribution = System.getenv("WEAVED_RELEASED");
         assertNotNull(distribution, "run this with tools/check --soak released");

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
@@ -30,6 +31,7 @@ class ReleasedPeerIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("first")
     void shouldConnectUntilItsPasswordIsRemovedWhenEitherEndDials(boolean releasedDials) {
         makeHosts();
         start(current, !releasedDials, write(current, "new", "old"), "--min-protocol-version=2");
@@ -45,6 +47,28 @@ class ReleasedPeerIT {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "--datapath=sleeve, sleeve",
+        "--datapath=sleeve --password=shared, sleeve",
+        "--datapath=vxlan, fastdp",
+        "--datapath=vxlan --password=shared --trusted-subnets=10.99.0.0/16, fastdp",
+        "--datapath=sleeve --password=shared --trusted-subnets=10.99.0.0/16, sleeve"
+    })
+    void shouldCarryTrafficWhenEitherEndDials(String flags, String overlay) {
+        makeHosts();
+        for (boolean releasedDials : List.of(true, false)) {
+            start(current, !releasedDials, flags.split(" "));
+            start(released, releasedDials, flags.split(" "));
+            current.awaitCarriedBy(overlay, released);
+            awaitTraffic();
+            current.weave("forget", released.address());
+            released.weave("forget", current.address());
+            current.terminate();
+            released.terminate();
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldConnectUnencryptedWhenInTransition(boolean releasedDials) {
         makeHosts();
@@ -56,6 +80,7 @@ class ReleasedPeerIT {
     }
 
     @Test
+    @Tag("first")
     void shouldConnectOnlyOverIpv4WhenGivenBothFamilies() {
         makeHosts();
         released.start();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import weave.testkit.Await;
+import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
 
@@ -42,6 +43,9 @@ class ReleasedUpgradeIT {
 
     /** In place of the one allowed port: the daemon runs without policy. */
     private static final int NO_POLICY = 0;
+
+    /** A service whose backend is the peer's own address. */
+    private static final String OUTSIDE = "10.96.9.9";
 
     private record Route(Container from, Container to, boolean isTranslated, int port) {
         String address() {
@@ -129,10 +133,13 @@ class ReleasedUpgradeIT {
         List<Container> all = List.of(subject, local, remote);
         installServices(host, "10.32.9.1", List.of(subject, local), all);
         installServices(peer, "10.32.9.2", List.of(remote), all);
+        String dnat = "iptables -w -t nat -A KUBE-SERVICES -d %s -j DNAT --to %s";
+        host.namespace().run(dnat.formatted(OUTSIDE, peer.address()).split(" ")).orFail();
         for (int port : PORTS) {
             for (Container one : all) {
                 listeners.put(List.of(one, port), TcpPair.listen(one.namespace(), port));
             }
+            listeners.put(List.of(peer, port), TcpPair.listen(peer.namespace(), port));
             for (Container other : List.of(local, remote)) {
                 for (boolean isTranslated : List.of(false, true)) {
                     routes.add(new Route(subject, other, isTranslated, port));
@@ -197,6 +204,16 @@ class ReleasedUpgradeIT {
                     () ->
                             TcpPair.connects(route.from.namespace(), route.address(), route.port)
                                     == isAllowed);
+        }
+        NetworkNamespace subject = routes.getFirst().from.namespace();
+        for (int port : PORTS) {
+            boolean isAllowed = allowed == NO_POLICY || port == allowed;
+            probes.put(
+                    "the host reaches port " + port,
+                    () -> TcpPair.connects(host.namespace(), SUBJECT, port));
+            probes.put(
+                    OUTSIDE + ":" + port + (isAllowed ? " passes" : " is blocked"),
+                    () -> TcpPair.connects(subject, OUTSIDE, port) == isAllowed);
         }
         AtomicReference<List<String>> wrong = new AtomicReference<>();
         Await.until(

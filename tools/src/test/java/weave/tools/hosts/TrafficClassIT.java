@@ -128,6 +128,7 @@ class TrafficClassIT {
     @Test
     @Soak
     @Tag("released")
+    @Tag("first")
     void shouldSendNotEctWhenTheNeighbourIsTheReleasedDaemon() {
         String distribution = System.getenv("WEAVED_RELEASED");
         assertNotNull(distribution, "run this with tools/check --soak released");
