@@ -34,20 +34,6 @@ import weave.tools.hosts.BoundaryPacket.Tag;
  * </pre>
  */
 final class BoundaryLab implements AutoCloseable {
-    private static final String POLICIES =
-            """
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {name: isolated}
-            spec:
-              podSelector: {subnets: [%s/32]}
-              ingress: [{from: [{ipBlock: {cidr: %s/32}}, {ipBlock: {cidr: "%s/128"}}]}]
-            ---
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {name: jailed}
-            spec: {podSelector: {subnets: [%s/32]}, policyTypes: [Egress]}
-            """;
     private static final String GATEWAY = "10.32.1.9";
     private static final long UNKNOWN_MAC = 0x0200_0000_0099L;
 
@@ -137,14 +123,29 @@ final class BoundaryLab implements AutoCloseable {
         addGuests();
         addMachines();
         End friend = senders.get(Sender.FRIEND);
-        Files.writeString(
-                policies,
-                POLICIES.formatted(
+        Files.writeString(policies, policies(isolated, friend, jailed));
+        jailed.awaitCutOffFrom(isolated, Host.SOON);
+    }
+
+    private static String policies(Container isolated, End friend, Container jailed) {
+        return """
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: isolated}
+        spec:
+          podSelector: {subnets: [%s/32]}
+          ingress: [{from: [{ipBlock: {cidr: %s/32}}, {ipBlock: {cidr: "%s/128"}}]}]
+        ---
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: jailed}
+        spec: {podSelector: {subnets: [%s/32]}, policyTypes: [Egress]}
+        """
+                .formatted(
                         isolated.ip(),
                         friend.ipv4.getHostAddress(),
                         friend.ipv6.getHostAddress(),
-                        jailed.ip()));
-        jailed.awaitCutOffFrom(isolated, Host.SOON);
+                        jailed.ip());
     }
 
     private void addGuests() throws Exception {

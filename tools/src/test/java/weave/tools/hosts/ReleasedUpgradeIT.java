@@ -133,8 +133,8 @@ class ReleasedUpgradeIT {
         List<Container> all = List.of(subject, local, remote);
         installServices(host, "10.32.9.1", List.of(subject, local), all);
         installServices(peer, "10.32.9.2", List.of(remote), all);
-        String dnat = "iptables -w -t nat -A KUBE-SERVICES -d %s -j DNAT --to %s";
-        host.namespace().run(dnat.formatted(OUTSIDE, peer.address()).split(" ")).orFail();
+        String dnat = "iptables -w -t nat -A KUBE-SERVICES -d " + OUTSIDE + " -j DNAT --to ";
+        host.namespace().run((dnat + peer.address()).split(" ")).orFail();
         for (int port : PORTS) {
             for (Container one : all) {
                 listeners.put(List.of(one, port), TcpPair.listen(one.namespace(), port));

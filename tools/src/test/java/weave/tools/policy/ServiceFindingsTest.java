@@ -44,9 +44,9 @@ class ServiceFindingsTest {
         String json =
                 """
                 {"metadata": {"name": "p"}, "spec": {"egress": [{"to": [{"ipBlock": {"cidr": "%s"}}]}]}}
-                """;
-        NamespacePolicy policy =
-                PolicyParser.policy("test", new JsonMapper().readTree(json.formatted(allowed)));
+                """
+                        .formatted(allowed);
+        NamespacePolicy policy = PolicyParser.policy("test", new JsonMapper().readTree(json));
         Network network =
                 new Network(List.of(CLIENT), List.of(NODE), List.of(service), false, finalAtBridge);
         Policies policies = new Policies(List.of(), List.of(policy), List.of(), Map.of());
