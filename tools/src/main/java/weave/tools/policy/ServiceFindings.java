@@ -99,7 +99,7 @@ final class ServiceFindings {
                 Finding.warn(
                         "ServiceAddressOnNode",
                         service.name(),
-                        "%s may reach the backends of service %s, but not its address %s, which this node serves itself"
+                        "%s may reach the backends of service %s but not %s, which this node serves"
                                 .formatted(clients.get(side), service.name(), service.address()),
                         "allow " + service.address() + " with an ipBlock in the egress policy"));
     }

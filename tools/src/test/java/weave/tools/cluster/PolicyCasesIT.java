@@ -217,7 +217,11 @@ class PolicyCasesIT {
 
     private void allowWebOnly(String peer) {
         applyPolicy(
-                "podSelector: {matchLabels: {app: web}}\npolicyTypes: [Egress]\negress: [{to: [%s]}]"
+                """
+                podSelector: {matchLabels: {app: web}}
+                policyTypes: [Egress]
+                egress: [{to: [%s]}]
+                """
                         .formatted(peer));
     }
 

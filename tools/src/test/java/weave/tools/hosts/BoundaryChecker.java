@@ -12,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import weave.tools.hosts.BoundaryModel.Case;
 import weave.tools.hosts.BoundaryModel.Daemon;
+import weave.tools.hosts.BoundaryModel.Password;
 import weave.tools.hosts.BoundaryModel.Receiver;
 import weave.tools.hosts.BoundaryModel.State;
 import weave.tools.hosts.BoundaryModel.Verdict;
@@ -53,31 +54,33 @@ final class BoundaryChecker {
             throws Exception {
         try (BoundaryLab lab = new BoundaryLab(hosts, datapath)) {
             BoundaryChecker checker = new BoundaryChecker(lab, cases);
-            boolean isFast = !datapath.equals("sleeve");
-            checker.checkStates(false, isFast);
-            lab.host.terminate();
-            lab.peer.terminate();
-            checker.checkStates(true, isFast && lab.hasEsp());
+            for (Password password : Password.values()) {
+                boolean isFast =
+                        !datapath.equals("sleeve") && (password != Password.SET || lab.hasEsp());
+                checker.checkStates(password, isFast);
+                lab.host.terminate();
+                lab.peer.terminate();
+            }
             checker.report();
         }
     }
 
-    private void checkStates(boolean hasPassword, boolean isFast) throws Exception {
+    private void checkStates(Password password, boolean isFast) throws Exception {
         String overlay = isFast ? "fastdp" : "sleeve";
-        lab.launch(lab.host, hasPassword);
-        lab.launch(lab.peer, hasPassword);
+        lab.launch(lab.host, password);
+        lab.launch(lab.peer, password);
         lab.awaitCarriedBy(overlay);
-        if (!hasPassword) {
+        if (password == Password.NONE) {
             lab.populate();
         }
         for (boolean hasNetfilter : List.of(false, true)) {
             lab.setBridgeNetfilter(hasNetfilter);
-            send(new State(Daemon.RUNNING, hasNetfilter, hasPassword, isFast));
+            send(new State(Daemon.RUNNING, hasNetfilter, password, isFast));
             lab.host.kill();
-            send(new State(Daemon.ABSENT, hasNetfilter, hasPassword, isFast));
-            State starting = new State(Daemon.STARTING, hasNetfilter, hasPassword, isFast);
+            send(new State(Daemon.ABSENT, hasNetfilter, password, isFast));
+            State starting = new State(Daemon.STARTING, hasNetfilter, password, isFast);
             List<Case> all = cases.apply(starting);
-            lab.launch(lab.host, hasPassword);
+            lab.launch(lab.host, password);
             sendUntilStarted(starting, all, overlay);
             lab.awaitCarriedBy(overlay);
         }

@@ -13,6 +13,7 @@ import weave.testkit.Seed;
 import weave.testkit.Soak;
 import weave.tools.hosts.BoundaryModel.Case;
 import weave.tools.hosts.BoundaryModel.Daemon;
+import weave.tools.hosts.BoundaryModel.Password;
 import weave.tools.hosts.BoundaryModel.Route;
 import weave.tools.hosts.BoundaryPacket.Payload;
 
@@ -46,7 +47,7 @@ class BoundaryIT {
                 lab,
                 "vxlan",
                 state ->
-                        state.daemon() == Daemon.RUNNING && !state.hasPassword()
+                        state.daemon() == Daemon.RUNNING && state.password() == Password.NONE
                                 ? all
                                 : BoundaryModel.pairwise(all, 0, random));
     }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.function.ObjIntConsumer;
 import weave.testkit.NetworkNamespace;
 import weave.tools.hosts.BoundaryModel.Case;
+import weave.tools.hosts.BoundaryModel.Password;
 import weave.tools.hosts.BoundaryModel.Receiver;
 import weave.tools.hosts.BoundaryModel.Sender;
 import weave.tools.hosts.BoundaryModel.Wrapper;
@@ -84,13 +85,16 @@ final class BoundaryLab implements AutoCloseable {
     }
 
     /** Starts the daemon of {@link #host} or {@link #peer}, and does not wait for it. */
-    void launch(Host which, boolean hasPassword) {
+    void launch(Host which, Password password) {
         List<String> all = new ArrayList<>(flags);
         all.add("--name=" + which.peerName());
         all.add(which.equals(host) ? "--policy=" + policies : "--peers=" + host.address());
         all.add("--ipalloc-init=seed=" + host.peerName());
-        if (hasPassword) {
+        if (password != Password.NONE) {
             all.add("--password=only-the-two-hosts-know-it");
+        }
+        if (password == Password.SET_AND_TRUSTED) {
+            all.add("--trusted-subnets=" + Lab.address(0, 0) + "/24");
         }
         which.launch(all.toArray(String[]::new));
     }

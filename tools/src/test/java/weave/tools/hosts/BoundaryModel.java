@@ -61,6 +61,14 @@ final class BoundaryModel {
         STARTING
     }
 
+    enum Password {
+        NONE,
+        SET,
+
+        /** Set, and the underlay with the stranger is a trusted subnet. */
+        SET_AND_TRUSTED
+    }
+
     enum Verdict {
         ARRIVES,
         BLOCKED,
@@ -70,7 +78,7 @@ final class BoundaryModel {
     /**
      * @param isFast whether the hosts use the kernel's datapath
      */
-    record State(Daemon daemon, boolean hasBridgeNetfilter, boolean hasPassword, boolean isFast) {}
+    record State(Daemon daemon, boolean hasBridgeNetfilter, Password password, boolean isFast) {}
 
     record Route(Sender sender, Wrapper wrapper) {
         static List<Route> all() {
@@ -163,7 +171,7 @@ final class BoundaryModel {
     static Verdict verdict(State state, Case one, Receiver receiver) {
         Sender sender = one.route.sender;
         boolean isWrapped = one.route.wrapper != Wrapper.NONE;
-        if (isWrapped && (state.hasPassword || sender != Sender.STRANGER)) {
+        if (isWrapped && (state.password != Password.NONE || sender != Sender.STRANGER)) {
             return Verdict.BLOCKED;
         }
         boolean isAsFriend = isWrapped || sender == Sender.FRIEND;

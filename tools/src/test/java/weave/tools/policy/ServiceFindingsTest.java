@@ -43,7 +43,8 @@ class ServiceFindingsTest {
                 new Service(Texts.addresses(frontend).getFirst(), Protocol.UDP, 53, backends);
         String json =
                 """
-                {"metadata": {"name": "p"}, "spec": {"egress": [{"to": [{"ipBlock": {"cidr": "%s"}}]}]}}
+                {"metadata": {"name": "p"},
+                 "spec": {"egress": [{"to": [{"ipBlock": {"cidr": "%s"}}]}]}}
                 """
                         .formatted(allowed);
         NamespacePolicy policy = PolicyParser.policy("test", new JsonMapper().readTree(json));
