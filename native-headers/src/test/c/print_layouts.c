@@ -212,6 +212,7 @@ static void print_sys_socket(void)
     CONSTANT(SO_ATTACH_REUSEPORT_CBPF);
     CONSTANT(SO_PREFER_BUSY_POLL);
     CONSTANT(SO_BUSY_POLL_BUDGET);
+    CONSTANT(SO_NETNS_COOKIE);
     CONSTANT(SOL_PACKET);
     CONSTANT(SOL_XDP);
     CONSTANT(MSG_PEEK);
@@ -562,6 +563,7 @@ static void print_linux_bpf(void)
     CONSTANT(BPF_FUNC_sk_release);
     CONSTANT(BPF_FUNC_sk_assign);
     CONSTANT(BPF_FUNC_redirect_neigh);
+    CONSTANT(BPF_FUNC_get_netns_cookie);
     CONSTANT(BPF_FUNC_redirect_peer);
     CONSTANT(BPF_FUNC_ktime_get_coarse_ns);
     CONSTANT(BPF_FUNC_xdp_get_buff_len);

@@ -104,6 +104,8 @@ final class VxlanHost implements AutoCloseable {
     private VxlanHost(boolean routesDirectly, boolean hasPassword) throws Exception {
         this.hasPassword = hasPassword;
         this.routesDirectly = routesDirectly;
+        // In the kernel lab IPv6 is a module, and this may be the first test.
+        namespace.run("sh", "-c", "[ -e /proc/sys/net/ipv6 ] || modprobe ipv6").orFail();
         namespace.run("sysctl", "-q", "-w", "net.ipv6.conf.default.disable_ipv6=1").orFail();
         NetworkNamespace.join(namespace, "eth0", wire, "eth0");
         namespace.ip("addr add " + HOST_ADDRESS + "/24 dev eth0");

@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import weave.core.fastdp.EspKernel;
 import weave.core.fastdp.EspPath;
 import weave.kernel.xfrm.SecurityAssociation;
 import weave.kernel.xfrm.XfrmTunnels;
@@ -50,19 +52,32 @@ class EspPathTest {
             left.call(() -> sender.receive(out, key));
             int spi = right.call(() -> receiver.receive(in, key));
             DatagramPacket packet = new DatagramPacket(new byte[100], 100, out.remoteIp(), PORT);
-            assertThrows(IOException.class, () -> source.send(packet));
+            assertThrows(IOException.class, () -> sendMarked(source, packet));
 
             left.call(() -> {
                 sender.send(out, spi, key);
                 return null;
             });
-            source.send(packet);
+            assertThrows(IOException.class, () -> source.send(packet), "without the mark");
+            sendMarked(source, packet);
             sink.setSoTimeout(60_000);
             sink.receive(packet);
             assertEquals(1, receiver.arrived(in, spi));
 
             assertEquals(3, left.call(() -> XfrmTunnels.remove(REQUEST_ID)));
             assertFalse(left.call(() -> XfrmTunnels.isLeft(REQUEST_ID)));
+        }
+    }
+
+    /** As the datapath does. Java cannot set a socket's mark, so a rule does. */
+    private void sendMarked(DatagramSocket socket, DatagramPacket packet) throws IOException {
+        String tool = packet.getAddress() instanceof Inet4Address ? "iptables" : "ip6tables";
+        String rule = " OUTPUT -p udp -j MARK --set-mark " + EspKernel.MARK;
+        left.run((tool + " -t mangle -I" + rule).split(" ")).orFail();
+        try {
+            socket.send(packet);
+        } finally {
+            left.run((tool + " -t mangle -D" + rule).split(" ")).orFail();
         }
     }
 
