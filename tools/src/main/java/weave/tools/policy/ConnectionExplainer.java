@@ -92,7 +92,9 @@ public final class ConnectionExplainer {
                 services.frontendsAt(destination).stream()
                         .filter(one -> ServiceExplainer.port(one).equals(port))
                         .findFirst();
-        if (frontend.isEmpty() && !service.isEmpty()) {
+        if (frontend.isEmpty()
+                && !service.isEmpty()
+                && !services.isServedByNode(destination, port)) {
             throw new PolicyException(
                     "service " + service + " has no port " + PolicyFormatter.ports(port));
         }
@@ -141,6 +143,11 @@ public final class ConnectionExplainer {
                         isFromOwnHost(source, destination)
                                 ? Verdict.FROM_OWN_HOST
                                 : verdicts.at(destination, Direction.INGRESS, seen, port));
+        if (services.isServedByNode(destination, port)) {
+            return result.with(
+                    "note: this node has the ClusterIP; without NOTRACK rules for it, kube-proxy"
+                            + " translates it and the backend's verdict applies");
+        }
         if (!source.isContainer() && source.node().isEmpty()) {
             return withMasqueradingNote(result, destination, port);
         }

@@ -85,12 +85,18 @@ final class EndResolver {
                 .or(() -> unidentified(text))
                 .or(() -> service(text))
                 .or(() -> node(text))
-                .orElseThrow(() ->
-                        new PolicyException(
-                                "no container is named "
-                                        + text
-                                        + ": expected a container name, namespace/name or an IP"
-                                        + " address"));
+                .orElseThrow(() -> unknown(text));
+    }
+
+    private PolicyException unknown(String name) {
+        String message =
+                "no container is named "
+                        + name
+                        + ": expected a container name, namespace/name or an IP address";
+        return new PolicyException(
+                network.services().isEmpty()
+                        ? message
+                        : message + "; a service is known by name only if kube-proxy serves it");
     }
 
     private Optional<Argument> container(String name) {

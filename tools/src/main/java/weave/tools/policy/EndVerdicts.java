@@ -122,7 +122,8 @@ final class EndVerdicts {
                     true,
                     isOwnHost
                             ? "as --allow-egress-to-node is on"
-                            : "as this backend is outside the overlay, and its service is allowed");
+                            : "as this backend is outside the overlay, where this node cannot check"
+                                    + " it, and another one is allowed");
         }
         return new Verdict(
                 false,

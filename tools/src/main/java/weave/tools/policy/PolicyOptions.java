@@ -52,8 +52,8 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "The from and to selectors of the cluster's policies match only its own pods."
-                            + " [also containers outside the cluster, in the namespace default]")
+                    "With --expect-npc: the from and to selectors of the cluster's policies match"
+                            + " only its own pods. [they match other containers of the mesh too]")
     boolean selectsPodsOnly;
 
     @Override

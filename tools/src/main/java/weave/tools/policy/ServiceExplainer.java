@@ -33,6 +33,12 @@ final class ServiceExplainer {
                 .toList();
     }
 
+    /** Whether a ClusterIP with this port is on one of this host's interfaces. */
+    boolean isServedByNode(ConnectionEnd end, PortSet port) {
+        return network.frontendsAt(end.address()).stream()
+                .anyMatch(one -> network.isServedByNode(one) && port(one).equals(port));
+    }
+
     static PortSet port(Service service) {
         return PortSet.of(service.protocol(), service.port(), service.port());
     }

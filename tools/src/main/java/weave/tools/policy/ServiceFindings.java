@@ -110,7 +110,8 @@ final class ServiceFindings {
                 service.name(),
                 "%s can reach %s through service %s, although its policy allows only other backends"
                         .formatted(clients.get(side), backend.address(), service.name()),
-                "allow all of the service's backends or none, or use br_netfilter with kube-proxy"
-                        + " in iptables or nftables mode");
+                "allow all of the service's backends or none, or set net.bridge.bridge-nf-call-%s=1"
+                                .formatted(service.address().isIpv4() ? "iptables" : "ip6tables")
+                        + " and run kube-proxy in iptables or nftables mode");
     }
 }

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Weave Net's flags for what this daemon does not do. They are accepted, so that start scripts go
- * on working, and named, so that nobody waits for their effect.
+ * Flags for what this daemon does not do, most of them Weave Net's. They are accepted, so that
+ * start scripts go on working, and named, so that nobody waits for their effect.
  */
 public final class AbsentServices {
     private static final String BUFFERS = "--socket-buffers replaces it";
@@ -26,7 +26,10 @@ public final class AbsentServices {
                     Map.entry("--profile", DEBUGGING));
 
     private static final Map<String, String> SWITCHES =
-            Map.ofEntries(Map.entry("--expect-npc", CLUSTER), Map.entry("--pkt-debug", DEBUGGING));
+            Map.ofEntries(
+                    Map.entry("--expect-npc", CLUSTER),
+                    Map.entry("--select-pods-only", CLUSTER),
+                    Map.entry("--pkt-debug", DEBUGGING));
 
     private AbsentServices() {}
 

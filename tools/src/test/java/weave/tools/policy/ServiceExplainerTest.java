@@ -49,7 +49,7 @@ class ServiceExplainerTest {
                 address,
                 bridge.isEmpty() ? List.of() : List.of(ip(bridge)),
                 OptionalLong.empty(),
-                number == 1 ? address : List.of(),
+                number == 1 ? List.of(address.getFirst(), ip("10.96.0.8")) : List.of(),
                 number == 1);
     }
 
@@ -106,6 +106,7 @@ class ServiceExplainerTest {
         services.addAll(service("local", 5, near, hook));
         services.addAll(service("outside", 6, backend("198.51.100.1", "")));
         services.addAll(service("mixed", 7, near, backend("198.51.100.1", "")));
+        services.addAll(service("cached", 8, near));
         List<Workload> all = List.of(CLIENT, NEAR, FAR, HOOK);
         List<Node> nodes = List.of(node(1, "10.32.0.1"), node(2, "10.44.0.0"), node(3, ""));
         Network network = new Network(all, nodes, services, isEgressToNodeAllowed);
@@ -209,6 +210,27 @@ class ServiceExplainerTest {
                   arrives: yes, by shop/far
                 """,
                 explain("client", "far", "80"));
+    }
+
+    @Test
+    void shouldExplainTheAddressWhenTheNodeHasTheClusterIp() {
+        assertEquals(
+                """
+                shop/client (10.32.0.5) -> 10.96.0.8, TCP/80: does not pass
+                  leaves:  no, as no rule in shop/client matches
+                  arrives: yes, as no policy applies to 10.96.0.8
+                  note: this node has the ClusterIP; without NOTRACK rules for it, kube-proxy \
+                translates it and the backend's verdict applies
+                """,
+                explain("client", "shop/cached", "80"));
+    }
+
+    @Test
+    void shouldMentionKubeProxyWhenANameIsUnknown() {
+        String message =
+                assertThrows(PolicyException.class, () -> explain("client", "shop/other", "80"))
+                        .getMessage();
+        assertTrue(message.endsWith("only if kube-proxy serves it"), message);
     }
 
     @Test

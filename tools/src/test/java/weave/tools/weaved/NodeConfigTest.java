@@ -260,10 +260,11 @@ class NodeConfigTest {
                         "--host-root",
                         "/host",
                         "--expect-npc",
+                        "--select-pods-only",
                         "host2");
         assertEquals(
                 List.of(
-                        "no effect, as --kubernetes is not set: --expect-npc",
+                        "no effect, as --kubernetes is not set: --expect-npc, --select-pods-only",
                         "no effect, as --socket-buffers replaces it: --bufsz",
                         "no effect, as the daemon runs directly on the host: --host-root"),
                 flags.ignored());
