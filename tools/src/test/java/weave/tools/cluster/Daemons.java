@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -18,6 +19,7 @@ import weave.tools.cluster.Scenario.Transport;
 final class Daemons implements AutoCloseable {
     private static final int HTTP_PORT = 6784;
     private static final int TIMEOUT_MILLIS = 30_000;
+    private static final Duration ROLLOUT_TIMEOUT = Duration.ofMinutes(5);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Cluster cluster;
@@ -79,9 +81,23 @@ final class Daemons implements AutoCloseable {
                                         == nodes.size() - 1);
     }
 
-    /** Waits until the controller has replaced every pod. */
+    /**
+     * Waits until the controller has replaced every pod. The controller keeps one timer for {@code
+     * minReadySeconds}, so it misses the second of two new pods that turn ready within that time.
+     * As the manual advises, an annotation makes it look again.
+     */
     void awaitRollout() {
-        cluster.kubectl("-n kube-system rollout status daemonset/weave-net --timeout=300s");
+        Await.until(
+                () -> "the rollout:\n" + cluster.kubectl("-n kube-system get pods") + "\n" + logs(),
+                ROLLOUT_TIMEOUT,
+                () -> {
+                    String set = " -n kube-system daemonset/weave-net ";
+                    if (cluster.tryKubectl("rollout status" + set + "--timeout=90s").exit() == 0) {
+                        return true;
+                    }
+                    cluster.kubectl("annotate" + set + "--overwrite resync=" + System.nanoTime());
+                    return false;
+                });
     }
 
     /** The logs of the DaemonSet's pods, each line after its pod's name. */
