@@ -62,7 +62,12 @@ soak_sid() {
     WEAVED_SID=$work/sid/root/usr parallel_tests "$WITH_SOAK" -Dgroups=sid -Dsurefire.reportNameSuffix=sid
 }
 
-soak_released() { with_release latest first && with_release first latest; }
+soak_released() {
+    with_release latest first || return
+    WEAVED_RELEASED=$work/released-latest/tools/target/dist \
+        kernel_tests --kernel process --tests weave.tools.hosts.ReleasedEspIT
+    with_release first latest
+}
 
 # with_release NAME OTHER: runs the tests that are not for the other release alone.
 with_release() {

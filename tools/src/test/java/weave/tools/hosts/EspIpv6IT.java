@@ -2,7 +2,9 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -77,14 +79,22 @@ class EspIpv6IT {
     @Test
     @Order(2)
     void shouldDropVxlanWhenANeighbourSendsItUnencrypted() throws Exception {
-        run(six, "ip6tables -t mangle -A OUTPUT -p udp --sport 7777 -j MARK --set-xmark 0/0x20000");
         long before = dropped();
         byte[] vxlan = new byte[100];
         vxlan[0] = 0x08;
         InetAddress target = InetAddress.ofLiteral(dual.ipv6Address());
+        var packet = new DatagramPacket(vxlan, vxlan.length, target, CableCapture.VXLAN_PORT);
 
         try (DatagramSocket socket = six.namespace().call(() -> new DatagramSocket(FORGER_PORT))) {
-            socket.send(new DatagramPacket(vxlan, vxlan.length, target, CableCapture.VXLAN_PORT));
+            assertThrows(IOException.class, () -> socket.send(packet), "it would be encrypted");
+            // The daemon keeps its own rules first in OUTPUT, but root can stop it.
+            six.pause();
+            try {
+                run(six, "ip6tables -t mangle -I OUTPUT -p udp --sport 7777 -j ACCEPT");
+                socket.send(packet);
+            } finally {
+                six.resume();
+            }
         }
 
         cable.awaitInClear(1, "udp src port " + FORGER_PORT);

@@ -1,0 +1,70 @@
+package weave.tools.hosts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import weave.testkit.InKernelLab;
+import weave.testkit.Soak;
+
+/**
+ * Upgrades and rolls back two hosts that use ESP, one at a time. The release's distribution is in
+ * {@code $WEAVED_RELEASED}. The same host always dials, so each version dials the other once.
+ */
+@InKernelLab
+@Soak
+@Tag("released")
+class ReleasedEspIT {
+    private static final int BLOCKS = 50;
+
+    @RegisterExtension final Lab lab = new Lab();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"vxlan", "odp"})
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void shouldKeepAStreamEncryptedWhenUpgradedAndRolledBack(String datapath) throws Exception {
+        String distribution = System.getenv("WEAVED_RELEASED");
+        assertNotNull(distribution, "run this with tools/check --soak released");
+        String released = distribution + "/bin/weaved";
+        String current = Host.DIST.resolve("bin/weaved").toString();
+        List<Host> hosts = List.of(lab.host("listener"), lab.host("dialler"));
+        lab.cable(hosts.getFirst(), hosts.getLast());
+        CableCapture cable = CableCapture.start(hosts.getFirst(), "eth0");
+        hosts.forEach(host -> start(host.by(released), datapath, hosts.getFirst()));
+        awaitEsp(hosts);
+        Container left = lab.container(hosts.getFirst());
+        Container right = lab.container(hosts.getLast());
+        left.awaitReaches(right, Host.SOON);
+
+        try (SteadyStream stream = SteadyStream.between(left, right)) {
+            for (String program : List.of(current, released)) {
+                for (Host host : hosts) {
+                    host.terminate();
+                    start(host.by(program), datapath, hosts.getFirst());
+                    awaitEsp(hosts);
+                    stream.awaitMore(BLOCKS, Host.SOON);
+                }
+            }
+        }
+
+        cable.awaitEsp(BLOCKS);
+        assertEquals(0, cable.inClear("udp"), "unencrypted VXLAN");
+    }
+
+    private static void start(Host host, String datapath, Host listener) {
+        String peers = host == listener ? "--no-discovery" : "--peers=" + listener.address();
+        host.start("--password=shared", "--datapath=" + datapath, peers);
+    }
+
+    private static void awaitEsp(List<Host> hosts) {
+        for (Host host : hosts) {
+            host.awaitConnection("established", "fastdp .*encrypted=true", Host.SOON);
+        }
+    }
+}
