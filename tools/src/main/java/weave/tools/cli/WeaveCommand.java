@@ -46,46 +46,6 @@ import weave.tools.weaved.WholeWords;
             "  weave status",
             "  weave status connections",
             "  weave connect host2 host3:6783"
-        },
-        subcommands = {
-            LaunchCommand.class,
-            StopCommand.class,
-            ResetCommand.class,
-            StatusCommand.class,
-            OpenCommand.class,
-            ReportCommand.class,
-            ConnectCommand.class,
-            ForgetCommand.class,
-            AttachCommand.class,
-            DetachCommand.class,
-            PsCommand.class,
-            ExposeCommand.class,
-            HideCommand.class,
-            SetupCniCommand.class,
-            DnsAddCommand.class,
-            DnsRemoveCommand.class,
-            DnsLookupCommand.class,
-            DnsArgsCommand.class,
-            EnvCommand.class,
-            ConfigCommand.class,
-            PrimeCommand.class,
-            RmpeerCommand.class,
-            IpamCommand.class,
-            FlowsCommand.class,
-            PolicyCommand.class,
-            PasswordCommand.class,
-            CheckCommand.class,
-            PingCommand.class,
-            TraceCommand.class,
-            CaptureCommand.class,
-            TopCommand.class,
-            BugreportCommand.class,
-            CompletionCommand.class,
-            ManualCommand.class,
-            VersionCommand.class,
-            HelpCommand.class,
-            SetupCommand.class,
-            DockerBridgeIpCommand.class
         })
 public final class WeaveCommand implements Callable<Integer> {
     static final int OK = 0;
@@ -137,7 +97,7 @@ public final class WeaveCommand implements Callable<Integer> {
     /** Runs a command line and returns the exit status. */
     public static int run(
             String[] arguments, Map<String, String> environment, PrintWriter out, PrintWriter err) {
-        CommandLine line = commandLine(environment).setExpandAtFiles(false);
+        CommandLine line = commandLine(environment, arguments).setExpandAtFiles(false);
         WeaveCommand weave = line.getCommand();
         try {
             weave.written = WrittenArguments.read(arguments);
@@ -156,9 +116,10 @@ public final class WeaveCommand implements Callable<Integer> {
         return status;
     }
 
-    static CommandLine commandLine(Map<String, String> environment) {
+    /** The parser for these arguments; without any, it has all commands. */
+    static CommandLine commandLine(Map<String, String> environment, String... arguments) {
         CommandLine line = new CommandLine(new WeaveCommand(environment));
-        FormerCommand.addTo(line);
+        Subcommands.addTo(line, arguments);
         line.getSubcommands().values().forEach(WeaveCommand::shortenHelp);
         return WholeWords.in(line);
     }
