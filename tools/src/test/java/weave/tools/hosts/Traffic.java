@@ -17,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -40,7 +39,6 @@ final class Traffic {
     private static final int SEGMENT_MIN = 20;
     private static final int SEGMENTS_MAX = 64;
     private static final int DATAGRAM_MAX = 65_000;
-    private static final int CHUNK = 1 << 16;
     private static final int[] SIZES = {1, 1_400, 65_000};
 
     private Traffic() {}
@@ -82,64 +80,9 @@ final class Traffic {
             try (SocketChannel from =
                             left.call(() -> SocketChannel.open(server.getLocalAddress()));
                     SocketChannel to = accepting.get()) {
-                var sentLeft = inBackground(() -> send(from, 1, bytes));
-                var sentRight = inBackground(() -> send(to, 2, bytes));
-                var receivedRight = inBackground(() -> receive(to, bytes));
-                var receivedLeft = inBackground(() -> receive(from, bytes));
-                assertArrayEquals(sentLeft.get(), receivedRight.get());
-                assertArrayEquals(sentRight.get(), receivedLeft.get());
+                CheckedStream.exchange(from, to, bytes);
             }
         }
-    }
-
-    private interface Work {
-        byte[] run() throws Exception;
-    }
-
-    private static CompletableFuture<byte[]> inBackground(Work work) {
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        Thread.ofPlatform()
-                .daemon()
-                .start(() -> {
-                    try {
-                        result.complete(work.run());
-                    } catch (Throwable e) {
-                        result.completeExceptionally(e);
-                    }
-                });
-        return result;
-    }
-
-    private static byte[] send(SocketChannel channel, long seed, long bytes) throws Exception {
-        MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        byte[] chunk = new byte[CHUNK];
-        new Random(seed).nextBytes(chunk);
-        for (long sent = 0; sent < bytes; ) {
-            // Every chunk differs from the others, so that one in another's place shows.
-            ByteBuffer.wrap(chunk).putLong(0, sent);
-            int length = (int) Math.min(CHUNK, bytes - sent);
-            digest.update(chunk, 0, length);
-            ByteBuffer buffer = ByteBuffer.wrap(chunk, 0, length);
-            while (buffer.hasRemaining()) {
-                channel.write(buffer);
-            }
-            sent += length;
-        }
-        return digest.digest();
-    }
-
-    private static byte[] receive(SocketChannel channel, long bytes) throws Exception {
-        MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        ByteBuffer buffer = ByteBuffer.allocate(CHUNK);
-        for (long received = 0; received < bytes; ) {
-            buffer.clear().limit((int) Math.min(CHUNK, bytes - received));
-            if (channel.read(buffer) < 0) {
-                throw new IOException("ended after " + received + " of " + bytes + " bytes");
-            }
-            received += buffer.flip().remaining();
-            digest.update(buffer);
-        }
-        return digest.digest();
     }
 
     /**
