@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
@@ -18,6 +18,7 @@ import weave.testkit.Privileged;
 
 /** Containers and hosts whose addresses nobody chooses. */
 @Privileged
+@SharedLab
 class AttachAddressesIT {
     private static final String RANGE = "--ipalloc-range=10.2.0.0/16";
     private static final String SUBNET = "--ipalloc-default-subnet=10.2.1.0/24";
@@ -27,7 +28,7 @@ class AttachAddressesIT {
     private Host one;
     private Host two;
 
-    @BeforeEach
+    @BeforeAll
     void startHosts() {
         one = lab.host("one");
         two = lab.host("two");
@@ -71,6 +72,7 @@ class AttachAddressesIT {
     }
 
     @Test
+    @DirtiesLab
     void shouldExposeTheHostAtAnAddressThatItKeeps() {
         String address = one.weave("expose").orFail().strip();
         assertTrue(address.startsWith("10.2.1."), address);
@@ -88,6 +90,7 @@ class AttachAddressesIT {
     }
 
     @Test
+    @DirtiesLab
     void shouldGiveNobodyTheHostsAddressWhenItsStateIsLost() throws IOException {
         String address = one.weave("expose").orFail().strip();
         one.kill();
@@ -120,6 +123,7 @@ class AttachAddressesIT {
 
     /** What the daemon finds of containers that nobody detached. */
     @Test
+    @DirtiesLab
     void shouldTakeAddressesBackFromContainersThatEnd() {
         NetworkNamespace ends = NetworkNamespace.create("ends");
         NetworkNamespace endsUnseen = NetworkNamespace.create("unseen");

@@ -17,7 +17,7 @@ import weave.tools.hosts.BoundaryPacket.Payload;
 
 /** {@link BoundaryIT} on Linux 6.1, which has ESP and Open vSwitch, and no TCX. */
 @Soak
-@Tag("boundary")
+@Tag("by-name")
 @InKernelLab
 class BoundaryKernelIT {
     @RegisterExtension final Lab lab = new Lab();

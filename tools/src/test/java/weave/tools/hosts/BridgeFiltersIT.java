@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
 
 /** Somebody filters frames on the bridge while containers talk past it. */
 @Privileged
+@SharedLab
 class BridgeFiltersIT extends FilteredHosts {
     private static final int SIZE = 100;
     private static final int ATTEMPTS = 2;
@@ -19,6 +21,7 @@ class BridgeFiltersIT extends FilteredHosts {
     /** Half a second of them. */
     private static final int LOST_MAX = 25;
 
+    @BeforeAll
     @Override
     void start() {
         super.start();
@@ -105,7 +108,6 @@ class BridgeFiltersIT extends FilteredHosts {
 
     @Test
     void shouldObeyRulesOnTheBridgeAndLoseNothingElse() throws Exception {
-        start();
         Lossless.run(
                 lab,
                 () -> {
@@ -135,8 +137,8 @@ class BridgeFiltersIT extends FilteredHosts {
 
     /** As it is on every node of Kubernetes: the TAP of the bridge goes with the daemon. */
     @Test
+    @DirtiesLab
     void shouldCarryOnWithoutADaemonWhenFramesPassTheBridge() {
-        start();
         onTwo("iptables-nft -t raw -A PREROUTING -p udp --dport 7000 -j DROP");
         awaitOver(two, "bridge-nf-call-iptables is on");
         try (Pings pings = Pings.between(left, right, "0.02");
@@ -159,7 +161,6 @@ class BridgeFiltersIT extends FilteredHosts {
     /** Kubernetes limits a container's rate by such a queue. */
     @Test
     void shouldObeyALimitOfTheRateAtThePortOfAContainer() {
-        start();
         String port = port(two);
         String said = "through port " + port + " instead of bypassing it: it has qdisc tbf";
         awaitAllAnswered();
@@ -189,8 +190,8 @@ class BridgeFiltersIT extends FilteredHosts {
     }
 
     @Test
+    @DirtiesLab
     void shouldBeginOnTheBridgeWhenSomebodyFilters() {
-        start();
         two.terminate();
         onTwo("iptables-nft -t raw -A PREROUTING -p udp --dport 7000 -j DROP");
         two.start("--peers=" + one.address());

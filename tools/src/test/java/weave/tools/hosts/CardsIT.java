@@ -34,6 +34,7 @@ class CardsIT {
 
     @BeforeAll
     void makeHosts() {
+        left = null;
         one = lab.host("one");
         two = lab.host("two");
         lab.cards(one, two);

@@ -46,13 +46,13 @@ class CommandLineIT {
                 "--peers=host:port:what",
             })
     void shouldRefuseABadFlagInOneLine(String flag) {
-        refused(host.namespace().run(Host.DIST.resolve("bin/weaved").toString(), flag), flag);
+        refused(host.namespace().run(Host.WEAVED, flag), flag);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"no-such-command", "status nothing", "connect", "forget"})
     void shouldRefuseABadCommandInOneLine(String arguments) {
-        NetworkNamespace.Result result = host.weave(arguments.split(" "));
+        NetworkNamespace.Result result = host.weaveProcess(arguments.split(" "));
         assertTrue(result.exit() != 0, arguments);
         assertEquals(1, result.stderr().strip().lines().count(), result.stderr());
     }
@@ -74,11 +74,11 @@ class CommandLineIT {
 
     @Test
     void shouldSayHowToUseIt() {
-        String weaved = Host.DIST.resolve("bin/weaved").toString();
+        String weaved = Host.WEAVED;
         assertTrue(host.namespace().run(weaved, "--help").orFail().contains("--peers"));
         assertTrue(host.namespace().run(weaved, "--version").orFail().contains("."));
-        assertTrue(host.weave("--help").orFail().contains("status"));
-        assertTrue(host.weave("version").orFail().contains("weave"));
+        assertTrue(host.weaveProcess("--help").orFail().contains("status"));
+        assertTrue(host.weaveProcess("version").orFail().contains("weave"));
         assertTrue(
                 host.namespace()
                         .run(weaved, "--print-peer-name", "--name=" + host.peerName())

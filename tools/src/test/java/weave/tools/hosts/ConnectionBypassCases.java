@@ -88,6 +88,8 @@ abstract class ConnectionBypassCases {
         for (AutoCloseable each : open) {
             each.close();
         }
+        open.clear();
+        nodes.clear();
     }
 
     @BeforeEach

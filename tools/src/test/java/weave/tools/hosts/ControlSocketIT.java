@@ -61,7 +61,7 @@ class ControlSocketIT {
     void shouldLetNothingThroughWhenAUserKeepsTryingDuringRestarts() throws Exception {
         // As the CNI plugin leaves it, and with the loosest umask.
         accounts.shell("chmod 700 /run/weave");
-        host.by("sh", "-c", "umask 0; exec \"$0\" \"$@\"", Host.DIST + "/bin/weaved");
+        host.by("sh", "-c", "umask 0; exec \"$0\" \"$@\"", Host.WEAVED);
         String namespace = accounts.shell("stat -L -c %i /proc/self/ns/net").strip();
         String socket = "/run/weave/control@" + namespace + ".sock";
         Path attempts = host.folder().resolve("attempts");
@@ -149,7 +149,7 @@ class ControlSocketIT {
         Host neighbour = lab.host("neighbour");
         lab.cable(host, remote);
         String shared = "--mount=/proc/" + host.start(READ_ONLY).pid() + "/ns/mnt";
-        neighbour.by("nsenter", shared, Host.DIST + "/bin/weaved").start(READ_ONLY, "--no-dns");
+        neighbour.by("nsenter", shared, Host.WEAVED).start(READ_ONLY, "--no-dns");
         neighbour.run(List.of("nsenter", shared, HostAccounts.WEAVE, "connect", TARGET)).orFail();
         assertEquals(TARGET + "\n", neighbour.get("/status/targets"));
 

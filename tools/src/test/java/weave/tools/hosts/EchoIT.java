@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
@@ -14,6 +15,7 @@ import weave.testkit.Privileged;
 
 /** {@code weave ping} and {@code weave trace} between hosts in a chain. */
 @Privileged
+@SharedLab
 class EchoIT {
     private static final Pattern LOST = Pattern.compile("(\\d+) sent, (\\d+) received");
     private static final Duration RESTORED = Duration.ofSeconds(40);
@@ -26,7 +28,6 @@ class EchoIT {
 
     @Test
     void shouldPingAndTraceNeighboursAndThoseBehindThem() {
-        chain();
         String near = one.weave("ping", "two", "-c", "5", "-i", "0.2").orFail();
         assertTrue(near.contains("PING " + two.peerName() + "(two): 64 bytes by way of"), near);
         assertTrue(near.contains("first hop sleeve, mtu 14"), near);
@@ -48,8 +49,8 @@ class EchoIT {
     }
 
     @Test
+    @DirtiesLab
     void shouldSayWhyThereIsNoAnswer() {
-        chain();
         refused(1, one.weave("ping", "nobody"), "or DNS name matches \"nobody\"");
         refused(1, one.weave("ping", "one"), "that is this peer itself");
         refused(1, one.weave("ping", "two", "-s", "1377"), "1377 bytes are more than the MTU");
@@ -62,8 +63,8 @@ class EchoIT {
     }
 
     @Test
+    @DirtiesLab
     void shouldAnswerAgainWhenTheBridgeWasMadeAgain() {
-        chain();
         two.namespace().ip("link delete weave");
         awaitAnswer("two", RESTORED);
         assertEquals(0, two.weave("ping", "one", "-c", "3", "-i", "0.1").exit());
@@ -71,7 +72,6 @@ class EchoIT {
 
     @Test
     void shouldFindContainersByTheirAddresses() {
-        chain();
         Container box = lab.container(three);
         one.namespace().ip("addr add 10.32.200.1/12 dev weave");
         Await.until(
@@ -91,7 +91,8 @@ class EchoIT {
                 peer + " answers", patience, () -> one.weave("ping", peer, "-c", "1").exit() == 0);
     }
 
-    private void chain() {
+    @BeforeAll
+    void startChain() {
         one = lab.host("one");
         two = lab.host("two");
         three = lab.host("three");

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import weave.testkit.Privileged;
 
 /** The host on its own switch, and those outside who go through it. */
 @Privileged
+@SharedLab
 class ExposeIT {
     /** Within seconds, rules that somebody flushed are back; this machine may be busy. */
     private static final Duration RESTORED = Duration.ofSeconds(40);
@@ -28,7 +30,7 @@ class ExposeIT {
     private Box right;
     private NetworkNamespace outside;
 
-    @BeforeEach
+    @BeforeAll
     void startHosts() {
         one = lab.host("one");
         two = lab.host("two");
@@ -47,6 +49,11 @@ class ExposeIT {
         outside.ip("addr add 192.0.2.2/24 dev eth0");
         one.namespace().ip("addr add 192.0.2.1/24 dev out0");
         one.namespace().run("sysctl", "-q", "-w", "net.ipv4.ip_forward=1");
+    }
+
+    @AfterEach
+    void hide() {
+        one.weave("hide").orFail();
     }
 
     @Test
@@ -124,30 +131,17 @@ class ExposeIT {
         outside.ip("route add 10.2.0.0/16 via 192.0.2.1");
         right.awaitReaches("192.0.2.2");
         Box.awaitReaches(outside, "10.2.0.2", Host.SOON);
+        outside.ip("route del 10.2.0.0/16");
+        right.namespace().ip("route del default");
     }
 
     /** A service inside is exported by a rule on any exposed host, wherever its container is. */
     @Test
     void shouldLetServicesBeExported() {
         one.weave("expose", "10.2.0.99/16").orFail();
-        one.namespace()
-                .run(
-                        "iptables",
-                        "-t",
-                        "nat",
-                        "-A",
-                        "PREROUTING",
-                        "-p",
-                        "tcp",
-                        "-i",
-                        "out0",
-                        "--dport",
-                        "2211",
-                        "-j",
-                        "DNAT",
-                        "--to-destination",
-                        "10.2.0.2:5201")
-                .orFail();
+        String rule =
+                "PREROUTING -p tcp -i out0 --dport 2211 -j DNAT --to-destination 10.2.0.2:5201";
+        one.namespace().run(("iptables -t nat -A " + rule).split(" ")).orFail();
         right.namespace().start("iperf3", "-s");
         Await.until(
                 "the service is reached through the host",
@@ -155,10 +149,12 @@ class ExposeIT {
                 () ->
                         outside.run("iperf3", "-c", "192.0.2.1", "-p", "2211", "-n", "1K").exit()
                                 == 0);
+        one.namespace().run(("iptables -t nat -D " + rule).split(" ")).orFail();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"iptables-nft", "iptables-legacy"})
+    @DirtiesLab
     void shouldRestoreRulesAndAddressThatSomebodyTookAway(String program) {
         one.weave("stop").orFail();
         one.awaitExit();
@@ -190,6 +186,7 @@ class ExposeIT {
     }
 
     @Test
+    @DirtiesLab
     void shouldBeExposedAgainAfterAKillAndADeletedBridge() {
         one.weave("expose", "10.2.0.99/16").orFail();
         String before = rules("iptables");

@@ -201,11 +201,7 @@ class FlowsIT {
     @Test
     void shouldForwardAndReportAGapWhenAHostMayNotUseBpf() throws Exception {
         cable();
-        one.by(
-                        "setpriv",
-                        "--bounding-set=-bpf,-sys_admin",
-                        Host.DIST.resolve("bin/weaved").toString())
-                .start();
+        one.by("setpriv", "--bounding-set=-bpf,-sys_admin", Host.WEAVED).start();
         two.start("--peers=" + one.address());
         one.awaitConnectedTo(two);
         client = lab.container(one);

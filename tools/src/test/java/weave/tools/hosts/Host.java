@@ -14,12 +14,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
+import weave.testkit.Released;
 
 /** A host of the overlay: a namespace, and a weaved of the distribution that runs in it. */
 final class Host implements AutoCloseable {
     /** Where the programs are. */
     static final Path DIST =
             Path.of(System.getProperty("weave.dist", "target/dist")).toAbsolutePath();
+
+    /** The daemon's launcher in {@link #DIST}. */
+    static final String WEAVED = DIST.resolve("bin/weaved").toString();
 
     static final int HTTP_PORT = 6784;
     static final int OVERLAY_PORT = 6783;
@@ -34,25 +38,6 @@ final class Host implements AutoCloseable {
                     ? List.of()
                     : List.of(System.getenv("WEAVE_TEST_FLAGS").split(" "));
 
-    /**
-     * Two machines have a /run each; the two hosts of a test share the machine's. The names of
-     * namespaces stay, and what is in /run/weave outlives the daemon.
-     */
-    private static final String OWN_RUN =
-            """
-            mkdir -p "$1/netns" "$1/weave" && mount --rbind /run/netns "$1/netns" \\
-                && mount -t tmpfs weaved /run && mkdir /run/netns /run/weave \\
-                && mount --rbind "$1/netns" /run/netns && mount --bind "$1/weave" /run/weave \\
-                && shift && exec "$@"
-            """;
-
-    /** What the kernel tells of this namespace, and of the machine's control groups. */
-    private static final String KEPT_SYS =
-            """
-            mkdir -p "$1" && mount --rbind /sys/fs/cgroup "$1" && mount -t sysfs sysfs /sys \\
-                && mount --rbind "$1" /sys/fs/cgroup && shift && exec "$@"
-            """;
-
     private static final Pattern REFUSALS = Pattern.compile("\"Receive\\w+\": *(\\d+)");
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(90);
 
@@ -61,13 +46,13 @@ final class Host implements AutoCloseable {
     private final Path folder;
     private final Path log;
     private final NetworkNamespace namespace;
+    private final HostMounts mounts;
     private final List<String> labFlags;
     private final List<String> environment = new ArrayList<>();
-    private List<String> program = List.of(DIST.resolve("bin/weaved").toString());
+    private List<String> program = List.of(WEAVED);
     private String address;
     private String ipv6Address;
     private Process daemon;
-    private Process mounts;
 
     Host(String nickname, int number, Path parent, List<String> labFlags) {
         this.nickname = nickname;
@@ -76,11 +61,17 @@ final class Host implements AutoCloseable {
         this.folder = parent.resolve(nickname);
         this.log = folder.resolve("weaved.log");
         this.namespace = NetworkNamespace.create(nickname);
+        this.mounts = new HostMounts(namespace, folder);
         try {
             Files.createDirectories(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The daemon's launcher in the release that the run compares this version with. */
+    static String releasedWeaved() {
+        return Released.distribution().resolve("bin/weaved").toString();
     }
 
     String nickname() {
@@ -204,7 +195,7 @@ final class Host implements AutoCloseable {
         command.addAll(RUN_FLAGS);
         command.addAll(labFlags);
         command.addAll(List.of(flags));
-        return namespace.start(log, withOwnRun(command));
+        return namespace.start(log, mounts.around(command));
     }
 
     /** Asks the daemon to end, as a service manager does, and waits until it has. */
@@ -278,16 +269,19 @@ final class Host implements AutoCloseable {
                 () -> log().stream().filter(line -> line.contains(text)).count() >= count);
     }
 
-    /** Runs the {@code weave} command on this host. */
+    /** Runs a {@code weave} command on this host, in the test's JVM if that makes no difference. */
     NetworkNamespace.Result weave(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(DIST.resolve("bin/weave").toString()));
-        command.addAll(List.of(arguments));
-        return namespace.run(command.toArray(String[]::new));
+        return Cli.run(namespace, arguments);
+    }
+
+    /** Runs a {@code weave} command on this host through the distribution's launcher. */
+    NetworkNamespace.Result weaveProcess(String... arguments) {
+        return Cli.runProcess(namespace, arguments);
     }
 
     /** Runs a command that finds what the host's daemon has in /run. */
     NetworkNamespace.Result run(List<String> command) {
-        return namespace.run(withOwnRun(command));
+        return namespace.run(mounts.around(command));
     }
 
     /**
@@ -295,43 +289,13 @@ final class Host implements AutoCloseable {
      * it: its namespaces are mounts.
      */
     Host keepMounts() {
-        List<String> command =
-                new ArrayList<>(
-                        List.of("nsenter", "--net=/run/netns/" + namespace.name(), "unshare"));
-        // Not by `ip netns exec`, which takes the control groups out of sight.
-        command.addAll(List.of("--mount", "--propagation=slave", "sh", "-c", KEPT_SYS, "sh"));
-        command.add(folder.resolve("cgroup").toString());
-        command.addAll(List.of(withOwnRun(List.of("sleep", "100000"))));
-        try {
-            mounts = new ProcessBuilder(command).start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        String name = "/proc/" + mounts.pid() + "/comm";
-        Await.until(
-                "mounts are there",
-                SOON,
-                () -> namespace.run("cat", name).stdout().equals("sleep\n"));
+        mounts.keep();
         return this;
     }
 
     /** Starts a program that finds what the host's daemon has in /run. */
     Process start(Path output, List<String> command) {
-        return namespace.start(output, withOwnRun(command));
-    }
-
-    private String[] withOwnRun(List<String> command) {
-        if (mounts != null) {
-            List<String> whole =
-                    new ArrayList<>(
-                            List.of("nsenter", "--mount=/proc/" + mounts.pid() + "/ns/mnt"));
-            whole.addAll(command);
-            return whole.toArray(String[]::new);
-        }
-        List<String> whole = new ArrayList<>(List.of("sh", "-c", OWN_RUN, "sh"));
-        whole.add(folder.resolve("run").toString());
-        whole.addAll(command);
-        return whole.toArray(String[]::new);
+        return namespace.start(output, mounts.around(command));
     }
 
     /** The body that the daemon answers to {@code GET path}, whatever the status code. */
@@ -347,7 +311,8 @@ final class Host implements AutoCloseable {
         }
     }
 
-    private boolean answers() {
+    /** Whether a daemon answers on HTTP. */
+    boolean answers() {
         try {
             return namespace.call(() -> HttpAnswer.ask(HTTP_PORT, "GET", "/status", "")).code()
                     == 200;
@@ -488,9 +453,7 @@ final class Host implements AutoCloseable {
         if (daemon != null && daemon.isAlive()) {
             resume();
         }
-        if (mounts != null) {
-            mounts.destroyForcibly();
-        }
+        mounts.close();
         namespace.close();
     }
 }

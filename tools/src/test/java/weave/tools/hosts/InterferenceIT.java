@@ -84,7 +84,7 @@ class InterferenceIT {
         var command =
                 new ArrayList<>(
                         List.of(
-                                Host.DIST.resolve("bin/weaved").toString(),
+                                Host.WEAVED,
                                 "--interface=weave9",
                                 "--db-prefix=" + host.folder().resolve("other/weave")));
         command.addAll(List.of(flags));

@@ -60,7 +60,7 @@ class Ipv6GatewayIT {
     @Test
     void shouldReportThatForwardingIsOffWhenSysctlsAreReadOnly() {
         String readOnly = "mount --bind -o ro /proc/sys /proc/sys && exec \"$@\"";
-        host.by("sh", "-c", readOnly, "sh", Host.DIST.resolve("bin/weaved").toString());
+        host.by("sh", "-c", readOnly, "sh", Host.WEAVED);
         host.start("--ipv6-prefix=fd48::/64");
         assertFalse(isReported());
 

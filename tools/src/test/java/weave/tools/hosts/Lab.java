@@ -2,6 +2,8 @@ package weave.tools.hosts;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -12,20 +14,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
 import weave.testkit.CardPair;
 import weave.testkit.NetworkNamespace;
 import weave.tools.cable.LossyCable;
 
 /**
  * The hosts, containers and cables of a test, removed in reverse order after it; if it failed, what
- * the daemons said last is printed first. Registered with an instance of the class per class it
- * lasts for all of the class's tests.
+ * the daemons said last is printed first. In a {@code PER_CLASS} test class, the tests share what
+ * {@code @BeforeAll} builds. It is built anew after a test that failed, is marked {@link
+ * DirtiesLab}, or left one of its daemons stopped.
  */
-final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
+final class Lab
+        implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     /** The MTU of a cable that nobody asked anything else of. */
     static final int ETHERNET_MTU = 1500;
 
@@ -48,6 +57,11 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
     private final List<String> flags;
     private Path folder;
     private boolean shared;
+    private boolean dirty;
+
+    /** The shared hosts whose daemons the next test expects; null before the first test. */
+    private List<Host> running;
+
     private int networks;
     private int containers;
 
@@ -208,8 +222,44 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
     }
 
     @Override
+    public void beforeEach(ExtensionContext context) throws Exception {
+        if (!shared) {
+            return;
+        }
+        if (dirty || (running != null && !running.stream().allMatch(Host::answers))) {
+            rebuild(context);
+        }
+        if (running == null) {
+            running = hosts.stream().filter(Host::isRunning).toList();
+        }
+    }
+
+    private void rebuild(ExtensionContext context) throws Exception {
+        System.out.println("--- rebuilding the shared hosts for " + context.getDisplayName());
+        try {
+            invoke(AfterAll.class, HierarchyTraversalMode.BOTTOM_UP, context);
+        } finally {
+            close();
+        }
+        invoke(BeforeAll.class, HierarchyTraversalMode.TOP_DOWN, context);
+    }
+
+    private static void invoke(
+            Class<? extends Annotation> phase,
+            HierarchyTraversalMode order,
+            ExtensionContext context) {
+        for (Method method :
+                AnnotationSupport.findAnnotatedMethods(
+                        context.getRequiredTestClass(), phase, order)) {
+            context.getExecutableInvoker().invoke(method, context.getRequiredTestInstance());
+        }
+    }
+
+    @Override
     public void afterEach(ExtensionContext context) throws Exception {
-        if (context.getExecutionException().isPresent()) {
+        boolean failed = context.getExecutionException().isPresent();
+        dirty = failed || AnnotationSupport.isAnnotated(context.getElement(), DirtiesLab.class);
+        if (failed) {
             dump(context.getDisplayName());
         }
         if (!shared) {
@@ -240,6 +290,9 @@ final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAllCallbac
         }
         hosts.clear();
         stacks.clear();
+        running = null;
+        networks = 0;
+        containers = 0;
         if (folder != null) {
             try (Stream<Path> files = Files.walk(folder)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -2,7 +2,6 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -167,12 +166,10 @@ class NatMatrixIT {
     @Tag("released")
     @Tag("first")
     void shouldPunchWhenThePublicHostAndAThirdRunTheReleasedDaemon() {
-        String distribution = System.getenv("WEAVED_RELEASED");
-        assertNotNull(distribution, "run this with tools/check --soak released");
         Host left = internet.addSite(Internet.Nat.FILTERED).add(lab.host("left"), 2);
         Host right = internet.addSite(Internet.Nat.FILTERED).add(lab.host("right"), 3);
         Host old = internet.addSite(Internet.Nat.FILTERED).add(lab.host("old"), 4);
-        List.of(hub, old).forEach(host -> host.by(distribution + "/bin/weaved"));
+        List.of(hub, old).forEach(host -> host.by(Host.releasedWeaved()));
         List.of(hub, old, left, right).forEach(this::start);
 
         awaitPath(left, right, "sleeve", "punched");

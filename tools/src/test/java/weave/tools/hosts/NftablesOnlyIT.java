@@ -69,7 +69,7 @@ class NftablesOnlyIT {
         Container container = lab.attached(host);
         host.terminate();
 
-        host.by(Host.DIST.resolve("bin/weaved").toString()).start();
+        host.by(Host.WEAVED).start();
         container.detach(host);
 
         assertFalse(tables(container.namespace()).contains("weaved-multicast"));

@@ -156,7 +156,7 @@ class PolicyFailureIT {
             host.by(withoutClass("weave/tools/policy/DropWatch.class"));
             assertEnds(policy);
             host.awaitLog("the required service policy did not start", Host.SOON);
-            host.by(Host.DIST.resolve("bin/weaved").toString());
+            host.by(Host.WEAVED);
             Files.writeString(file, "{");
             assertEnds(policy);
             Files.writeString(file, ONLY_FROM.formatted(friend.ip()));

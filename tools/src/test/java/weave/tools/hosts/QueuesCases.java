@@ -41,6 +41,8 @@ abstract class QueuesCases {
 
     @BeforeAll
     void startHosts() {
+        hosts.clear();
+        containers.clear();
         for (String nickname : List.of("one", "two", "three")) {
             hosts.add(lab.host(nickname));
         }

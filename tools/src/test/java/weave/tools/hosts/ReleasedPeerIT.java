@@ -1,7 +1,6 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static weave.tools.hosts.PasswordFiles.awaitStatus;
 import static weave.tools.hosts.PasswordFiles.change;
 import static weave.tools.hosts.PasswordFiles.write;
@@ -94,10 +93,8 @@ class ReleasedPeerIT {
     }
 
     private void makeHosts() {
-        String distribution = System.getenv("WEAVED_RELEASED");
-        assertNotNull(distribution, "run this with tools/check --soak released");
         current = lab.host("current", Lab.Stack.DUAL);
-        released = lab.host("released", Lab.Stack.DUAL).by(distribution + "/bin/weaved");
+        released = lab.host("released", Lab.Stack.DUAL).by(Host.releasedWeaved());
         lab.cable(current, released);
     }
 

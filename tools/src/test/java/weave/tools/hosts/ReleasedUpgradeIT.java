@@ -1,7 +1,6 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -35,7 +34,7 @@ import weave.testkit.Soak;
 @Soak
 @Tag("released")
 class ReleasedUpgradeIT {
-    private static final String CURRENT = Host.DIST.resolve("bin/weaved").toString();
+    private static final String CURRENT = Host.WEAVED;
     private static final List<Integer> PORTS = List.of(8080, 8081);
 
     /** The address of the first container of a lab. */
@@ -115,9 +114,7 @@ class ReleasedUpgradeIT {
     }
 
     private void makeHosts() {
-        String distribution = System.getenv("WEAVED_RELEASED");
-        assertNotNull(distribution, "run this with tools/check --soak released");
-        released = distribution + "/bin/weaved";
+        released = Host.releasedWeaved();
         host = lab.host("host");
         peer = lab.host("peer").by(released);
         lab.cable(host, peer);

@@ -4,13 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Privileged;
 
 /** Daemons that end, politely or not, and come back. */
 @Privileged
+@SharedLab
 class RestartIT {
     private static final Duration RETRY_TIME = Duration.ofSeconds(120);
 
@@ -22,7 +23,7 @@ class RestartIT {
     private Container neighbour;
     private Container right;
 
-    @BeforeEach
+    @BeforeAll
     void startHosts() {
         one = lab.host("one");
         two = lab.host("two");
@@ -67,6 +68,7 @@ class RestartIT {
     }
 
     @Test
+    @DirtiesLab
     void shouldKeepItsNameWhenNoneIsGiven() {
         one.terminate();
         one.startNameless();

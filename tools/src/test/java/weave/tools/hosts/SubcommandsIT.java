@@ -46,7 +46,9 @@ class SubcommandsIT {
         two.start("--password=" + PASSWORD, Lab.address(0, 1));
         one.awaitConnectedTo(two);
         Await.until(
-                "two answers", Host.SOON, () -> one.weave("ping", "two", "-c", "1").exit() == 0);
+                "two answers",
+                Host.SOON,
+                () -> one.weaveProcess("ping", "two", "-c", "1").exit() == 0);
     }
 
     @Test
@@ -59,16 +61,18 @@ class SubcommandsIT {
         Map<String, String> background = backgroundArguments();
         background.forEach((command, rest) -> assertRuns(three, command, rest));
         arguments.putAll(background);
-        assertEquals(1, one.weave("rmpeer", "02:00:5e:00:53:99").exit(), "nobody knows it");
+        assertEquals(1, one.weaveProcess("rmpeer", "02:00:5e:00:53:99").exit(), "nobody knows it");
         arguments.put("rmpeer", "");
-        assertEquals(1, one.weave("capture", "--container", "nobody").exit(), "nobody knows it");
+        assertEquals(
+                1, one.weaveProcess("capture", "--container", "nobody").exit(), "nobody knows it");
         arguments.put("capture", "");
         for (String command : new String[] {"env", "config"}) {
-            assertEquals(1, one.weave(command).exit(), "there is no proxy");
+            assertEquals(1, one.weaveProcess(command).exit(), "there is no proxy");
             arguments.put(command, "");
         }
         // Whoever adds a command adds it here, too.
-        String commands = one.weave("--help").orFail().replaceFirst("(?s).*\nCommands:\n", "");
+        String commands =
+                one.weaveProcess("--help").orFail().replaceFirst("(?s).*\nCommands:\n", "");
         TreeSet<String> listed = new TreeSet<>();
         Matcher matcher = LISTED.matcher(commands.replaceFirst("(?s)\nExamples:.*", ""));
         while (matcher.find()) {
@@ -80,7 +84,7 @@ class SubcommandsIT {
     @Test
     void shouldPackABugreportWithoutThePassword() throws Exception {
         Path file = lab.folder().resolve("bug.tar.gz");
-        two.weave("bugreport", "-o", file.toString()).orFail();
+        two.weaveProcess("bugreport", "-o", file.toString()).orFail();
         Path unpacked = Files.createDirectory(lab.folder().resolve("bug"));
         one.namespace().run("tar", "-xzf", file.toString(), "-C", unpacked.toString()).orFail();
         try (var files = Files.walk(unpacked)) {
@@ -97,7 +101,7 @@ class SubcommandsIT {
 
     private static void assertRuns(Host host, String command, String arguments) {
         String line = (command + " " + arguments).strip();
-        NetworkNamespace.Result result = host.weave(line.split(" "));
+        NetworkNamespace.Result result = host.weaveProcess(line.split(" "));
         assertEquals(0, result.exit(), line + ": " + result.stderr() + result.stdout());
         assertTrue(!result.stderr().contains("WARNING"), line + ": " + result.stderr());
     }

@@ -2,7 +2,6 @@ package weave.tools.hosts;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -130,9 +129,7 @@ class TrafficClassIT {
     @Tag("released")
     @Tag("first")
     void shouldSendNotEctWhenTheNeighbourIsTheReleasedDaemon() {
-        String distribution = System.getenv("WEAVED_RELEASED");
-        assertNotNull(distribution, "run this with tools/check --soak released");
-        two.by(distribution + "/bin/weaved");
+        two.by(Host.releasedWeaved());
         connect("sleeve", "--datapath=sleeve");
         assertEncapsulates(UNTAGGED, inner -> inner & TrafficClass.DSCP_MASK);
     }

@@ -79,7 +79,7 @@ class UnwritableStateIT {
     }
 
     private void assertRefused(String reason, String prefix) {
-        String weaved = Host.DIST.resolve("bin/weaved").toString();
+        String weaved = Host.WEAVED;
         NetworkNamespace.Result result = one.run(List.of(weaved, "--interface=other", prefix));
         assertNotEquals(0, result.exit());
         assertTrue(result.stderr().contains(reason), result.stderr());

@@ -45,6 +45,7 @@ class UplinkIT {
 
     @BeforeAll
     void makeHosts() {
+        left = null;
         one = lab.host("one");
         two = lab.host("two");
         three = lab.host("three");

@@ -49,6 +49,7 @@ class UplinkLossIT {
 
     @BeforeAll
     void makeHosts() {
+        left = null;
         one = lab.host("one");
         two = lab.host("two");
         String queues = " numrxqueues 1 numtxqueues 1";

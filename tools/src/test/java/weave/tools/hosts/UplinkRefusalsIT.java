@@ -154,7 +154,7 @@ class UplinkRefusalsIT {
                 "--memlock=8388608",
                 "setpriv",
                 "--bounding-set=-ipc_lock,-sys_resource",
-                Host.DIST.resolve("bin/weaved").toString());
+                Host.WEAVED);
         limited.launch(XDP, UPLINK);
         limited.awaitExit();
         String last = limited.log().getLast();

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -21,6 +23,7 @@ import weave.testkit.Privileged;
 
 /** Three hosts in a chain whose kernels carry the frames; the ends have no cable between them. */
 @Privileged
+@SharedLab
 class VxlanIT {
     private static final long TRANSFER_BYTES = 20_000_000;
     private static final int VXLAN_PORT = 6784;
@@ -38,7 +41,7 @@ class VxlanIT {
     private Container middle;
     private Container right;
 
-    @BeforeEach
+    @BeforeAll
     void makeHosts() {
         one = lab.host("one");
         two = lab.host("two");
@@ -47,13 +50,7 @@ class VxlanIT {
         lab.cable(two, three);
         one.start("--no-discovery", "--peers=" + two.address());
         two.start("--no-discovery");
-    }
-
-    private void startThree(String... flags) {
-        String[] all = List.of(flags).toArray(new String[flags.length + 2]);
-        all[flags.length] = "--no-discovery";
-        all[flags.length + 1] = "--peers=" + Lab.address(1, 1);
-        three.start(all);
+        startThree();
         two.awaitConnectedTo(one, three);
         left = lab.container(one);
         middle = lab.container(two);
@@ -62,10 +59,19 @@ class VxlanIT {
         left.awaitReaches(middle, Host.SOON);
     }
 
+    @BeforeEach
+    void awaitFastDatapath() {
+        two.awaitCarriedBy("fastdp", one, three);
+    }
+
+    private void startThree(String... flags) {
+        List<String> all = new ArrayList<>(List.of(flags));
+        all.addAll(List.of("--no-discovery", "--peers=" + Lab.address(1, 1)));
+        three.start(all.toArray(String[]::new));
+    }
+
     @Test
     void shouldRelayInTheKernelWhenInAChain() throws Exception {
-        startThree();
-        two.awaitCarriedBy("fastdp", one, three);
         awaitAllInKernel(left, right);
         long fewest = Long.MAX_VALUE;
         // Half a second without a heartbeat, and sleeve stands in: with other tests beside it.
@@ -134,8 +140,6 @@ class VxlanIT {
 
     @Test
     void shouldCountWhatTheKernelCarriesForTheNeighbour() throws Exception {
-        startThree();
-        two.awaitCarriedBy("fastdp", one, three);
         awaitAllInKernel(left, right);
         for (Host host : List.of(one, two)) {
             CompletableFuture<String> top =
@@ -180,10 +184,13 @@ class VxlanIT {
     }
 
     @Test
+    @DirtiesLab
     void shouldInteroperateWhenAPeerHasSleeveOnly() throws Exception {
+        three.terminate();
         startThree("--datapath=sleeve");
         two.awaitCarriedBy("fastdp", one);
         two.awaitCarriedBy("sleeve", three);
+        left.awaitReaches(right, Host.SOON);
         Traffic.tcpBothWays(left, right, TRANSFER_BYTES);
         Traffic.tcpBothWays(right, middle, TRANSFER_BYTES);
         Traffic.arp(right, left);
@@ -195,8 +202,6 @@ class VxlanIT {
 
     @Test
     void shouldFollowAContainerThatMoves() {
-        startThree();
-        two.awaitCarriedBy("fastdp", one, three);
         Container moving = lab.container(three);
         String ip = moving.ip();
         left.awaitReaches(moving, Host.SOON);
@@ -222,8 +227,6 @@ class VxlanIT {
 
     @Test
     void shouldReachTheHostsThemselves() {
-        startThree();
-        two.awaitCarriedBy("fastdp", one, three);
         one.weave("expose", "10.32.77.1/12").orFail();
         three.weave("expose", "10.32.77.3/12").orFail();
         Box.awaitReaches(right.namespace(), "10.32.77.1", Host.SOON);
@@ -238,15 +241,16 @@ class VxlanIT {
         Container late = lab.container(one);
         late.awaitReaches(right, Host.SOON);
         Box.awaitReaches(late.namespace(), "10.32.77.3", Host.SOON);
+        one.weave("hide").orFail();
+        three.weave("hide").orFail();
     }
 
     @Test
+    @DirtiesLab
     void shouldLeaveNothingInTheKernelWhenStoppedAndStartedWithSleeve() {
-        startThree();
-        two.awaitCarriedBy("fastdp", one, three);
         three.terminate();
         assertFalse(left(three).isEmpty(), "it outlives the daemon");
-        startAgain(three, "--datapath=sleeve");
+        startThree("--datapath=sleeve");
         assertEquals("", left(three));
         two.awaitCarriedBy("sleeve", three);
         right.awaitReaches(left, Host.SOON);
@@ -255,13 +259,6 @@ class VxlanIT {
         one.awaitExit();
         assertEquals("", left(one));
         Await.until("its maps are gone", Host.SOON, () -> !maps().equals(before));
-    }
-
-    private void startAgain(Host host, String... flags) {
-        String[] all = List.of(flags).toArray(new String[flags.length + 2]);
-        all[flags.length] = "--no-discovery";
-        all[flags.length + 1] = "--peers=" + Lab.address(1, 1);
-        host.start(all);
     }
 
     /** Links, qdiscs and programs of a datapath that a host has. */
@@ -287,8 +284,6 @@ class VxlanIT {
 
     @Test
     void shouldGoOnWhenKilledAndStartedAgain() throws Exception {
-        startThree();
-        two.awaitCarriedBy("fastdp", one, three);
         awaitAllInKernel(left, right);
         Process pings =
                 left.namespace()

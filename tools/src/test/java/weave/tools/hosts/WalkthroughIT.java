@@ -23,7 +23,7 @@ class WalkthroughIT {
 
     @AfterEach
     void stopThem() {
-        hosts.forEach(host -> host.weave("stop"));
+        hosts.forEach(host -> host.weaveProcess("stop"));
     }
 
     @Test
@@ -38,14 +38,14 @@ class WalkthroughIT {
         assertTrue(one.namespace().ip("link").contains(" weave:"));
         awaitStatus(one, "Connections: 0\n", "Peers: 1\n", "Range: 10.32.0.0/12\n");
         Box first = new Box(lab, "first");
-        assertEquals("10.32.0.1\n", one.weave("attach", first.name()).orFail());
+        assertEquals("10.32.0.1\n", one.weaveProcess("attach", first.name()).orFail());
         assertTrue(first.namespace().ip("addr show ethwe").contains("10.32.0.1/12"));
 
         launch(two);
-        two.weave("connect", one.address()).orFail();
+        two.weaveProcess("connect", one.address()).orFail();
         awaitStatus(two, "Connections: 1 (1 established)\n", "Peers: 2 (with 2 established");
         Box second = new Box(lab, "second");
-        String secondAddress = two.weave("attach", second.name()).orFail().strip();
+        String secondAddress = two.weaveProcess("attach", second.name()).orFail().strip();
         first.awaitReaches(secondAddress);
         second.awaitReaches("10.32.0.1");
 
@@ -56,13 +56,13 @@ class WalkthroughIT {
         }
         assertTrue(three.connectedTo(one));
         Box third = new Box(lab, "third");
-        String thirdAddress = three.weave("attach", third.name()).orFail().strip();
+        String thirdAddress = three.weaveProcess("attach", third.name()).orFail().strip();
         third.awaitReaches("10.32.0.1");
         third.awaitReaches(secondAddress);
         first.awaitReaches(thirdAddress);
         assertEquals(3, new HashSet<>(Set.of("10.32.0.1", secondAddress, thirdAddress)).size());
 
-        String listed = three.weave("ps").orFail();
+        String listed = three.weaveProcess("ps").orFail();
         assertTrue(listed.contains(third.name() + " "), listed);
         assertTrue(listed.contains(" " + thirdAddress + "/12"), listed);
         assertFalse(listed.contains(first.name()), listed);
@@ -70,7 +70,7 @@ class WalkthroughIT {
     }
 
     private static long shares(Host host) {
-        String page = host.weave("status", "ipam").orFail();
+        String page = host.weaveProcess("status", "ipam").orFail();
         return page.lines().filter(line -> line.contains(" IPs (")).count();
     }
 
@@ -85,7 +85,7 @@ class WalkthroughIT {
                                 "--name=" + host.peerName(),
                                 "--nickname=" + host.nickname()));
         arguments.addAll(List.of(peers));
-        host.weave(arguments.toArray(String[]::new)).orFail();
+        host.weaveProcess(arguments.toArray(String[]::new)).orFail();
     }
 
     private static void awaitStatus(Host host, String... parts) {
@@ -96,6 +96,6 @@ class WalkthroughIT {
     }
 
     private static String status(Host host) {
-        return host.weave("status").stdout();
+        return host.weaveProcess("status").stdout();
     }
 }

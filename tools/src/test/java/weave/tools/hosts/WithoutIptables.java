@@ -15,7 +15,7 @@ final class WithoutIptables {
     /** Applies from the daemon's next start. */
     static Host prepare(Host host) {
         String programs = host.folder().resolve("sbin").toString();
-        String weaved = Host.DIST.resolve("bin/weaved").toString();
+        String weaved = Host.WEAVED;
         return host.by("sh", "-c", SCRIPT, "sh", programs, weaved);
     }
 }

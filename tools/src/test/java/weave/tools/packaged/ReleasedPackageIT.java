@@ -2,13 +2,13 @@ package weave.tools.packaged;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import weave.testkit.Privileged;
+import weave.testkit.Released;
 import weave.testkit.Soak;
 
 /**
@@ -55,10 +55,9 @@ class ReleasedPackageIT {
     @Test
     void shouldKeepAddressesNamesAndConnectionsWhenUpgradedAndDowngraded(@TempDir Path folder)
             throws Exception {
-        String distribution = System.getenv("WEAVED_RELEASED");
-        assertNotNull(distribution, "run tools/check --soak released");
+        Path distribution = Released.distribution();
         try (Machine machine = Machine.boot(folder)) {
-            Path released = BuiltPackage.find(Path.of(distribution).resolveSibling("package"));
+            Path released = BuiltPackage.find(distribution.resolveSibling("package"));
             machine.copy(released, "/var/tmp/released.deb");
             machine.copy(BuiltPackage.find(), "/var/tmp/current.deb");
             machine.run(SET_UP + AWAIT_DATA);
