@@ -60,7 +60,7 @@
         <test.libraries>-Dweave.libraries=${maven.multiModuleProjectDirectory}/native-headers/target/libraries</test.libraries>
         <test.heap>1g</test.heap>
         <!-- A single test that takes ten minutes hangs. -->
-        <test.options>-ea -Djunit.jupiter.execution.timeout.default=600 -Djunit.jupiter.execution.timeout.threaddump.enabled=true -Xmx${test.heap} ${test.system-calls} ${test.libraries} --enable-native-access=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED</test.options>
+        <test.options>-ea -Djunit.jupiter.extensions.autodetection.enabled=true -Djunit.jupiter.execution.timeout.default=600 -Djunit.jupiter.execution.timeout.threaddump.enabled=true -Xmx${test.heap} ${test.system-calls} ${test.libraries} --enable-native-access=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED</test.options>
         <vectors.dir/>
 
         <!-- Every check of Error Prone that is on by itself is an error here, but for these. -->
@@ -512,7 +512,7 @@
                                         <!-- Each class has its faults in a JVM of its own, and another one after each
                                              endless loop. So random tests are short there, and FoundNotRun has
                                              them found quickly. A fault in SparseLongs can end the JVM. -->
-                                        <argLine>${test.options} -Dtest.seed=1 -Dtest.rounds=5 -Djunit.jupiter.extensions.autodetection.enabled=true -Xmx256m -XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ErrorFile=${project.build.directory}/hs_err.log</argLine>
+                                        <argLine>${test.options} -Dtest.seed=1 -Dtest.rounds=5 -Xmx256m -XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ErrorFile=${project.build.directory}/hs_err.log</argLine>
                                         <outputFormats>XML,HTML</outputFormats>
                                     </configuration>
                                 </execution>

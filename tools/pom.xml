@@ -302,13 +302,13 @@
                         </configuration>
                         <executions>
                             <execution>
-                                <!-- They mostly wait for each other's daemons: three for two processors. -->
+                                <!-- They mostly wait for each other's daemons: four for two processors. -->
                                 <id>side-by-side</id>
                                 <goals>
                                     <goal>integration-test</goal>
                                 </goals>
                                 <configuration>
-                                    <forkCount>1.5C</forkCount>
+                                    <forkCount>2C</forkCount>
                                     <!-- The longest, such as VxlanIT and UplinkIT, first: one that begins
                                          last leaves the processors idle. -->
                                     <runOrder>reversealphabetical</runOrder>

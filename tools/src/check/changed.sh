@@ -1,9 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
-# Read by tools/check for --changed: which tests a change asks for. `top` is set by the reader, with say
-# and die of tools/setup.sh.
-
-# In the order of building; a module is a folder with a pom.xml.
-modules() { sed -n 's|^ *<module>\(.*\)</module>$|\1|p' "$top/pom.xml"; }
+# Part of tools/check: selects the tests for --changed. Test classes are given as paths below src/test/java.
 
 # Prints what differs between the working tree and the commit where this branch left $1, and what is
 # not known to git yet.
@@ -15,60 +11,94 @@ changed_files() {
     git -C "$top" -c core.quotePath=false ls-files --others --exclude-standard
 }
 
-# Prints each module that a change asks to test, and why: it was changed, or uses another one that is
-# printed. Reads the names of changed files.
-touched_modules() {
-    local files module used
-    local -A why=()
-    files=$(cat)
-    while read -r module; do
-        if grep -qE '^(pom\.xml|\.mvn/)' <<<"$files"; then
-            why[$module]="the build of all modules changed"
-        elif used=$(grep -m1 -E "^$module/(src/|pom\.xml)" <<<"$files"); then
-            why[$module]="$used changed"
-        else
-            while read -r used; do
-                [ -z "${why[$used]:-}" ] || { why[$module]="uses $used"; break; }
-            done < <(sed -n 's|^ *<artifactId>\(.*\)</artifactId>$|\1|p' "$top/$module/pom.xml")
-        fi
-        [ -z "${why[$module]:-}" ] || echo "$module ${why[$module]}"
-    done < <(modules)
-}
-
-# Prints the patterns of all classes of tests in the modules that are not among the arguments.
-tests_of_others() {
-    local module
-    modules | while read -r module; do
-        [[ " $* " = *" $module "* ]] || find "$top/$module/src/test/java" -name '*.java' -printf '%P\n'
+# test_classes [MODULE...]: of these modules, or of all.
+test_classes() {
+    local folder
+    for folder in "$top"/*/src/test/java; do
+        [ $# = 0 ] || [[ " $* " = *" $(basename "${folder%/src/test/java}") "* ]] || continue
+        find "$folder" \( -name '*Test.java' -o -name '*IT.java' \) -printf '%P\n'
     done
 }
 
-# Prints the names of the classes of tests that read pages.
-tests_of_pages() {
-    grep -rlE --include='*Test.java' '^[^*]*"[^"]*(docs/|\.md")' "$top"/*/src/test/java \
-        | sed 's|.*/||; s|\.java$||'
+# Prints the features of the files whose names it reads.
+features_of() {
+    sed -E 's#^[^/]+/src/(main|test)/(java|resources)/weave/##' | awk '
+        NR == FNR && $1 == "feature" { feature = $2 }
+        NR == FNR && $1 == "source" { for (i = 2; i <= NF; i++) owners[$i] = owners[$i] feature "\n" }
+        NR != FNR { for (prefix in owners) if (index($0, prefix) == 1) printf "%s", owners[prefix] }
+    ' "$top/tools/src/check/features" - | sort -u
 }
 
-# Restricts the run to the tests that the changes since `since` concern.
+# tests_of_feature NAME
+tests_of_feature() {
+    test_classes | grep -Ef <(awk -v "wanted=$1" '
+        $1 == "feature" { feature = $2 }
+        feature == wanted && $1 == "source" { for (i = 2; i <= NF; i++) print "^weave/" $i ".*Test\\.java$" }
+        feature == wanted && $1 == "test" {
+            for (i = 2; i <= NF; i++) { gsub(/\*/, "[^/]*", $i); print "/" $i "IT\\.java$" }
+        }' "$top/tools/src/check/features")
+}
+
+# Prints the test classes that are, or that directly or indirectly name, the class in this test source.
+tests_that_use() {
+    local names found='' previous=none
+    names=$(basename "$1" .java)
+    while [ "$found" != "$previous" ]; do
+        previous=$found
+        found=$(grep -rlwF --include='*.java' "$names" "$top"/*/src/test/java | sort)
+        # Other tests name a test in comments, so only helpers and superclasses pass a change on.
+        names=$({ echo "$names"; sed -E '/^$/d; s#.*/##; s#\.java$##; /(Test|IT)$/d' <<<"$found"; } | sort -u)
+    done
+    sed -nE 's#.*/src/test/java/(.*(Test|IT)\.java)$#\1#p' <<<"$found"
+}
+
+tests_of_pages() {
+    grep -rlE --include='*Test.java' '^[^*]*"[^"]*(docs/|\.md")' "$top"/*/src/test/java | sed 's#.*/src/test/java/##'
+}
+
+# Prints the test classes for one changed file that is no product source of a feature.
+tests_of_file() {
+    case $1 in
+        */src/test/java/*.java) tests_that_use "$1" ;;
+        *.md | docs/*) tests_of_pages ;;
+        tools/check | tools/setup.sh | tools/src/check/*) test_classes tools | grep -E '/(Check|FeatureMap)[^/]*$' ;;
+        pom.xml | .mvn/* | */pom.xml) test_classes ;;
+        */src/main/java/module-info.java) ;;
+        */src/main/*) test_classes ;;
+        */src/test/resources/*) test_classes "${1%%/*}" | grep 'Test\.java$' ;;
+    esac
+}
+
+# Prints the test classes for the changed files whose names it reads, and tells the features on stderr.
+tests_of_changes() {
+    local file owners features=''
+    while read -r file; do
+        owners=''
+        [[ $file = */src/test/java/* ]] || owners=$(features_of <<<"$file")
+        features+=$owners$'\n'
+        [ -n "$owners" ] || tests_of_file "$file" || true
+    done
+    features=$(sort -u <<<"$features" | xargs)
+    say "changed features: ${features:-none}" >&2
+    for file in $features; do tests_of_feature "$file"; done
+}
+
+# Restricts the run to the tests for the changes since `since`.
 select_changed_tests() {
-    local files=$work/files touched=$work/touched names pages
-    changed_files "$since" >"$files"
-    touched_modules <"$files" >"$touched"
-    if [ -s "$touched" ]; then
-        say "$(wc -l <"$files") files changed since this branch left $since:"
-        sed 's/^\([^ ]*\) \(.*\)/    \1 is tested: \2/' "$touched"
-        mapfile -t names < <(cut -d' ' -f1 "$touched")
-        tests_of_others "${names[@]}" >>"$work/excluded"
-        return
-    fi
-    pages=$(tests_of_pages | paste -sd,)
-    if [ -s "$files" ]; then
-        say "since this branch left $since no module changed, only:"
-        sed 's/^/    /' "$files"
-    else
-        say "nothing changed since this branch left $since"
-    fi
-    say "only the tests that read pages run: $pages"
-    arguments+=("-Dtest=$pages")
-    mode=fast named=yes
+    changed_files "$since" >"$work/files"
+    say "$(wc -l <"$work/files") files changed since this branch left $since"
+    tests_of_changes <"$work/files" | sort -u >"$work/selected"
+    test_classes | sort | comm -23 - "$work/selected" >>"$work/excluded"
+    say "selected $(grep -c 'Test\.java$' "$work/selected") classes of unit tests, and these integration tests:" \
+        "$(sed -n 's#.*/\(.*IT\)\.java$#\1#p' "$work/selected" | sort | xargs)"
+    grep -q 'IT\.java$' "$work/selected" || hosts=no
+    [ "$hosts" = yes ] || [ -n "$(selected_with 'Privileged|InKernelLab')" ] || mode=fast
+}
+
+# selected_with ANNOTATIONS: prints the selected classes that use one of them, given as a regular expression.
+selected_with() {
+    local class
+    while read -r class; do
+        ! grep -qsE "^ *@($1)" "$top"/*/"src/test/java/$class" || echo "${class%.java}"
+    done <"$work/selected" | tr / .
 }

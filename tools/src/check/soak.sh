@@ -10,7 +10,9 @@ declare -A RELEASES=([first]=6a4af6f9 [latest]=73db4075)
 run_soak() {
     local part
     stage "compiler"
-    maven -T 1C test-compile "${arguments[@]}" && build_distribution || return
+    maven -T 1C test-compile "${arguments[@]}" || return
+    stage "distribution"
+    build_distribution || return
     for part in "${soak_parts[@]}"; do
         stage "soak: $part"
         "soak_$part" || complain "--soak $part failed"
@@ -62,20 +64,16 @@ soak_sid() {
     WEAVED_SID=$work/sid/root/usr parallel_tests "$WITH_SOAK" -Dgroups=sid -Dsurefire.reportNameSuffix=sid
 }
 
-soak_released() {
-    with_release latest first || return
-    WEAVED_RELEASED=$work/released-latest/tools/target/dist \
-        kernel_tests --kernel process --tests weave.tools.hosts.ReleasedEspIT
-    with_release first latest
-}
+soak_released() { with_release latest first && with_release first latest; }
 
 # with_release NAME OTHER: runs the tests that are not for the other release alone.
 with_release() {
     local commit=${RELEASES[$1]} tree=$work/released-$1 tags="released&!$2"
     mkdir "$tree" && git -C "$top" archive "$commit" | tar -x -C "$tree" || return
     (cd "$tree" && patiently "building $commit" mvn -B -q -DskipTests -Ppackage package) || return
-    WEAVED_RELEASED=$tree/tools/target/dist parallel_tests "$WITH_SOAK" "-Dgroups=$tags&!alone" \
-        "-Dsurefire.reportNameSuffix=$1" \
+    local -x WEAVED_RELEASED=$tree/tools/target/dist
+    [ "$1" != latest ] || kernel_tests --kernel process --tests weave.tools.hosts.ReleasedEspIT
+    parallel_tests "$WITH_SOAK" "-Dgroups=$tags&!alone" "-Dsurefire.reportNameSuffix=$1" \
         && released_image "$tree/tools/target/package" "$tree-image" \
         && WEAVED_RELEASED_IMAGE=$tree-image serial_tests "$WITH_SOAK" "-Dalone.tests=$tags&alone" \
             "-Dsurefire.reportNameSuffix=$1"

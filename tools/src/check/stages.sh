@@ -1,23 +1,28 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
-# Part of tools/check: the stages of the gate. They run one after the other, so that no more than three
-# test processes compete for two CPUs.
+# Part of tools/check: the stages of the gate. They run one after the other; each has just enough
+# processes to keep two CPUs busy.
 
 # Tests of the sources, the documents and released names: they take seconds.
-QUICK_TESTS=TidyTest,DocsTest,MetricsDocumentTest,ReleasedNamesTest
+QUICK_TESTS=TidyTest,FeatureMapTest,DocsTest,MetricsDocumentTest,ReleasedNamesTest
 # After the first build, Maven leaves the classes as they are.
 COMPILED=(-Dspotless.check.skip=true -Denforcer.skip=true -Dmaven.compiler.useIncrementalCompilation=false)
 
-stage() { say "$((SECONDS / 60)) min $((SECONDS % 60)) s: $*"; }
+# A test run changes nothing in the modules' class folders, so that several can run at once.
+READ_ONLY=(-Dmaven.resources.skip=true -Dexec.skip=true -Dmdep.skip=true)
+# The unit tests of these modules take about as long as those of the others, and run beside them.
+LATE_MODULES=(bench tools)
 
 maven() {
-    (cd "$top" && mvn -B "$@") | tee -a "$work/maven.log"
+    local log=$work/maven.$BASHPID.log
+    (cd "$top" && mvn -B "$@") | tee -a "$log"
 }
 
 # run_tests GOAL [OPTION...]: failures are counted at the end, so that one module's do not hide the next
 # one's. A JVM that hangs is ended long after it should have finished.
 run_tests() {
-    maven "${COMPILED[@]}" -Dmaven.test.failure.ignore=true -Dsurefire.timeout=1200 -Dfailsafe.timeout=3600 \
-        "-Dsurefire.excludesFile=$work/excluded" "-Dfailsafe.excludesFile=$work/excluded" \
+    maven "${COMPILED[@]}" "${READ_ONLY[@]}" -Dmaven.test.failure.ignore=true \
+        -Dsurefire.timeout=1800 -Dfailsafe.timeout=3600 "-Dtest.cpu.file=$work/cpu" \
+        "-Dsurefire.excludesFile=${excluded_units:-$work/excluded}" "-Dfailsafe.excludesFile=$work/excluded" \
         -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
         test-compile "$@" "${arguments[@]}"
 }
@@ -25,6 +30,13 @@ run_tests() {
 unit_tests() { [ "$units" = no ] || run_tests -T 1C surefire:test "$@"; }
 parallel_tests() { [ "$hosts" = no ] || run_tests -Pprivileged failsafe:integration-test@side-by-side "$@"; }
 serial_tests() { [ "$hosts" = no ] || run_tests -Pprivileged failsafe:integration-test@alone "$@"; }
+
+# unit_tests_without NAME: omits the classes that it reads. NAME is that of a file in `work`.
+unit_tests_without() {
+    local excluded_units=$work/$1
+    cat "$work/excluded" - >"$excluded_units"
+    run_tests -Pprivileged surefire:test
+}
 
 # Sets `units`, `hosts` and `named`, and writes the patterns of the classes that are not to run.
 select_tests() {
@@ -55,7 +67,6 @@ lint_and_compile() {
 
 build_distribution() {
     local profiles=privileged,package older
-    stage "distribution and package"
     # The package's list of components cannot be made offline.
     case " ${arguments[*]} " in *' -o '* | *' --offline '*) profiles=privileged ;; esac
     # Maven may run on JDK 17, as it does on Debian 12; where that is installed, this step proves it.
@@ -85,7 +96,7 @@ prepare_platforms() {
     excluded_tags='kernel-lab|soak'
     [ "$lab" = yes ] || excluded_tags+='|guest'
     [ "$hosts" = yes ] || return 0
-    stage "Podman, Helm, Kubernetes and kernels"
+    stage "downloads"
     install_podman || omit netavark '@Tag\("netavark"\)' "install micromamba, for Podman $PODMAN_VERSION"
     install_helm || omit helm '@Tag\("helm"\)' "install micromamba, for Helm $HELM_VERSION"
     install_promtool || return
@@ -106,23 +117,50 @@ run_fast() {
     unit_tests
 }
 
+# The tests of the gate that need another kernel.
+user_mode_linux() {
+    local classes=()
+    [ "$lab$named" = yesno ] || return 0
+    if [ -z "$since" ] || grep -q 'ProgramLoadTest\.java$' "$work/selected" \
+        || grep -q /weave/kernel/ "$work/files"; then
+        kernel_tests --kernel process --programs
+    fi
+    if [ -n "$since" ]; then
+        mapfile -t classes < <(selected_with InKernelLab)
+        [ ${#classes[@]} != 0 ] || return 0
+    fi
+    kernel_tests --kernel process --marked --tests "${classes[@]}"
+}
+
+# follow PID LOG: shows the log of a background job until that ends; returns its status.
+follow() {
+    tail -n +1 -f --pid="$1" "$2"
+    wait "$1"
+}
+
+# Three jobs that use one CPU each, and often less.
+distribution_and_unit_tests() {
+    local distribution late status=0
+    if [ "$named" = yes ]; then
+        build_distribution && unit_tests -Pprivileged
+        return
+    fi
+    { build_distribution && user_mode_linux; } >"$work/distribution.log" 2>&1 &
+    distribution=$!
+    test_classes | sort | comm -23 - <(test_classes "${LATE_MODULES[@]}" | sort) \
+        | unit_tests_without early-classes >"$work/late.log" 2>&1 &
+    late=$!
+    test_classes "${LATE_MODULES[@]}" | unit_tests_without late-classes || status=$?
+    follow "$late" "$work/late.log" || status=$?
+    follow "$distribution" "$work/distribution.log" || status=$?
+    return $status
+}
+
 run_gate() {
-    local kernel=''
-    lint_and_compile && prepare_platforms && build_distribution || return
-    # Most modules' unit tests use one CPU, and so does user-mode Linux.
-    stage "unit tests, and tests on Linux 6.1"
-    if [ "$lab$named" = yesno ]; then
-        {
-            kernel_tests --kernel process --programs
-            kernel_tests --kernel process --tests
-        } >"$work/kernel.log" 2>&1 &
-        kernel=$!
-    fi
-    unit_tests -Pprivileged || return
-    if [ -n "$kernel" ]; then
-        tail -n +1 -f --pid="$kernel" "$work/kernel.log"
-        wait "$kernel"
-    fi
+    lint_and_compile && prepare_platforms || return
+    stage "distribution, unit tests and Linux 6.1"
+    distribution_and_unit_tests || return
+    [ "$hosts" = yes ] || return 0
     stage "hosts, several classes at a time"
     parallel_tests "-Dexcluded.tests=$excluded_tags" || return
     stage "zero copy and the cluster, one class at a time"

@@ -11,28 +11,10 @@ reports() {
 # Prints the classes that started and did not finish. When Maven ignores failures, it says nothing of a
 # JVM that died or hung, and that JVM's other classes are missing from the sum.
 unfinished_classes() {
-    [ ! -e "$work/maven.log" ] || awk '
+    find "$work" -maxdepth 1 -name 'maven.*.log' -exec cat {} + | awk '
         /^\[INFO\] Running / { started[$3]++ }
         /^\[[A-Z]+\] .*Tests run: .* in / { started[$NF]-- }
-        END { for (name in started) if (started[name] > 0) print name }' "$work/maven.log"
-}
-
-# Prints the classes that took longest, with their seconds.
-longest_classes() {
-    # shellcheck disable=SC2016 # the dollar is awk's
-    reports -exec awk '
-        function of(name) {
-            return match($0, " " name "=\"[^\"]*") \
-                ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
-        }
-        FILENAME !~ /kernel-lab/ && /<testsuite / { seconds[of("name")] += of("time") }
-        # One report for all classes.
-        FILENAME ~ /kernel-lab/ && /<testcase / {
-            kernel = FILENAME
-            gsub(/.*TEST-|\.xml$/, "", kernel)
-            seconds[of("classname") " (kernel " kernel ")"] += of("time")
-        }
-        END { for (name in seconds) printf "%7.0f  %s\n", seconds[name], name }' {} + | sort -rn | sed 11,\$d
+        END { for (name in started) if (started[name] > 0) print name }'
 }
 
 # tests_with ELEMENT: prints the tests whose report has such an XML element, given as a regular expression.
@@ -66,10 +48,8 @@ first_failures() {
 summarize() {
     local tests failed skipped line
     read -r tests failed skipped < <(reports -exec grep -h -m1 -A3 '<testsuite ' {} + | counts_of_reports)
-    if [ "$tests" != 0 ]; then
-        say "the longest classes, in seconds:"
-        longest_classes
-    fi
+    print_stages
+    [ "$tests" = 0 ] || print_classes
     [ ! -e "$work/scripts-passed" ] || tests=$((tests + $(wc -l <"$work/scripts-passed")))
     first_failures
     tests_with 'failure|error' | while read -r line; do say "failed: $line"; done
@@ -80,7 +60,7 @@ summarize() {
         complain "with CI=true every test must run"
     fi
     [ "$tests" != 0 ] || complain "no test ran"
-    say "took $((SECONDS / 60)) min $((SECONDS % 60)) s"
+    print_duration
     echo "$((tests - failed - skipped)) passed, $failed failed, $skipped skipped"
     [ "$failed" = 0 ] && [ ! -s "$work/problems" ]
 }
