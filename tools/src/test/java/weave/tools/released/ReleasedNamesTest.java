@@ -1,5 +1,7 @@
 package weave.tools.released;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -117,6 +119,9 @@ class ReleasedNamesTest {
 
     private static void addKeys(String path, JavaType type, List<String> keys) {
         if (type.isContainerType()) {
+            if (type.isMapLikeType()) {
+                addKeys(path + " key", type.getKeyType(), keys);
+            }
             addKeys(path + "[]", type.getContentType(), keys);
         } else if (type.isEnumType()) {
             for (Object value : type.getRawClass().getEnumConstants()) {
@@ -129,6 +134,42 @@ class ReleasedNamesTest {
                 addKeys(path + "." + key.getName(), key.getPrimaryType(), keys);
             }
         }
+    }
+
+    @Test
+    void shouldKeepBenchKeysWhenCodeChanges() throws Exception {
+        List<String> keys = new ArrayList<>();
+        addKeys("* ", JSON.constructType(weave.bench.report.Report.class), keys);
+        for (CommandLine command : commandLine(WeaveBench.class).getSubcommands().values()) {
+            if (command.getCommandSpec().findOption("--json") != null) {
+                String name = command.getCommandName();
+                List<JavaType> results = BenchResults.of(command.getCommand().getClass());
+                assertFalse(results.isEmpty(), "found no results of " + name);
+                results.forEach(type -> addKeys(name + " .results", type, keys));
+            }
+        }
+        ReleasedNames.of("bench").assertSameAs(keys);
+    }
+
+    @Test
+    void shouldKeepReasonCodesWhenCodeChanges() throws IOException {
+        ReleasedNames.of("reasons").assertSameAs(ReasonCodes.all());
+    }
+
+    @Test
+    void shouldListAReasonCodeInTheManualWhenItIsRecorded() throws IOException {
+        String manual = Files.readString(Path.of("../docs/operating/findings.md"));
+        String section = manual.split("\n## Reason codes\n")[1].split("\n## ")[0];
+        List<String> missing =
+                ReleasedNames.of("reasons").read().stream()
+                        .filter(code -> !section.contains("`" + code + "`"))
+                        .toList();
+        assertEquals(List.of(), missing, "add them to 'Reason codes' in findings.md");
+    }
+
+    @Test
+    void shouldKeepEnvironmentVariablesWhenCodeChanges() throws IOException {
+        ReleasedNames.of("environment").assertSameAs(EnvironmentVariables.all());
     }
 
     @ParameterizedTest
