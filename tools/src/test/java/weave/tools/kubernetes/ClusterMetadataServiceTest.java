@@ -3,9 +3,9 @@ package weave.tools.kubernetes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static weave.tools.kubernetes.ApiObjectFixture.namespace;
 import static weave.tools.kubernetes.ApiObjectFixture.pod;
+import static weave.tools.kubernetes.FakePolicyObjects.Kind.NAMESPACES;
+import static weave.tools.kubernetes.FakePolicyObjects.Kind.PODS;
 import static weave.tools.kubernetes.NodeWatchTest.until;
-import static weave.tools.kubernetes.PolicyApiFixture.NAMESPACES;
-import static weave.tools.kubernetes.PolicyApiFixture.PODS;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -21,8 +21,8 @@ import weave.tools.workload.WorkloadRegistry;
 
 class ClusterMetadataServiceTest {
     private final ApiObjectFixture web = pod("web-1", "10.32.0.1");
-    private final PolicyApiFixture objects =
-            new PolicyApiFixture().with(NAMESPACES, namespace("shop")).with(PODS, web);
+    private final FakePolicyObjects objects =
+            new FakePolicyObjects().with(NAMESPACES, namespace("shop")).with(PODS, web);
     private final WorkloadRegistry registry =
             new WorkloadRegistry(new PeerName(1), "weave", Optional.empty());
 
@@ -68,7 +68,7 @@ class ClusterMetadataServiceTest {
             until(() -> registry.snapshot().byAddress(Cidr.literal("10.32.0.1")).isPresent());
             until(() -> service.namespaces().containsKey("shop"));
 
-            objects.sendEvent(PODS, "DELETED", web);
+            objects.remove(PODS, web);
             until(() -> registry.snapshot().all().isEmpty());
             assertEquals(
                     "web",
@@ -84,7 +84,8 @@ class ClusterMetadataServiceTest {
             try (var policies = new ClusterPolicies(client, new ClusterServices(client), pods)) {
                 policies.begin(() -> {});
                 begin(pods, true).close();
-                objects.sendEvent(PODS, "ADDED", pod("web-2", "10.32.0.2"));
+                until(() -> policies.snapshot().workloads().size() == 1);
+                objects.with(PODS, pod("web-2", "10.32.0.2"));
                 until(() -> policies.snapshot().workloads().size() == 2);
             }
         }

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.tools.kubernetes.ApiObjectFixture.namespace;
 import static weave.tools.kubernetes.ApiObjectFixture.pod;
 import static weave.tools.kubernetes.ApiObjectFixture.policy;
+import static weave.tools.kubernetes.FakePolicyObjects.Kind.NAMESPACES;
+import static weave.tools.kubernetes.FakePolicyObjects.Kind.PODS;
+import static weave.tools.kubernetes.FakePolicyObjects.Kind.POLICIES;
 import static weave.tools.kubernetes.NodeWatchTest.until;
-import static weave.tools.kubernetes.PolicyApiFixture.NAMESPACES;
-import static weave.tools.kubernetes.PolicyApiFixture.PODS;
-import static weave.tools.kubernetes.PolicyApiFixture.POLICIES;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,8 +42,8 @@ class ClusterPoliciesTest {
 
     private static final String CLOSED = "{\"podSelector\":{},\"policyTypes\":[\"Ingress\"]}";
 
-    private final PolicyApiFixture stage =
-            new PolicyApiFixture().with(NAMESPACES, namespace("shop"));
+    private final FakePolicyObjects stage =
+            new FakePolicyObjects().with(NAMESPACES, namespace("shop"));
 
     /** The times of the change notifications. */
     private final Queue<Long> changes = new ConcurrentLinkedQueue<>();
@@ -134,23 +134,17 @@ class ClusterPoliciesTest {
                 ClusterPolicies source = follow(api)) {
             untilTold();
             PolicySource.Snapshot before = source.snapshot();
-            stage.sendEvent(PODS, "MODIFIED", pod("web-1", "10.32.0.5"));
+            stage.with(PODS, pod("web-1", "10.32.0.5"));
             until(() -> pods(source).get("web-1").addresses().contains(address("10.32.0.5")));
             // A terminated pod may be modified once more before it leaves the field selector.
-            stage.sendEvent(
-                    PODS,
-                    "MODIFIED",
-                    pod("web-1", "10.32.0.5").with("/status/phase", "\"Failed\""));
+            stage.with(PODS, pod("web-1", "10.32.0.5").with("/status/phase", "\"Failed\""));
             until(() -> pods(source).isEmpty());
-            stage.sendEvent(
-                    NAMESPACES,
-                    "MODIFIED",
-                    namespace("shop").with("/metadata/labels", "{\"team\":\"a\"}"));
+            stage.with(NAMESPACES, namespace("shop").with("/metadata/labels", "{\"team\":\"a\"}"));
             until(() -> "a".equals(source.snapshot().namespaces().get("shop").get("team")));
             assertEquals(
                     "shop",
                     source.snapshot().namespaces().get("shop").get("kubernetes.io/metadata.name"));
-            stage.sendEvent(POLICIES, "DELETED", policy("closed", CLOSED));
+            stage.remove(POLICIES, policy("closed", CLOSED));
             until(() -> policies(source).isEmpty());
             assertEquals(1, before.workloads().size());
             assertEquals(1, before.policies().size());
@@ -163,7 +157,7 @@ class ClusterPoliciesTest {
                 ClusterPolicies source = follow(api)) {
             untilTold();
             for (int i = 0; i < 300; i++) {
-                stage.sendEvent(PODS, "ADDED", pod("web-" + i, "10.32.1." + i % 250));
+                stage.with(PODS, pod("web-" + i, "10.32.1." + i % 250));
             }
             until(() -> source.snapshot().workloads().size() == 300);
             until(() -> !changes.isEmpty());
@@ -199,7 +193,7 @@ class ClusterPoliciesTest {
             assertEquals(Set.of(Direction.values()), policies(source).get("way").directions());
             until(() -> source.trouble().orElse("").contains("shop/strange"));
             assertTrue(source.trouble().get().endsWith("(and 2 more)"), source.trouble().get());
-            stage.sendEvent(POLICIES, "MODIFIED", policy("strange", CLOSED));
+            stage.with(POLICIES, policy("strange", CLOSED));
             until(() -> !source.trouble().orElse("").contains("shop/strange"));
         }
     }
@@ -270,7 +264,7 @@ class ClusterPoliciesTest {
                 assertEquals(1200, source.snapshot().workloads().size());
                 long pages =
                         api.requests().stream()
-                                .filter(request -> request.place().equals(PODS))
+                                .filter(request -> request.place().equals(PODS.path()))
                                 .filter(request -> request.path().contains("limit=500"))
                                 .count();
                 assertEquals(3, pages);
@@ -282,7 +276,7 @@ class ClusterPoliciesTest {
     void shouldSayWhyNothingIsKnownWhenAListIsRefused() throws Exception {
         FakeApiServer.Handler player =
                 (request, answer) -> {
-                    if (request.place().equals(POLICIES)) {
+                    if (request.place().equals(POLICIES.path())) {
                         answer.whole(403, "{\"message\":\"networkpolicies is forbidden\"}");
                     } else {
                         stage.handle(request, answer);

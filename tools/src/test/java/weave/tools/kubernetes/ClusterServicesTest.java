@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.tools.kubernetes.ApiObjectFixture.service;
 import static weave.tools.kubernetes.ApiObjectFixture.slice;
+import static weave.tools.kubernetes.FakePolicyObjects.Kind.SERVICES;
+import static weave.tools.kubernetes.FakePolicyObjects.Kind.SLICES;
 import static weave.tools.kubernetes.NodeWatchTest.until;
-import static weave.tools.kubernetes.PolicyApiFixture.SERVICES;
-import static weave.tools.kubernetes.PolicyApiFixture.SLICES;
 
 import java.nio.file.Path;
 import java.util.Map;
@@ -18,7 +18,7 @@ import weave.core.policy.Service;
 import weave.core.policy.Service.Backend;
 
 class ClusterServicesTest {
-    private final PolicyApiFixture stage = new PolicyApiFixture();
+    private final FakePolicyObjects stage = new FakePolicyObjects();
 
     /** Like {@code 10.96.0.10 UDP/53} and {@code 10.32.0.1:5353 READY}. */
     private static Map<String, Set<String>> read(ClusterPolicies source) {
@@ -88,7 +88,7 @@ class ClusterServicesTest {
             expected.put("::/0 TCP/32025", Set.of("fd32::1:8080 READY"));
             expected.put("::/0 UDP/32203", Set.of("fd32::1:53 READY"));
             assertEquals(expected, read(source));
-            stage.sendEvent(SLICES, "DELETED", slice("web-2"));
+            stage.remove(SLICES, slice("web-2"));
             until(() -> read(source).get("fd96::7 TCP/80").isEmpty());
             ManifestPermissions rights =
                     ManifestPermissions.in(Path.of("src/main/dist/share/kubernetes/weave.yaml"));

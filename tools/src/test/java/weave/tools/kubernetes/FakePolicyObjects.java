@@ -1,7 +1,6 @@
 package weave.tools.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,24 +9,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A fake API server's storage for the kinds that network policy needs. A watch receives every
- * change since its resource version. Other requests are delegated.
+ * A fake API server's storage for the kinds that network policy needs. Lists are paged, and a watch
+ * receives every change since its resource version. Other requests are delegated.
  */
 public final class FakePolicyObjects implements FakeApiServer.Handler {
-    private static final JsonMapper JSON = new JsonMapper();
     private static final Pattern VERSION = Pattern.compile("[?&]resourceVersion=([0-9]+)");
     private static final Pattern POD = Pattern.compile("/api/v1/namespaces/([^/]+)/pods/([^/?]+)");
+    private static final Pattern LIMIT = Pattern.compile("[?&]limit=([0-9]+)");
+
+    /** A token has an offset and a listing's number, after a character that must be escaped. */
+    private static final Pattern CONTINUE = Pattern.compile("[?&]continue=%3D([0-9]+)-([0-9]+)");
+
     private static final long BOOKMARK_MILLIS = 500;
 
     private final FakeApiServer.Handler others;
     private final Map<Kind, Map<String, ObjectNode>> objects = new EnumMap<>(Kind.class);
     private final Map<Kind, List<Event>> events = new EnumMap<>(Kind.class);
+    private final List<Listing> listings = new CopyOnWriteArrayList<>();
     private long version = 1;
 
     /** The supported kinds. */
@@ -44,12 +49,24 @@ public final class FakePolicyObjects implements FakeApiServer.Handler {
             this.path = path;
         }
 
+        String path() {
+            return path;
+        }
+
         private static Optional<Kind> at(String path) {
             return List.of(values()).stream().filter(one -> one.path.equals(path)).findFirst();
         }
     }
 
     private record Event(long version, String text) {}
+
+    /** The objects at the time of a list's first page. */
+    private record Listing(long version, List<ObjectNode> objects) {}
+
+    /** Storage for a cluster without nodes. */
+    FakePolicyObjects() {
+        this(new FakeCluster());
+    }
 
     /**
      * @param others handles all other requests
@@ -74,6 +91,25 @@ public final class FakePolicyObjects implements FakeApiServer.Handler {
         tell(kind, before == null ? "ADDED" : "MODIFIED", own);
     }
 
+    /** Adds or replaces captured objects. */
+    FakePolicyObjects with(Kind kind, ApiObjectFixture... more) {
+        for (ApiObjectFixture one : more) {
+            put(kind, one.json());
+        }
+        return this;
+    }
+
+    /** Deletes the object that has this one's namespace and name. */
+    void remove(Kind kind, ApiObjectFixture object) {
+        remove(kind, key(object.json()));
+    }
+
+    private synchronized void remove(Kind kind, String key) {
+        ObjectNode gone = objects.get(kind).remove(key).deepCopy();
+        gone.withObject("/metadata").put("resourceVersion", Long.toString(++version));
+        tell(kind, "DELETED", gone);
+    }
+
     private static ObjectNode withoutVersion(ObjectNode object) {
         ObjectNode own = object.deepCopy();
         own.withObject("/metadata").remove("resourceVersion");
@@ -85,9 +121,7 @@ public final class FakePolicyObjects implements FakeApiServer.Handler {
         List<String> wanted = all.stream().map(FakePolicyObjects::key).toList();
         for (String key : List.copyOf(objects.get(kind).keySet())) {
             if (!wanted.contains(key)) {
-                ObjectNode gone = objects.get(kind).remove(key);
-                gone.withObject("/metadata").put("resourceVersion", Long.toString(++version));
-                tell(kind, "DELETED", gone);
+                remove(kind, key);
             }
         }
         all.forEach(one -> put(kind, one));
@@ -116,7 +150,7 @@ public final class FakePolicyObjects implements FakeApiServer.Handler {
         if (kind.isPresent() && request.isWatch()) {
             watch(kind.get(), request.path(), answer);
         } else if (kind.isPresent()) {
-            answer.whole(200, list(kind.get()));
+            list(kind.get(), request.path(), answer);
         } else if (pod.matches()) {
             Optional<String> found = pod(pod.group(1) + "/" + pod.group(2));
             answer.whole(found.isPresent() ? 200 : 404, found.orElse("{\"kind\":\"Status\"}"));
@@ -129,11 +163,30 @@ public final class FakePolicyObjects implements FakeApiServer.Handler {
         return Optional.ofNullable(objects.get(Kind.PODS).get(key)).map(ObjectNode::toString);
     }
 
-    private synchronized String list(Kind kind) {
-        ObjectNode list = JSON.createObjectNode();
-        list.putObject("metadata").put("resourceVersion", Long.toString(version));
-        list.putArray("items").addAll(objects.get(kind).values());
-        return list.toString();
+    /** Returns the number of a new listing. */
+    private synchronized int beginListing(Kind kind) {
+        listings.add(new Listing(version, List.copyOf(objects.get(kind).values())));
+        return listings.size() - 1;
+    }
+
+    private void list(Kind kind, String path, FakeApiServer.Response answer) throws IOException {
+        Matcher token = CONTINUE.matcher(path);
+        boolean isContinued = token.find();
+        int from = isContinued ? Integer.parseInt(token.group(1)) : 0;
+        int number = isContinued ? Integer.parseInt(token.group(2)) : beginListing(kind);
+        Listing listing = listings.get(number);
+        int size = listing.objects().size();
+        Matcher limit = LIMIT.matcher(path);
+        int to = limit.find() ? Math.min(size, from + Integer.parseInt(limit.group(1))) : size;
+        answer.begin()
+                .chunk("{\"kind\":\"List\",\"apiVersion\":\"v1\",\"metadata\":")
+                .chunk("{\"resourceVersion\":\"" + listing.version() + "\"")
+                .chunk(to < size ? ",\"continue\":\"=" + to + "-" + number + "\"}" : "}")
+                .chunk(",\"items\":[");
+        for (int i = from; i < to; i++) {
+            answer.chunk((i == from ? "" : ",") + listing.objects().get(i));
+        }
+        answer.chunk("]}\n").end();
     }
 
     private void watch(Kind kind, String path, FakeApiServer.Response answer) throws IOException {
@@ -164,9 +217,14 @@ public final class FakePolicyObjects implements FakeApiServer.Handler {
         return news.isEmpty() ? List.of(bookmark()) : news;
     }
 
+    /** A real server's bookmark is an empty object of the kind; this is a pod's. */
     private Event bookmark() {
-        ObjectNode object = JSON.createObjectNode();
-        object.putObject("metadata").put("resourceVersion", Long.toString(version));
-        return new Event(version, event("BOOKMARK", object));
+        String text =
+                """
+                {"type":"BOOKMARK","object":{"kind":"Pod","apiVersion":"v1","metadata":\
+                {"resourceVersion":"%d"},"spec":{"containers":null},"status":{}}}
+                """
+                        .formatted(version);
+        return new Event(version, text);
     }
 }

@@ -36,7 +36,7 @@ class ServiceTranslationTest {
     private static final ObjectNode FIRST = endpoint("10.32.0.1", "p1", "here");
     private static final ObjectNode SECOND = endpoint("10.32.0.2", "p2", "there");
 
-    private final FakePolicyObjects objects = new FakePolicyObjects(new FakeCluster());
+    private final FakePolicyObjects objects = new FakePolicyObjects();
     private final WorkloadRegistry registry =
             new WorkloadRegistry(PeerName.NONE, "weave", Optional.empty());
     private final FakeDatapath datapath = new FakeDatapath();
