@@ -50,7 +50,7 @@ public record DataplaneStatus(
      * Adds the addresses of one queue. If several queues know an address, the newest entry counts.
      */
     private static void addAll(Map<Long, MacEntry> macs, MacTable table, long nowNanos) {
-        for (int slot = 0; slot < table.slots(); slot++) {
+        for (int slot = table.nextTakenSlot(0); slot >= 0; slot = table.nextTakenSlot(slot + 1)) {
             long peer = table.peerAt(slot);
             if (peer != 0) {
                 long age = nowNanos - table.seenNanosAt(slot);

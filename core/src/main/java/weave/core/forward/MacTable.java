@@ -26,6 +26,9 @@ public final class MacTable {
     /** Peers are told apart by this many numbers, so some of them share one. */
     private static final int SHARES = 1024;
 
+    /** A scan skips blocks of 64 slots that were never used. */
+    private static final int BLOCK_SHIFT = 6;
+
     private static final long NOBODY = 0;
     private static final long MULTICAST = 1L << 40;
 
@@ -37,6 +40,9 @@ public final class MacTable {
     private final SparseLongs macs;
     private final SparseLongs peers;
     private final SparseLongs seenNanos;
+
+    /** For each block, 1 if one of its slots has ever had a peer. */
+    private final SparseLongs usedBlocks;
 
     /** How many addresses of a sample belong to the peers with each number. */
     private final short[] shares = new short[SHARES];
@@ -54,6 +60,7 @@ public final class MacTable {
         macs = new SparseLongs(slots);
         peers = new SparseLongs(slots);
         seenNanos = new SparseLongs(slots);
+        usedBlocks = new SparseLongs((mask >> BLOCK_SHIFT) + 1);
     }
 
     /**
@@ -82,6 +89,7 @@ public final class MacTable {
                 return false;
             }
             size++;
+            usedBlocks.setOpaque(slot >> BLOCK_SHIFT, 1);
             macs.setRelease(slot, mac | TAKEN);
         }
         peers.setRelease(slot, peer);
@@ -146,14 +154,10 @@ public final class MacTable {
      */
     public int forgetUnknown(ForwardingSnapshot snapshot) {
         int before = size;
-        int left = size;
-        for (int slot = 0; left > 0; slot++) {
-            long peer = peers.get(slot);
-            if (peer != NOBODY) {
-                left--;
-                if (!snapshot.knows(peer)) {
-                    clear(slot);
-                }
+        for (int left = size, slot = -1; left > 0; left--) {
+            slot = nextTakenSlot(slot + 1);
+            if (!snapshot.knows(peers.get(slot))) {
+                clear(slot);
             }
         }
         return before - size;
@@ -165,13 +169,10 @@ public final class MacTable {
      */
     public int forgetOlder(long nowNanos, long ageNanosMax) {
         int before = size;
-        int left = size;
-        for (int slot = 0; left > 0; slot++) {
-            if (peers.get(slot) != NOBODY) {
-                left--;
-                if (nowNanos - seenNanos.get(slot) > ageNanosMax) {
-                    clear(slot);
-                }
+        for (int left = size, slot = -1; left > 0; left--) {
+            slot = nextTakenSlot(slot + 1);
+            if (nowNanos - seenNanos.get(slot) > ageNanosMax) {
+                clear(slot);
             }
         }
         return before - size;
@@ -183,6 +184,22 @@ public final class MacTable {
      */
     public int slots() {
         return mask + 1;
+    }
+
+    /** The first slot from this one on that has a peer, or -1. May be called on any thread. */
+    public int nextTakenSlot(int first) {
+        int slot = first;
+        while (slot <= mask) {
+            int block = slot >> BLOCK_SHIFT;
+            if (usedBlocks.getOpaque(block) == 0) {
+                slot = (block + 1) << BLOCK_SHIFT;
+            } else if (peers.getAcquire(slot) == NOBODY) {
+                slot++;
+            } else {
+                return slot;
+            }
+        }
+        return -1;
     }
 
     /** The MAC in a slot; meaningful if {@link #peerAt} is not 0. */

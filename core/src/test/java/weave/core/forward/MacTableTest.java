@@ -1,5 +1,6 @@
 package weave.core.forward;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import weave.core.control.ForwardingSnapshot;
 import weave.testkit.Allocation;
@@ -117,6 +119,27 @@ class MacTableTest {
             }
         }
         assertEquals(peers, shown);
+    }
+
+    @Test
+    void shouldVisitEveryTakenSlotWhenEmptyBlocksAreSkipped() {
+        Random random = new Random(Seed.next(MacTableTest.class));
+        for (int sizeMax : new int[] {1, 40, 5_000}) {
+            MacTable scanned = new MacTable(sizeMax);
+            for (int i = 0; i < 200; i++) {
+                scanned.learnAlways(random.nextLong(1L << 40), PEER, i);
+                scanned.forgetOlder(i, 100);
+                assertArrayEquals(
+                        IntStream.range(0, scanned.slots())
+                                .filter(slot -> scanned.peerAt(slot) != 0)
+                                .toArray(),
+                        IntStream.iterate(
+                                        scanned.nextTakenSlot(0),
+                                        slot -> slot >= 0,
+                                        slot -> scanned.nextTakenSlot(slot + 1))
+                                .toArray());
+            }
+        }
     }
 
     @Test

@@ -7,10 +7,16 @@ import java.nio.charset.StandardCharsets;
 
 /** The version of these programs. */
 public final class Version {
+    private static final String CURRENT = read();
+
     private Version() {}
 
     /** Such as {@code 1.2.3}. */
     public static String current() {
+        return CURRENT;
+    }
+
+    private static String read() {
         try (InputStream resource = Version.class.getResourceAsStream("version.txt")) {
             return new String(resource.readAllBytes(), StandardCharsets.UTF_8).strip();
         } catch (IOException e) {
