@@ -314,7 +314,7 @@
                                     <runOrder>reversealphabetical</runOrder>
                                     <!-- A daemon that lives for seconds costs a third less when nothing
                                          is compiled twice; how fast it becomes is seen by those alone. -->
-                                    <argLine>${test.options} -XX:TieredStopAtLevel=1</argLine>
+                                    <argLine>${test.options} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dtest.parallel=true</argLine>
                                     <environmentVariables>
                                         <WEAVED_JAVA_OPTS>-XX:TieredStopAtLevel=1</WEAVED_JAVA_OPTS>
                                     </environmentVariables>

@@ -8,17 +8,27 @@ import java.util.function.Supplier;
 /** Waits for conditions instead of for a time. */
 public final class Await {
     /**
-     * Looks often at first, and then after each tenth of the time that has passed: what takes long
-     * is not to keep the processors busy with questions.
+     * Polls often at first, and then after a fraction of the time that has passed.
+     *
+     * @param divisor of that time
      */
-    private static final int POLLS_PER_TIME = 10;
+    private record Pace(int divisor, long minMillis, long maxMillis) {
+        long pauseNanos(long passedNanos) {
+            return Math.clamp(passedNanos / divisor, minMillis * 1_000_000, maxMillis * 1_000_000);
+        }
+    }
 
-    // An emulated machine is kept busy by less.
-    private static final boolean EMULATED = System.getenv("WEAVED_KERNEL_LAB") != null;
-    private static final long POLL_NANOS_MIN = EMULATED ? 250_000_000 : 1_000_000;
-    private static final long POLL_NANOS_MAX = EMULATED ? 250_000_000 : 100_000_000;
+    private static final Pace PACE = pace();
 
     private Await() {}
+
+    /** A poll costs a daemon milliseconds, which other tests on the same CPUs can use better. */
+    private static Pace pace() {
+        if (System.getenv("WEAVED_KERNEL_LAB") != null) {
+            return new Pace(1, 250, 250);
+        }
+        return Boolean.getBoolean("test.parallel") ? new Pace(4, 25, 250) : new Pace(10, 1, 100);
+    }
 
     /** Returns as soon as {@code condition} holds; fails with {@code what} if it never does. */
     public static void until(String what, Duration atMost, BooleanSupplier condition) {
@@ -33,8 +43,7 @@ public final class Await {
             if (passed > atMost.toNanos()) {
                 throw new AssertionError("not within " + atMost + ": " + what.get());
             }
-            LockSupport.parkNanos(
-                    Math.clamp(passed / POLLS_PER_TIME, POLL_NANOS_MIN, POLL_NANOS_MAX));
+            LockSupport.parkNanos(PACE.pauseNanos(passed));
         }
     }
 }
