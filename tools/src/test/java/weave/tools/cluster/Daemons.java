@@ -20,6 +20,7 @@ final class Daemons implements AutoCloseable {
     private static final int HTTP_PORT = 6784;
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final Duration ROLLOUT_TIMEOUT = Duration.ofMinutes(5);
+    private static final long ROLLOUT_ATTEMPT_SECONDS = 90;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Cluster cluster;
@@ -87,17 +88,29 @@ final class Daemons implements AutoCloseable {
      * As the manual advises, an annotation makes it look again.
      */
     void awaitRollout() {
-        Await.until(
-                () -> "the rollout:\n" + cluster.kubectl("-n kube-system get pods") + "\n" + logs(),
-                ROLLOUT_TIMEOUT,
-                () -> {
-                    String set = " -n kube-system daemonset/weave-net ";
-                    if (cluster.tryKubectl("rollout status" + set + "--timeout=90s").exit() == 0) {
-                        return true;
-                    }
-                    cluster.kubectl("annotate" + set + "--overwrite resync=" + System.nanoTime());
-                    return false;
-                });
+        String set = " -n kube-system daemonset/weave-net ";
+        long deadline = System.nanoTime() + ROLLOUT_TIMEOUT.toNanos();
+        long seconds = ROLLOUT_ATTEMPT_SECONDS;
+        while (true) {
+            NetworkNamespace.Result status =
+                    cluster.tryKubectl("rollout status" + set + "--timeout=" + seconds + "s");
+            if (status.exit() == 0) {
+                return;
+            }
+            long left = Duration.ofNanos(deadline - System.nanoTime()).toSeconds();
+            // To kubectl, a timeout of 0 means none.
+            if (left <= 0 || !status.stderr().contains("timed out waiting")) {
+                throw new AssertionError(
+                        "the rollout did not finish: %s\n%s\n%s"
+                                .formatted(
+                                        status,
+                                        cluster.tryKubectl("-n kube-system get pods").stdout(),
+                                        logs()));
+            }
+            System.out.println("no rollout within " + seconds + " s: annotating the DaemonSet");
+            cluster.kubectl("annotate" + set + "--overwrite resync=" + System.nanoTime());
+            seconds = Math.min(ROLLOUT_ATTEMPT_SECONDS, left);
+        }
     }
 
     /** The logs of the DaemonSet's pods, each line after its pod's name. */

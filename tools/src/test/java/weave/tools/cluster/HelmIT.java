@@ -42,7 +42,9 @@ class HelmIT {
     }
 
     private static void awaitRollout(Cluster cluster) {
-        cluster.kubectl(SYSTEM + "rollout status " + DAEMONS + " --timeout=300s");
+        try (Daemons daemons = new Daemons(cluster)) {
+            daemons.awaitRollout();
+        }
     }
 
     private static Endpoint startPod(Workspace space, String name, int node) {
