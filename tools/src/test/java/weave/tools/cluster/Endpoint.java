@@ -1,6 +1,7 @@
 package weave.tools.cluster;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.util.NetUtil;
 import java.io.Closeable;
@@ -34,6 +35,10 @@ final class Endpoint implements AutoCloseable {
     static final String NO_RESPONSE = "no response";
 
     private static final int TIMEOUT_MILLIS = 2_000;
+
+    /** For a request that is repeated anyway, or that must fail: a response takes milliseconds. */
+    static final int SHORT_TIMEOUT_MILLIS = 500;
+
     private static final int DATAGRAM_MAX = 65_535;
 
     private final String name;
@@ -113,6 +118,10 @@ final class Endpoint implements AutoCloseable {
         });
     }
 
+    void assertNoResponse(String host, int port) {
+        assertEquals(NO_RESPONSE, tcp(host, port, SHORT_TIMEOUT_MILLIS), name + " to " + host);
+    }
+
     /** Sends one datagram from a new socket. */
     String udp(String host, int length) {
         try (DatagramSocket socket = udpSocket(host)) {
@@ -154,7 +163,9 @@ final class Endpoint implements AutoCloseable {
     }
 
     void awaitTcp(String host, int port, String expected) {
-        await(host + ":" + port, expected, () -> tcp(host, port));
+        // A stall must not pass for a policy that is in force.
+        int timeout = expected.equals(NO_RESPONSE) ? TIMEOUT_MILLIS : SHORT_TIMEOUT_MILLIS;
+        await(host + ":" + port, expected, () -> tcp(host, port, timeout));
     }
 
     void awaitUdp(String host, int length, String expected) {

@@ -169,7 +169,7 @@ class PolicyCasesIT {
 
         db.awaitTcp(dbService, TCP_PORT, DB);
         db.awaitUdp(dbService, 1, DB);
-        assertEquals(NO_RESPONSE, node2.tcp(dbService, TCP_PORT));
+        node2.assertNoResponse(dbService, TCP_PORT);
     }
 
     @Test
@@ -181,7 +181,7 @@ class PolicyCasesIT {
 
         node2.awaitTcp(db.address(), TCP_PORT, DB);
         node2.awaitTcp(dbService, TCP_PORT, DB);
-        assertEquals(NO_RESPONSE, node3.tcp(db.address(), TCP_PORT));
+        node3.assertNoResponse(db.address(), TCP_PORT);
     }
 
     @Test
@@ -212,7 +212,7 @@ class PolicyCasesIT {
         awaitExplanation(web, 2, node3.address(), OTHER_PORT, false);
 
         web.awaitTcp(node3.address(), TCP_PORT, "node3 .*");
-        assertEquals(NO_RESPONSE, web.tcp(node3.address(), OTHER_PORT));
+        web.assertNoResponse(node3.address(), OTHER_PORT);
     }
 
     private void allowWebOnly(String peer) {
@@ -261,7 +261,8 @@ class PolicyCasesIT {
                 Endpoint.SOON,
                 () -> {
                     responses.add(
-                            web.tcp(mixed, TCP_PORT).replaceFirst("^(node3|outside) .*", "$1"));
+                            web.tcp(mixed, TCP_PORT, Endpoint.SHORT_TIMEOUT_MILLIS)
+                                    .replaceFirst("^(node3|outside) .*", "$1"));
                     return responses.containsAll(Set.of("node3", NO_RESPONSE));
                 });
         assertEquals(Set.of("node3", NO_RESPONSE), responses);
@@ -286,7 +287,7 @@ class PolicyCasesIT {
         awaitExplanation(web, 2, node3.address(), TCP_PORT, false);
 
         web.awaitTcp(dbService, TCP_PORT, DB);
-        assertEquals(NO_RESPONSE, web.tcp(outside.address(), TCP_PORT));
+        web.assertNoResponse(outside.address(), TCP_PORT);
     }
 
     /** As with NodeLocal DNSCache. */
@@ -302,7 +303,7 @@ class PolicyCasesIT {
             web.awaitTcp(dbService, TCP_PORT, "node2 .*");
             allowWebOnly("{podSelector: {matchLabels: {app: db}}}");
             awaitExplanation(web, 2, dbService, TCP_PORT, false);
-            assertEquals(NO_RESPONSE, web.tcp(dbService, TCP_PORT));
+            web.assertNoResponse(dbService, TCP_PORT);
             assertTrue(daemons.get("node2", "/status").contains("ServiceAddressOnNode"));
 
             allowWebOnly(block(dbService));

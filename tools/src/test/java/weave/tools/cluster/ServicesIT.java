@@ -1,6 +1,5 @@
 package weave.tools.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.tools.cluster.Endpoint.NO_RESPONSE;
 import static weave.tools.cluster.Endpoint.TCP_PORT;
@@ -27,6 +26,7 @@ import weave.testkit.Await;
 @MethodSource("setups")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ServicesIT {
+    private static final List<String> PROXY_MODES = List.of("iptables", "nftables");
     private static final int HOST_PORT = 8080;
     private static final String WEB = "web .*";
     private static final String PER_CONNECTION = "weave_bypass_mode{mode=\"per_connection\"}";
@@ -51,7 +51,7 @@ class ServicesIT {
     private Workspace.Service localService;
 
     static Stream<Arguments> setups() {
-        return Stream.of("iptables", "nftables")
+        return PROXY_MODES.stream()
                 .flatMap(mode -> Family.ofCluster().stream().map(one -> Arguments.of(mode, one)));
     }
 
@@ -63,6 +63,9 @@ class ServicesIT {
         space.createPod("near", 1, "");
         space.createPod("far", 2, "");
         space.createPod("spare", 3, "");
+        for (String mode : PROXY_MODES) {
+            Family.ofCluster().forEach(one -> space.createPod(oldBackend(mode, one), 1, ""));
+        }
         service = space.createService("web", "web", "Cluster");
         localService = space.createService("local", "web", "Local");
         web = space.pod("web");
@@ -144,7 +147,7 @@ class ServicesIT {
     void shouldShowTheOutsideClientWhenTrafficStaysOnTheNode() {
         outside.awaitTcp(space.nodeAddress(1), localService.nodePort(), response(web, outside));
         outside.awaitTcp(space.nodeAddress(1), HOST_PORT, response(web, outside));
-        assertEquals(NO_RESPONSE, outside.tcp(space.nodeAddress(2), localService.nodePort()));
+        outside.assertNoResponse(space.nodeAddress(2), localService.nodePort());
     }
 
     @Test
@@ -220,13 +223,17 @@ class ServicesIT {
         assertTrue(response.matches("web (" + addresses.replace(' ', '|') + ")"), response);
     }
 
+    private static String oldBackend(String mode, Family served) {
+        return "old-" + mode + served.choose("4", "6");
+    }
+
     @Test
-    void shouldMoveAUdpSocketWhenItsBackendIsDeleted() {
-        String pod = "old-" + proxyMode + family.choose("4", "6");
-        space.createPod(pod, 1, "");
+    void shouldMoveAUdpSocketWhenItsBackendIsDeleted() throws IOException {
+        String pod = oldBackend(proxyMode, family);
         Workspace.Service moving = space.createService(pod, pod, "Cluster");
         Endpoint old = space.pod(pod);
         try (DatagramSocket socket = far.udpSocket(moving.address())) {
+            socket.setSoTimeout(Endpoint.SHORT_TIMEOUT_MILLIS);
             far.await("the old backend", response(old, far), () -> Endpoint.exchange(socket, 1));
             space.kubectl("delete pod " + pod);
             space.kubectl("label --overwrite pod spare app=" + pod);
