@@ -22,9 +22,8 @@ final class ApiSnapshot {
     private final Scenario desired;
     private final List<JsonNode> objects;
 
-    ApiSnapshot(Cluster cluster, Scenario desired) {
+    ApiSnapshot(String list, Scenario desired) {
         this.desired = desired;
-        String list = cluster.kubectl("get pods,services,endpointslices -A -o json");
         try {
             objects =
                     new ObjectMapper()

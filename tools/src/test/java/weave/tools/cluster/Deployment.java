@@ -6,7 +6,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -87,10 +86,7 @@ final class Deployment implements AutoCloseable {
         }
         cluster.applyOnServer(Manifests.workloads(desired));
         missing(desired.services(), services, Service::name).forEach(this::assignLoadBalancer);
-        List<Scenario> actual =
-                Family.ofCluster().stream()
-                        .map(family -> awaitSettled(desired.on(nodes.get(family))))
-                        .toList();
+        List<Scenario> actual = awaitSettled(desired);
         actual.forEach(one -> route("replace", one.family(), " via " + one.gateway().address()));
         List<Pod> running = actual.stream().flatMap(one -> one.pods().stream()).toList();
         for (Pod pod : missing(running, pods, Pod::name)) {
@@ -126,16 +122,21 @@ final class Deployment implements AutoCloseable {
         }
     }
 
-    private Scenario awaitSettled(Scenario desired) {
-        AtomicReference<Optional<Scenario>> settled = new AtomicReference<>();
+    private List<Scenario> awaitSettled(Scenario desired) {
+        AtomicReference<List<Scenario>> settled = new AtomicReference<>();
         Await.until(
                 () -> "pods and endpoints:\n" + cluster.kubectl("get pods,endpointslices -A"),
                 Endpoint.SOON,
                 () -> {
-                    settled.set(new ApiSnapshot(cluster, desired).settled());
-                    return settled.get().isPresent();
+                    String list = cluster.kubectl("get pods,services,endpointslices -A -o json");
+                    settled.set(
+                            Family.ofCluster().stream()
+                                    .map(family -> desired.on(nodes.get(family)))
+                                    .flatMap(one -> new ApiSnapshot(list, one).settled().stream())
+                                    .toList());
+                    return settled.get().size() == nodes.size();
                 });
-        return settled.get().orElseThrow();
+        return settled.get();
     }
 
     private void serve(Host host, String where, List<Integer> ports) throws Exception {

@@ -12,7 +12,7 @@ import weave.testkit.Soak;
 /**
  * Real connections, {@code weave policy explain} and an independent model must agree. Each round
  * changes pods and services. For each address family it then replaces the policies and compares
- * random connections.
+ * random connections, with payloads of random lengths.
  */
 @InCluster
 @Tag("policy")
@@ -51,7 +51,9 @@ class DifferentialIT {
 
     private static void compare(Cluster cluster, String hint, int roundsPerSetup, boolean isDirect)
             throws Exception {
-        Dice dice = new Dice(Seed.next(DifferentialIT.class));
+        long seed = Seed.next(DifferentialIT.class);
+        Dice dice = new Dice(seed);
+        RandomPayloads payloads = new RandomPayloads(new Dice(~seed));
         try (Daemons daemons = new Daemons(cluster);
                 SyncMarker marker = new SyncMarker(cluster, daemons, hint);
                 ProbeServers servers = new ProbeServers();
@@ -59,7 +61,7 @@ class DifferentialIT {
             RandomWorkloads workloads =
                     new RandomWorkloads(dice, deployment.namespaceNames(), deployment.nodes());
             ProbeClients clients = new ProbeClients(deployment::networkNamespace);
-            Comparison comparison = new Comparison(daemons, clients, servers);
+            Comparison comparison = new Comparison(daemons, clients, servers, payloads);
             Scenario next = workloads.first();
             daemons.useDirectRouting(isDirect);
             for (Setup setup : SETUPS) {

@@ -13,10 +13,10 @@ import weave.tools.cluster.ProbeServers.Arrival;
 /**
  * Compares one probe's real connections with its prediction.
  *
- * <p>A single request at a forbidden server is a mismatch, and so is a refusal where all servers
- * are allowed. Only a timeout is retried, with several connections at once. If all servers are
- * allowed, all of these must succeed, so that a retry cannot hide one blocked backend. If only some
- * are, one must.
+ * <p>A single request at a forbidden server is a mismatch. So are a damaged byte, a reset, and a
+ * refusal where all servers are allowed. Only a timeout is retried, with several connections at
+ * once. If all servers are allowed, all of these must succeed, so that a retry cannot hide one
+ * blocked backend. If only some are, one must.
  */
 final class PacketCheck {
     /** With one allowed backend in nine, 200 connections all miss it once in 10^10 times. */
@@ -30,12 +30,14 @@ final class PacketCheck {
     private static final int SHORT_WAVES = 3;
 
     private final Probe probe;
+    private final Payload payload;
     private final Prediction prediction;
     private final List<Attempt> attempts = new ArrayList<>();
     private List<Attempt> wave = List.of();
 
-    PacketCheck(Probe probe, Prediction prediction) {
+    PacketCheck(Probe probe, Payload payload, Prediction prediction) {
         this.probe = probe;
+        this.payload = payload;
         this.prediction = prediction;
     }
 
@@ -58,7 +60,7 @@ final class PacketCheck {
     }
 
     private List<Attempt> nextWave(ProbeClients clients, int connections) {
-        wave = Stream.generate(() -> clients.prepare(probe)).limit(connections).toList();
+        wave = Stream.generate(() -> clients.prepare(probe, payload)).limit(connections).toList();
         attempts.addAll(wave);
         return wave;
     }
@@ -87,6 +89,12 @@ final class PacketCheck {
             if (arrival != null && !prediction.allowed().contains(arrival.server())) {
                 return describe("FORBIDDEN " + arrival + ", " + attempt);
             }
+            if (attempt.isDamaged() || (arrival != null && arrival.isDamaged())) {
+                return describe("DAMAGED " + attempt + ", " + arrival);
+            }
+            if (attempt.hasFailed() && arrival != null) {
+                return describe("RESET " + attempt + ", " + arrival);
+            }
             if (attempt.hasResponse()
                     && (arrival == null || !arrival.server().equals(attempt.response()))) {
                 return describe("WRONG RESPONSE " + attempt + ", " + arrival);
@@ -114,6 +122,6 @@ final class PacketCheck {
 
     @Override
     public String toString() {
-        return probe + ", model " + prediction.servers();
+        return probe + ", " + payload + ", model " + prediction.servers();
     }
 }

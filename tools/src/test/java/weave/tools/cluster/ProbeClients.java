@@ -1,7 +1,5 @@
 package weave.tools.cluster;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
@@ -21,6 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import weave.testkit.NetworkNamespace;
 import weave.tools.cluster.Scenario.Host;
+import weave.tools.cluster.Scenario.Outside;
 import weave.tools.cluster.Scenario.Transport;
 
 /** Makes many connections to {@link ProbeServers} at once, so that blocked ones share a timeout. */
@@ -37,7 +36,9 @@ final class ProbeClients {
     private static final Duration GRACE = Duration.ofMillis(200);
 
     private static final long POLL_MILLIS = 20;
-    private static final int RESPONSE_MAX = 64;
+
+    /** EMSGSIZE: a router has reported a smaller path MTU, which the kernel now knows. */
+    private static final String TOO_LONG = "Message too long";
 
     private final Function<Host, NetworkNamespace> namespaces;
 
@@ -53,13 +54,19 @@ final class ProbeClients {
     /** One connection. */
     static final class Attempt {
         private final Probe probe;
+        private final Payload payload;
         private final long number;
         private final int sourcePort;
+        private ByteBuffer unsent;
+        private ByteBuffer received;
+        private boolean hasLearnedMtu;
+        private boolean isDamaged;
         private String response = "";
         private String error = "";
 
-        private Attempt(Probe probe, long number, int sourcePort) {
+        private Attempt(Probe probe, Payload payload, long number, int sourcePort) {
             this.probe = probe;
+            this.payload = payload;
             this.number = number;
             this.sourcePort = sourcePort;
         }
@@ -77,9 +84,19 @@ final class ProbeClients {
             return !response.isEmpty();
         }
 
+        /** Whether the response had other bytes than its server sent. */
+        boolean isDamaged() {
+            return isDamaged;
+        }
+
         /** Whether the connection was refused or reset, as opposed to timing out. */
         boolean hasFailed() {
             return !error.isEmpty();
+        }
+
+        private void dropBuffers() {
+            unsent = null;
+            received = null;
         }
 
         @Override
@@ -93,9 +110,9 @@ final class ProbeClients {
         this.namespaces = namespaces;
     }
 
-    Attempt prepare(Probe probe) {
+    Attempt prepare(Probe probe, Payload payload) {
         int used = portsUsed.merge(probe.client().address(), 1, Integer::sum);
-        return new Attempt(probe, requests++, FIRST_PORT + (portOffset + used) % PORTS);
+        return new Attempt(probe, payload, requests++, FIRST_PORT + (portOffset + used) % PORTS);
     }
 
     /** Runs the attempts until the expected responses are complete, or the timeout expires. */
@@ -113,6 +130,7 @@ final class ProbeClients {
             } finally {
                 for (SelectionKey key : selector.keys()) {
                     key.channel().close();
+                    ((Attempt) key.attachment()).dropBuffers();
                 }
             }
         }
@@ -168,30 +186,51 @@ final class ProbeClients {
     }
 
     private static void send(SelectionKey key, Attempt attempt) throws IOException {
-        ByteBuffer request = ByteBuffer.allocate(Long.BYTES).putLong(0, attempt.number);
-        ((ByteChannel) key.channel()).write(request);
-        key.interestOps(SelectionKey.OP_READ);
+        if (attempt.unsent == null) {
+            attempt.unsent = attempt.payload.request(attempt.number);
+            // One more byte shows a response that is too long.
+            attempt.received = ByteBuffer.allocate(attempt.payload.responseBytes() + 1);
+        }
+        ((ByteChannel) key.channel()).write(attempt.unsent);
+        key.interestOps(
+                attempt.unsent.hasRemaining() ? SelectionKey.OP_WRITE : SelectionKey.OP_READ);
     }
 
     private static void advance(SelectionKey key) {
         Attempt attempt = (Attempt) key.attachment();
         try {
-            if (key.interestOps() == SelectionKey.OP_CONNECT) {
-                if (((SocketChannel) key.channel()).finishConnect()) {
-                    send(key, attempt);
-                }
-                return;
-            }
-            ByteBuffer response = ByteBuffer.allocate(RESPONSE_MAX);
-            int length = ((ByteChannel) key.channel()).read(response);
-            if (length > 0) {
-                attempt.response = US_ASCII.decode(response.flip()).toString();
-                key.interestOps(0);
-            } else if (length < 0) {
-                fail(key, attempt, "closed without a response");
+            if (key.interestOps() == SelectionKey.OP_READ) {
+                receive(key, attempt);
+            } else if (key.interestOps() == SelectionKey.OP_WRITE
+                    || ((SocketChannel) key.channel()).finishConnect()) {
+                send(key, attempt);
             }
         } catch (IOException e) {
-            fail(key, attempt, e.toString());
+            // Only the outside reaches pods through a router, and so needs path MTU discovery.
+            if (TOO_LONG.equals(e.getMessage())
+                    && attempt.probe.client() instanceof Outside
+                    && !attempt.hasLearnedMtu) {
+                attempt.hasLearnedMtu = true;
+                attempt.unsent.rewind();
+                key.interestOps(SelectionKey.OP_WRITE);
+            } else {
+                fail(key, attempt, e.toString());
+            }
+        }
+    }
+
+    private static void receive(SelectionKey key, Attempt attempt) throws IOException {
+        ByteBuffer received = attempt.received;
+        int length = ((ByteChannel) key.channel()).read(received);
+        boolean isDatagram = attempt.probe.transport() == Transport.UDP;
+        if (length < 0) {
+            fail(key, attempt, "closed after " + received.position() + " bytes");
+        } else if (received.position() >= attempt.payload.responseBytes()
+                || (isDatagram && length > 0)) {
+            attempt.response = Payload.serverOf(received);
+            ByteBuffer expected = attempt.payload.response(attempt.number, attempt.response);
+            attempt.isDamaged = !received.flip().equals(expected);
+            key.interestOps(0);
         }
     }
 

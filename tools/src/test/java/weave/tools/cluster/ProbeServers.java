@@ -1,7 +1,5 @@
 package weave.tools.cluster;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -23,23 +21,37 @@ import java.util.concurrent.ConcurrentHashMap;
 import weave.testkit.NetworkNamespace;
 
 /**
- * TCP and UDP servers in many network namespaces, on one thread. A request is a number of 8 bytes,
- * and the response is the server's {@code address:port}. Each request is recorded, so that one that
- * reaches a forbidden server is noticed even if its response is dropped.
+ * TCP and UDP servers in many network namespaces, on one thread. They check each {@link Payload},
+ * and respond in the name {@code address:port}. Each request is recorded with its first bytes, so
+ * that one that reaches a forbidden server is noticed even if the rest or the response is dropped.
  */
 final class ProbeServers implements AutoCloseable {
     private static final int BACKLOG = 1024;
     private static final int RECEIVE_BUFFER = 1 << 20;
+    private static final int DATAGRAM_MAX = 65_535;
 
     private final Selector selector = Selector.open();
     private final Set<SelectionKey> listeners = ConcurrentHashMap.newKeySet();
     private final Map<Long, Arrival> arrivals = new ConcurrentHashMap<>();
+    private final ByteBuffer datagram = ByteBuffer.allocate(DATAGRAM_MAX);
 
     /**
      * @param server its {@code address:port}
      * @param source the client as the server saw it
      */
-    record Arrival(String server, SocketAddress source) {}
+    record Arrival(String server, SocketAddress source, boolean isDamaged) {}
+
+    /** An accepted TCP connection. */
+    private static final class Exchange {
+        private final String server;
+        private ByteBuffer request = ByteBuffer.allocate(Payload.HEADER_BYTES);
+        private boolean hasHeader;
+        private ByteBuffer response;
+
+        private Exchange(String server) {
+            this.server = server;
+        }
+    }
 
     ProbeServers() throws IOException {
         Thread.ofPlatform().daemon().name("probe-servers").start(this::run);
@@ -75,9 +87,9 @@ final class ProbeServers implements AutoCloseable {
         return arrivals;
     }
 
-    private SelectionKey register(SelectableChannel channel, int operation, String name)
+    private SelectionKey register(SelectableChannel channel, int operation, Object attachment)
             throws IOException {
-        return channel.configureBlocking(false).register(selector, operation, name);
+        return channel.configureBlocking(false).register(selector, operation, attachment);
     }
 
     private void run() {
@@ -93,27 +105,30 @@ final class ProbeServers implements AutoCloseable {
     }
 
     private void serve(SelectionKey key) {
-        String name = (String) key.attachment();
-        ByteBuffer request = ByteBuffer.allocate(Long.BYTES);
         try {
             switch (key.channel()) {
                 case ServerSocketChannel listener -> {
                     SocketChannel client = listener.accept();
                     if (client != null) {
-                        register(client, SelectionKey.OP_READ, name);
+                        Exchange exchange = new Exchange((String) key.attachment());
+                        register(client, SelectionKey.OP_READ, exchange);
                     }
                 }
                 case SocketChannel client -> {
-                    try (client) {
-                        if (client.read(request) == Long.BYTES) {
-                            client.write(respond(request, name, client.getRemoteAddress()));
+                    boolean isOver = true;
+                    try {
+                        isOver = advance(key, client, (Exchange) key.attachment());
+                    } finally {
+                        if (isOver) {
+                            client.close();
                         }
                     }
                 }
                 case DatagramChannel socket -> {
-                    SocketAddress client = socket.receive(request);
-                    if (!request.hasRemaining()) {
-                        socket.send(respond(request, name, client), client);
+                    SocketAddress client = socket.receive(datagram.clear());
+                    if (datagram.position() >= Payload.HEADER_BYTES) {
+                        String server = (String) key.attachment();
+                        socket.send(respond(datagram.flip(), server, client), client);
                     }
                 }
                 default -> throw new IllegalStateException(key.channel().toString());
@@ -123,9 +138,39 @@ final class ProbeServers implements AutoCloseable {
         }
     }
 
-    private ByteBuffer respond(ByteBuffer request, String name, SocketAddress client) {
-        arrivals.put(request.getLong(0), new Arrival(name, client));
-        return US_ASCII.encode(name);
+    /** Returns whether the exchange is over. */
+    private boolean advance(SelectionKey key, SocketChannel client, Exchange exchange)
+            throws IOException {
+        if (exchange.response == null) {
+            if (client.read(exchange.request) < 0) {
+                return true;
+            }
+            if (!exchange.request.hasRemaining() && !exchange.hasHeader) {
+                ByteBuffer header = exchange.request.flip();
+                arrivals.put(
+                        Payload.numberOf(header),
+                        new Arrival(exchange.server, client.getRemoteAddress(), false));
+                exchange.request =
+                        ByteBuffer.allocate(Payload.of(header).requestBytes()).put(header);
+                exchange.hasHeader = true;
+            }
+            if (exchange.request.hasRemaining()) {
+                return false;
+            }
+            exchange.response =
+                    respond(exchange.request.flip(), exchange.server, client.getRemoteAddress());
+            key.interestOps(SelectionKey.OP_WRITE);
+        }
+        client.write(exchange.response);
+        return !exchange.response.hasRemaining();
+    }
+
+    private ByteBuffer respond(ByteBuffer request, String server, SocketAddress client) {
+        long number = Payload.numberOf(request);
+        Payload payload = Payload.of(request);
+        boolean isDamaged = !request.equals(payload.request(number));
+        arrivals.put(number, new Arrival(server, client, isDamaged));
+        return payload.response(number, server);
     }
 
     @Override
