@@ -4,35 +4,83 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.tools.hosts.SteadyDatagrams.Gap;
 
-/** A daemon that is replaced while it runs. {@code weave-bench upgrade} measures the gap. */
+/**
+ * A daemon that is replaced while it runs, under a policy. These tests count lost datagrams; {@code
+ * weave-bench upgrade} measures the time.
+ */
 @Privileged
 class HandoverIT {
     private static final int BLOCKS = 10;
     private static final int TAKEN_PORT = 7001;
+    private static final int FIRST_PORT = 5000;
+    private static final String LEFT_ADDRESS = "10.32.0.1";
+
+    /** A successor knows no workload of another host at first, so an address allows that one. */
+    private static final String POLICY =
+            """
+            apiVersion: networking.k8s.io/v1
+            kind: NetworkPolicy
+            metadata: {name: friends}
+            spec:
+              podSelector: {}
+              ingress:
+              - from:
+                - podSelector: {names: ["*-right-*", "*-friend-*"]}
+                - ipBlock: {cidr: %s/32}
+            """
+                    .formatted(LEFT_ADDRESS);
 
     @RegisterExtension final Lab lab = new Lab();
+    private final List<SteadyDatagrams> betweenHosts = new ArrayList<>();
+    private final List<SteadyDatagrams> forbidden = new ArrayList<>();
+    private final List<SteadyDatagrams> all = new ArrayList<>();
+    private SteadyDatagrams local;
     private Host one;
     private Host two;
-    private Container left;
-    private Container right;
+    private NamedContainer left;
+    private NamedContainer right;
     private String[] flags;
+
+    @AfterEach
+    void stopDatagrams() throws IOException {
+        for (SteadyDatagrams datagrams : all) {
+            datagrams.close();
+        }
+    }
 
     @Test
     void shouldKeepTapNamesAndConnectionsWhenSleeveIsHandedOver() throws Exception {
-        start("--handover", "--datapath=sleeve", "--password=correct-horse-battery");
+        start("sleeve", "--datapath=sleeve", "--password=correct-horse-battery");
         String tap = tapIndex();
+        int before = betweenHosts.getFirst().sent();
 
         handOverUnderTraffic();
 
+        // One reconnection loses frames. They must be far fewer than arrive during the successor's
+        // start, which a busy machine prolongs just as much.
+        for (SteadyDatagrams datagrams : betweenHosts) {
+            List<Gap> gaps = datagrams.awaitGaps();
+            String lost = "lost " + datagrams + " since number " + before + ": " + gaps;
+            System.out.println(lost);
+            assertTrue(gaps.size() <= 1, lost);
+            assertTrue(
+                    gaps.stream().allMatch(gap -> gap.count() < (gap.first() - before) / 3), lost);
+        }
         assertEquals(tap, tapIndex());
         assertFalse(String.join("\n", one.log()).contains("removed unreachable peer"));
 
@@ -45,7 +93,8 @@ class HandoverIT {
         }
         two.awaitLog("the new daemon did not start", Host.SOON);
         two.awaitAnswers();
-        left.awaitReaches(right, Host.SOON);
+        Box.awaitReaches(left.namespace(), right.ip(), Host.SOON);
+        requireLocalAndForbiddenUnaffected();
         assertEquals(pid, two.pid());
         assertEquals(List.of(right.ip()), Dig.on(two, "+short", "right.weave.local"));
 
@@ -58,35 +107,56 @@ class HandoverIT {
 
     @Test
     void shouldKeepNamesAndConnectionsWhenTheKernelDatapathIsHandedOver() throws Exception {
-        start("--handover", "--datapath=vxlan");
-        one.awaitCarriedBy("fastdp", two);
+        start("fastdp", "--datapath=vxlan");
 
         handOverUnderTraffic();
 
         one.awaitCarriedBy("fastdp", two);
+        betweenHosts.forEach(SteadyDatagrams::requireNoneLost);
+        requireLocalAndForbiddenUnaffected();
     }
 
-    private void start(String... common) {
+    private void start(String overlay, String... common) throws Exception {
         one = lab.host("one");
         two = lab.host("two");
         lab.cable(one, two);
-        flags = common;
+        Path policy = Files.writeString(lab.folder().resolve("policy.yaml"), POLICY);
+        flags =
+                Stream.concat(Stream.of("--handover", "--policy=" + policy), Stream.of(common))
+                        .toArray(String[]::new);
         // The host that hands over dials nobody, so its neighbour must redial.
         two.start(flags);
         one.start(with("--peers=" + two.address()));
-        one.awaitConnectedTo(two);
-        left = lab.container(one);
-        right = lab.container(two);
+        one.awaitCarriedBy(overlay, two);
+        left = NamedContainer.attach(lab, one, "left", LEFT_ADDRESS);
+        right = NamedContainer.attach(lab, two, "right", "10.32.0.2");
         register(one, "left", left);
         register(two, "right", right);
-        left.awaitReaches(right, Host.SOON);
         Await.until(
                 "the names have spread",
                 Host.SOON,
                 () -> resolves(two, "left") && resolves(one, "right"));
+
+        NamedContainer nearStranger = NamedContainer.attach(lab, two, "stranger", "10.32.0.3");
+        local = send(NamedContainer.attach(lab, two, "friend", "10.32.0.4"), right);
+        forbidden.add(send(NamedContainer.attach(lab, one, "stranger", "10.32.0.5"), right));
+        forbidden.addAll(List.of(send(nearStranger, right), send(nearStranger, left)));
+        betweenHosts.addAll(List.of(send(left, right), send(right, left)));
+        betweenHosts.forEach(SteadyDatagrams::awaitArrivals);
+        requireLocalAndForbiddenUnaffected();
     }
 
-    private static void register(Host host, String name, Container container) {
+    private SteadyDatagrams send(NamedContainer from, NamedContainer to) throws Exception {
+        all.add(new SteadyDatagrams(from, to, FIRST_PORT + all.size()));
+        return all.getLast();
+    }
+
+    private void requireLocalAndForbiddenUnaffected() {
+        local.requireNoneLost();
+        forbidden.forEach(SteadyDatagrams::requireNoneArrived);
+    }
+
+    private static void register(Host host, String name, NamedContainer container) {
         String form = "fqdn=" + name + ".weave.local";
         assertEquals(204, host.http("PUT", "/name/" + name + "/" + container.ip(), form).code());
     }
@@ -96,7 +166,8 @@ class HandoverIT {
     }
 
     private void handOverUnderTraffic() throws Exception {
-        try (SteadyStream stream = SteadyStream.between(left, right);
+        try (SteadyStream stream =
+                        SteadyStream.between(left.namespace(), right.namespace(), right.ip());
                 SteadyQueries here = new SteadyQueries(two, "left.weave.local");
                 SteadyQueries there = new SteadyQueries(one, "right.weave.local")) {
             stream.awaitMore(BLOCKS, Host.SOON);
