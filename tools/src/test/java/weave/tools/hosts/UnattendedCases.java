@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +22,26 @@ abstract class UnattendedCases {
     private static final Duration LONG = Duration.ofMinutes(5);
 
     private static final String PREFIX = "fd48::";
+    private static final int PORT = 5000;
+
+    /** Only a trusted container reaches the vaults, and nobody reaches it. */
+    private static final String POLICIES =
+            """
+            apiVersion: networking.k8s.io/v1
+            kind: NetworkPolicy
+            metadata: {name: vaults}
+            spec:
+              podSelector: {names: ["*-vault-*"]}
+              ingress: [{from: [{podSelector: {names: ["*-trusted-*"]}}]}]
+            ---
+            apiVersion: networking.k8s.io/v1
+            kind: NetworkPolicy
+            metadata: {name: trusted}
+            spec: {podSelector: {names: ["*-trusted-*"]}}
+            """;
 
     @RegisterExtension final Lab lab = new Lab();
+    private List<String> policyFlags = List.of();
 
     /** The flags that select the datapath and the encryption of a host. */
     abstract List<String> flags(Host host);
@@ -39,6 +59,7 @@ abstract class UnattendedCases {
     final void start(Host host, Host... peers) {
         List<String> flags = new ArrayList<>(flags(host));
         flags.add("--ipv6-prefix=" + PREFIX + "/64");
+        flags.addAll(policyFlags);
         Stream.of(peers).forEach(peer -> flags.add(peer.address()));
         host.start(flags.toArray(String[]::new));
     }
@@ -66,6 +87,8 @@ abstract class UnattendedCases {
 
     @Test
     void shouldKeepWorkloadsConnectedWhenADaemonStaysAway() throws Exception {
+        Path policies = Files.writeString(lab.folder().resolve("policy.yaml"), POLICIES);
+        policyFlags = List.of("--policy=" + policies);
         List<Host> hosts = mesh("steady", "restarted", "away", "stopped");
         Host steady = hosts.get(0);
         Host restarted = hosts.get(1);
@@ -77,16 +100,25 @@ abstract class UnattendedCases {
         Container ofStopped = lab.attached(hosts.get(3));
         near.awaitReaches(ofStopped, Host.SOON);
         away.awaitCarriedBy(overlay(), steady, restarted);
-        String freed = allocate(steady, "before");
+        NamedContainer frozenVault = NamedContainer.attach(lab, away, "vault");
+        NamedContainer thawedVault = NamedContainer.attach(lab, restarted, "vault");
+        NamedContainer trusted = NamedContainer.attach(lab, steady, "trusted");
+        assertPasses(trusted, frozenVault, PORT);
+        assertPasses(trusted, thawedVault, PORT);
+        assertDropped(thawedVault, trusted, PORT + 1);
 
         hosts.get(3).weave("stop").orFail();
         kill(away, steady, restarted);
         try (SteadyStream stream = SteadyStream.between(far, busy)) {
-            assertEquals(204, steady.http("DELETE", "/ip/before", "").code());
-            assertNotEquals(freed, allocate(steady, "during"));
+            assertPasses(trusted, frozenVault, PORT);
             restarted.terminate();
+            // Both vaults' hosts miss this, and only one gets a daemon again.
+            trusted.detach();
             start(restarted, steady);
             long end = System.nanoTime() + BEYOND_EXPIRY.toNanos();
+            NamedContainer stranger = NamedContainer.attach(lab, steady, "stranger");
+            assertDropped(stranger, frozenVault, PORT);
+            assertNotEquals(trusted.ip(), stranger.ip());
             Await.until(
                     "the entries of a dead host would have expired",
                     LONG,
@@ -108,13 +140,26 @@ abstract class UnattendedCases {
         assertEquals(200, steady.http("DELETE", "/peer/away", "").code());
         near.awaitCutOffFrom(idle, Host.SOON);
         far.awaitCutOffFrom(idle, Host.SOON);
-        assertEquals(freed, allocate(steady, "after"));
+
+        // The heir repeats the old holder's connections, port for port.
+        NamedContainer heir = NamedContainer.attach(lab, steady, "heir");
+        assertEquals(trusted.ip(), heir.ip());
+        assertPasses(thawedVault, heir, PORT + 1);
+        assertDropped(heir, thawedVault, PORT);
     }
 
-    private static String allocate(Host host, String id) {
-        HttpAnswer answer = host.http("POST", "/ip/" + id, "");
-        assertEquals(200, answer.code(), answer::toString);
-        return answer.body();
+    private static void assertPasses(NamedContainer from, NamedContainer to, int port)
+            throws Exception {
+        try (SteadyDatagrams datagrams = new SteadyDatagrams(from, to, port)) {
+            datagrams.awaitArrivals();
+        }
+    }
+
+    private static void assertDropped(NamedContainer from, NamedContainer to, int port)
+            throws Exception {
+        try (SteadyDatagrams datagrams = new SteadyDatagrams(from, to, port)) {
+            datagrams.requireNoneArrived();
+        }
     }
 
     private static void assertResolves(Container from, Container to) {
