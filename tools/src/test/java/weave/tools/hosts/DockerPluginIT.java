@@ -89,8 +89,7 @@ class DockerPluginIT {
             assertFalse(links.contains("ethwe"), links);
             // Docker would wait a minute for the driver to stop the container.
             host.start("--plugin", "--docker-api=" + docker.endpoint());
-            // Not rm -f, which fails if dockerd is still writing to the container's directory.
-            docker.docker("stop", id).orFail();
+            docker.docker("rm", "-f", id).orFail();
         }
     }
 

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import weave.gossip.ipam.Cidr;
 import weave.tools.docker.DockerClient;
 
@@ -47,13 +49,17 @@ final class DockerNetworks {
         return endpoints;
     }
 
-    /** The names of the endpoints that Docker lists under {@code ep-<id>}, not a container's id. */
-    List<String> endpointsWithoutContainer(DockerNetwork network) throws IOException {
-        return docker.network(network.id()).stream()
+    /**
+     * The names of the endpoints that Docker lists under {@code ep-<id>} instead of a container's
+     * id, by that key. Every endpoint is among them for a moment as its container starts or stops.
+     */
+    Map<String, String> endpointsWithoutContainer(DockerNetwork network) throws IOException {
+        Map<String, String> names = new LinkedHashMap<>();
+        docker.network(network.id()).stream()
                 .flatMap(found -> found.path("Containers").propertyStream())
                 .filter(endpoint -> endpoint.getKey().startsWith("ep-"))
-                .map(endpoint -> endpoint.getValue().path("Name").asText())
-                .toList();
+                .forEach(one -> names.put(one.getKey(), one.getValue().path("Name").asText()));
+        return names;
     }
 
     /** Removes an endpoint whose name is not that of a container. */

@@ -8,8 +8,10 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import weave.tools.docker.DockerClient;
 
 /** Repairs stopped containers that Docker could not start without the driver or its network. */
@@ -65,14 +67,14 @@ final class StoppedContainers {
      * Starts the containers with a restart policy whose last start failed for lack of the driver,
      * and those that failed for lack of one of them. Docker does not retry a failed start.
      *
-     * @return whether one of them still lacks an address, and should be retried
+     * @return whether an address or a stale endpoint needs another attempt
      * @throws IOException if Docker does not respond
      */
     boolean restart() throws IOException {
         List<String> causes = new ArrayList<>(List.of(driver, NO_ADDRESS));
-        removeStaleEndpoints().forEach(name -> causes.add("endpoint with name " + name + " "));
-        restoreNames().forEach(name -> causes.add("endpoint with name " + name + " "));
-        boolean isIncomplete = false;
+        Consumer<String> addCause = name -> causes.add("endpoint with name " + name + " ");
+        boolean isIncomplete = !removeStaleEndpoints(addCause);
+        restoreNames().forEach(addCause);
         for (JsonNode listed : networks.stoppedContainers()) {
             String id = listed.path("Id").asText();
             Optional<JsonNode> container = docker.inspect(id);
@@ -94,33 +96,55 @@ final class StoppedContainers {
      * Removes the endpoints that Docker has kept because their containers ended before it had
      * loaded the driver. They keep any container with the same name from starting.
      *
-     * @return their names
+     * @param names takes their names
+     * @return false if one has to wait for the removal of its container
      */
-    private List<String> removeStaleEndpoints() throws IOException {
-        List<String> names = new ArrayList<>();
+    private boolean removeStaleEndpoints(Consumer<String> names) throws IOException {
+        boolean isComplete = true;
         for (DockerNetwork network : networks.list()) {
             if (network.driver().equals(driver)) {
-                for (String name : networks.endpointsWithoutContainer(network)) {
-                    removeStaleEndpoint(network, name);
-                    names.add(name);
+                Map<String, String> endpoints = networks.endpointsWithoutContainer(network);
+                for (Map.Entry<String, String> endpoint : endpoints.entrySet()) {
+                    isComplete &= removeIfStale(network, endpoint.getKey(), endpoint.getValue());
+                    names.accept(endpoint.getValue());
                 }
             }
         }
-        return names;
+        return isComplete;
     }
 
     /**
-     * Docker removes an endpoint by name only if that name finds no container, so a stopped one is
-     * renamed for a moment. A container that is starting is running when Docker responds.
+     * Docker responds to an inspection only when the container has finished starting or stopping,
+     * so an endpoint is stale if it is still listed afterwards. Returns false if it has to wait.
      */
-    private void removeStaleEndpoint(DockerNetwork network, String name) throws IOException {
+    private boolean removeIfStale(DockerNetwork network, String key, String name)
+            throws IOException {
         Optional<JsonNode> container = docker.inspect(name);
         if (container.isPresent()
                 && (container.get().at("/State/Running").asBoolean()
                         || !container.get().path("Name").asText().equals("/" + name))) {
-            return;
+            return true;
         }
-        Optional<String> id = container.map(one -> one.path("Id").asText());
+        if (!networks.endpointsWithoutContainer(network).containsKey(key)) {
+            return true;
+        }
+        if (container.filter(StoppedContainers::isBeingRemoved).isPresent()) {
+            return false;
+        }
+        removeEndpoint(network, name, container.map(one -> one.path("Id").asText()));
+        return true;
+    }
+
+    /** Docker would accept a rename, and its write to the directory can make the removal fail. */
+    private static boolean isBeingRemoved(JsonNode container) {
+        return container.at("/State/Status").asText().equals("removing");
+    }
+
+    /**
+     * Docker removes an endpoint by name only if that name finds no container, so a stopped one is
+     * renamed for a moment.
+     */
+    private void removeEndpoint(DockerNetwork network, String name, Optional<String> id) {
         try {
             if (id.isPresent()) {
                 rename(id.get(), name + REPAIR_SUFFIX);
@@ -159,7 +183,9 @@ final class StoppedContainers {
     private void restoreName(String id, String name) {
         boolean wasInterrupted = Thread.interrupted();
         try {
-            rename(id, name);
+            if (docker.inspect(id).filter(container -> !isBeingRemoved(container)).isPresent()) {
+                rename(id, name);
+            }
         } catch (IOException refused) {
             LOG.log(Level.WARNING, "cannot restore the name {0}: {1}", name, refused.getMessage());
         } finally {
