@@ -30,8 +30,8 @@ import weave.core.udp.UdpAddress;
  *
  * <p>Peers that announce it request an overdue heartbeat again: see {@link HeartbeatRequests}.
  *
- * <p>A host that was paused finds its neighbours silent although they are not. So it waits a moment
- * longer, once, before it says that something is wrong.
+ * <p>A host that was paused finds its neighbours silent although they are not. So the time by which
+ * its timers are late does not count as silence, up to a limit.
  *
  * <p>A link never fails for good. Times are nanoseconds of a clock that never goes back. One
  * thread. What the neighbour says is not trusted: what makes no sense is ignored.
@@ -67,6 +67,11 @@ public final class FastLink {
      */
     private static final long OVERSLEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /**
+     * Once this much is excused, late timers count, so that an overloaded host still fails over.
+     */
+    private static final long EXCUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
     private final FastLinkActions actions;
     private final long connectionUid;
     private final int fullLength;
@@ -99,11 +104,8 @@ public final class FastLink {
     /** Whether it has said that it becomes quiet. */
     private boolean quietThere;
 
-    /**
-     * Whether silence was excused because this process was paused. That happens once, until
-     * something arrives.
-     */
-    private boolean excused;
+    /** How much of the silence since the last heartbeat was excused by pauses of this process. */
+    private long excusedNanos;
 
     /** Why no heartbeats arrive here; {@code null} while they do. */
     private String silence;
@@ -200,7 +202,7 @@ public final class FastLink {
         heardFrom = true;
         boolean missedBefore = isMissed();
         silence = null;
-        excused = false;
+        excusedNanos = 0;
         if (length >= fullLength) {
             fullMissed = false;
             fullTimeout.set(nowNanos + FULL_TIMEOUT_NANOS);
@@ -210,7 +212,8 @@ public final class FastLink {
             quickThere = quick;
             quietThere = mayBeQuiet() && length >= FastHeartbeat.LENGTH_QUIET;
         }
-        if (pace == FastPace.REPEATING) {
+        // An earlier request might leave unencrypted, and its only acknowledgement be ignored.
+        if (pace == FastPace.REPEATING && confirmed) {
             requests.received(length >= fullLength, quickThere && !quietThere, nowNanos);
         }
         listen(nowNanos);
@@ -258,8 +261,9 @@ public final class FastLink {
         if (stopped) {
             return;
         }
-        if (quickThere && !excused && nowNanos - nextDeadlineNanos() > OVERSLEPT_NANOS) {
-            excuse(nowNanos);
+        long lateNanos = nowNanos - nextDeadlineNanos();
+        if (quickThere && lateNanos > OVERSLEPT_NANOS) {
+            excuse(lateNanos, nowNanos);
         }
         if (timeout.fires(nowNanos)) {
             silence = String.format(Locale.ROOT, "no heartbeat for %.1f s", patienceNanos() / 1e9);
@@ -349,11 +353,18 @@ public final class FastLink {
         return pace == FastPace.REPEATING ? REPEATING_TIMEOUT_NANOS : QUICK_TIMEOUT_NANOS;
     }
 
-    private void excuse(long nowNanos) {
-        long untilNanos = nowNanos + QUICK_NANOS;
-        if (timeout.atNanos() < untilNanos) {
-            timeout.set(untilNanos);
-            excused = true;
+    /** Postpones both timeouts by the pause, and leaves time to read what came meanwhile. */
+    private void excuse(long lateNanos, long nowNanos) {
+        if (silence != null || excusedNanos >= EXCUSED_NANOS_MAX) {
+            return;
+        }
+        long leftNanos = timeout.atNanos() - nowNanos;
+        long delayNanos =
+                Math.clamp(leftNanos + lateNanos, QUICK_NANOS, patienceNanos()) - leftNanos;
+        excusedNanos += delayNanos;
+        timeout.set(timeout.atNanos() + delayNanos);
+        if (fullTimeout.atNanos() != Deadline.NEVER) {
+            fullTimeout.set(fullTimeout.atNanos() + delayNanos);
         }
     }
 

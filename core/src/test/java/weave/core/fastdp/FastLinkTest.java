@@ -244,7 +244,7 @@ class FastLinkTest {
     }
 
     @Test
-    void shouldListenAMomentLongerOnceWhenItWasAsleep() {
+    void shouldNotCountTheTimeAsSilenceWhenItWasAsleep() {
         FastLink link = established(true);
         hearingUntil(link, 3_000);
         // Nothing ran here for 0.7 s; what came meanwhile is read after the clock is looked at.
@@ -257,9 +257,8 @@ class FastLinkTest {
         now += 700 * MILLI;
         link.onTimer(now);
         assertTrue(link.isHealthy());
-        now += 700 * MILLI;
-        link.onTimer(now);
-        assertTrue(actions.take().contains("unhealthy: no heartbeat for 0.5 s"));
+        List<String> done = until(link, now / MILLI + 500);
+        assertTrue(done.contains("unhealthy: no heartbeat for 0.5 s"), done.toString());
     }
 
     @Test

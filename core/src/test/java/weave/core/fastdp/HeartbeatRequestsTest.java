@@ -93,14 +93,26 @@ class HeartbeatRequestsTest {
         events.add(new Event(now + latencyNanos, order++, action));
     }
 
-    private void connect(FastPace pace) {
+    private void prepare(FastPace pace) {
         ends.addAll(List.of(new End(0), new End(1_234 * MILLI)));
         for (End end : ends) {
             end.other = ends.get(1 - ends.indexOf(end));
             end.link = new FastLink(end, 1, UdpAddress.NONE, FULL, pace, 1);
-            end.link.confirm(end.time());
         }
+    }
+
+    private void connect(FastPace pace) {
+        prepare(pace);
+        ends.forEach(end -> end.link.confirm(end.time()));
         run(20 * SECOND);
+    }
+
+    /**
+     * Both ends stand still, as on one overloaded machine, and read nothing before their timers.
+     */
+    private void stall(long nanos) {
+        now += nanos;
+        ends.forEach(end -> end.link.onTimer(end.time()));
     }
 
     private void run(long nanos) {
@@ -108,10 +120,10 @@ class HeartbeatRequestsTest {
         while (true) {
             End due = Collections.min(ends, Comparator.comparingLong(End::deadline));
             long arrival = events.isEmpty() ? Deadline.NEVER : events.peek().atNanos();
-            now = Math.min(until, Math.min(arrival, due.deadline()));
+            now = Math.clamp(Math.min(arrival, due.deadline()), now, until);
             if (now == until) {
                 return;
-            } else if (now == arrival) {
+            } else if (now >= arrival) {
                 events.remove().action().run();
             } else {
                 due.link.onTimer(due.time());
@@ -180,6 +192,67 @@ class HeartbeatRequestsTest {
         requests = 0;
         run(60 * SECOND);
         assertEquals(0, requests);
+    }
+
+    /** With ESP an end is confirmed only when its key is installed, and it can hear before that. */
+    @Test
+    void shouldEstablishBothEndsWhenAHeartbeatIsOverdueBeforeOneIsConfirmed() {
+        prepare(FastPace.REPEATING);
+        End early = ends.getFirst();
+        End late = ends.getLast();
+        early.link.confirm(early.time());
+        run(SECOND);
+        isLost = length -> length == FastHeartbeat.LENGTH_MIN;
+        run(500 * MILLI);
+        isLost = _ -> false;
+        run(SECOND);
+
+        late.link.confirm(late.time());
+        run(120 * SECOND);
+
+        assertTrue(ends.stream().allMatch(end -> end.link.isEstablished()));
+        assertEquals(0, requests, "nothing may leave before it is encrypted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 400, 900})
+    void shouldStayHealthyWhenStalledRepeatedlyBeforeAHeartbeatIsRead(int stallMillis) {
+        connect(FastPace.REPEATING);
+        for (int i = 0; i < 4; i++) {
+            stall(stallMillis * MILLI);
+        }
+        run(10 * SECOND);
+        assertEquals(List.of(), reasons);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStayHealthyWhenStalledForLongerThanEveryTimeout(boolean used) {
+        isUsed = used;
+        connect(FastPace.REPEATING);
+        stall(20 * SECOND);
+        run(10 * SECOND);
+        assertEquals(List.of(), reasons);
+    }
+
+    @Test
+    void shouldReportSilenceInTheUsualTimeWhenThePathIsCutAfterAStall() {
+        connect(FastPace.REPEATING);
+        stall(2 * SECOND);
+        run(10 * MILLI);
+        isLost = _ -> true;
+        run(700 * MILLI);
+        assertEquals("no heartbeat for 0.7 s", reasons.getFirst());
+    }
+
+    @Test
+    void shouldReportSilenceWhenThePathIsCutAndEveryTimerIsLate() {
+        connect(FastPace.REPEATING);
+        isLost = _ -> true;
+        for (int i = 0; i < 14; i++) {
+            stall(300 * MILLI);
+        }
+        assertEquals("no heartbeat for 0.7 s", reasons.getFirst());
     }
 
     @Test
