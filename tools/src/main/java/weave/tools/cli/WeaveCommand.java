@@ -97,7 +97,7 @@ public final class WeaveCommand implements Callable<Integer> {
     /** Runs a command line and returns the exit status. */
     public static int run(
             String[] arguments, Map<String, String> environment, PrintWriter out, PrintWriter err) {
-        CommandLine line = commandLine(environment, arguments).setExpandAtFiles(false);
+        CommandLine line = parserFor(environment, arguments).setExpandAtFiles(false);
         WeaveCommand weave = line.getCommand();
         try {
             weave.written = WrittenArguments.read(arguments);
@@ -116,8 +116,12 @@ public final class WeaveCommand implements Callable<Integer> {
         return status;
     }
 
-    /** The parser for these arguments; without any, it has all commands. */
-    static CommandLine commandLine(Map<String, String> environment, String... arguments) {
+    /** The parser of all commands. */
+    static CommandLine commandLine(Map<String, String> environment) {
+        return parserFor(environment);
+    }
+
+    private static CommandLine parserFor(Map<String, String> environment, String... arguments) {
         CommandLine line = new CommandLine(new WeaveCommand(environment));
         Subcommands.addTo(line, arguments);
         line.getSubcommands().values().forEach(WeaveCommand::shortenHelp);
