@@ -36,7 +36,7 @@ final class Endpoint implements AutoCloseable {
 
     private static final int TIMEOUT_MILLIS = 2_000;
 
-    /** For a request that is repeated anyway, or that must fail: a response takes milliseconds. */
+    /** For a request that is repeated anyway: a response takes milliseconds. */
     static final int SHORT_TIMEOUT_MILLIS = 500;
 
     private static final int DATAGRAM_MAX = 65_535;
@@ -119,7 +119,7 @@ final class Endpoint implements AutoCloseable {
     }
 
     void assertNoResponse(String host, int port) {
-        assertEquals(NO_RESPONSE, tcp(host, port, SHORT_TIMEOUT_MILLIS), name + " to " + host);
+        assertEquals(NO_RESPONSE, tcp(host, port), name + " to " + host);
     }
 
     /** Sends one datagram from a new socket. */

@@ -261,8 +261,7 @@ class PolicyCasesIT {
                 Endpoint.SOON,
                 () -> {
                     responses.add(
-                            web.tcp(mixed, TCP_PORT, Endpoint.SHORT_TIMEOUT_MILLIS)
-                                    .replaceFirst("^(node3|outside) .*", "$1"));
+                            web.tcp(mixed, TCP_PORT).replaceFirst("^(node3|outside) .*", "$1"));
                     return responses.containsAll(Set.of("node3", NO_RESPONSE));
                 });
         assertEquals(Set.of("node3", NO_RESPONSE), responses);
