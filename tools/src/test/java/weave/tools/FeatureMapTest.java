@@ -25,8 +25,8 @@ class FeatureMapTest {
     void shouldFindAFeatureWhenAnyProductPackageChanges() throws Exception {
         String unmapped =
                 """
-                find */src/main/java/weave -name '*.java' ! -name package-info.java -printf '%h/\\n' \\
-                    | sources | sort -u | { grep -vf <(words source | sed 's/^/^/') || true; }
+                find */src/main/java/weave -name '[A-Z]*.java' -printf '%h/\\n' | sources \\
+                    | sort -u | { grep -vf <(words source | sed 's/^/^/') || true; }
                 """;
         assertEquals(List.of(), bash(unmapped), "add these to tools/src/check/features");
     }
@@ -35,8 +35,8 @@ class FeatureMapTest {
     void shouldSelectEachIntegrationTestWhenSomeFeatureChanges() throws Exception {
         String unmapped =
                 """
-                test_classes | grep 'IT.java$' | sort \\
-                    | comm -23 - <(for one in $(words feature); do tests_of_feature $one; done | sort)
+                mapped=$(for one in $(words feature); do tests_of_feature $one; done | sort)
+                test_classes | grep 'IT.java$' | sort | comm -23 - <(echo "$mapped")
                 """;
         assertEquals(List.of(), bash(unmapped), "add these to tools/src/check/features");
     }
@@ -46,7 +46,7 @@ class FeatureMapTest {
         String stale =
                 """
                 files=$(find */src tools/* -name target -prune -o -type f -print | sources)
-                words source | while read -r one; do grep -q "^$one" <<<"$files" || echo "$one"; done
+                for one in $(words source); do grep -q "^$one" <<<"$files" || echo "$one"; done
                 words test | while read -r one; do
                     grep -q "/${one//\\*/[^/]*}IT.java$" <<<"$files" || echo "$one"
                 done
