@@ -153,7 +153,7 @@ distribution_and_unit_tests() {
     test_classes "${LATE_MODULES[@]}" | unit_tests_without late-classes || status=$?
     follow "$late" "$work/late.log" || status=$?
     follow "$distribution" "$work/distribution.log" || status=$?
-    return $status
+    return "$status"
 }
 
 run_gate() {

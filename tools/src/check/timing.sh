@@ -11,7 +11,7 @@ cpu_seconds() { awk -v "hz=$(getconf CLK_TCK)" 'NR == 1 { printf "%d", ($2 + $3 
 
 # Begins a stage, which ends the previous one.
 stage() {
-    say "$(minutes $SECONDS): $*"
+    say "$(minutes "$SECONDS"): $*"
     echo "$SECONDS $(cpu_seconds) $*" >>"$work/stages"
 }
 
@@ -61,8 +61,8 @@ print_classes() {
 }
 
 print_duration() {
-    say "took $(minutes $SECONDS)"
-    [ "$mode" != gate ] || [ $SECONDS -le $((GATE_MINUTES_MAX * 60)) ] \
+    say "took $(minutes "$SECONDS")"
+    [ "$mode" != gate ] || [ "$SECONDS" -le $((GATE_MINUTES_MAX * 60)) ] \
         || say "warning: the gate may take $GATE_MINUTES_MAX min on two quiet cores: make the classes above" \
             "cheaper (docs/development/testing.md)"
 }
