@@ -2,14 +2,11 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.tools.hosts.EspHosts.FORGER_PORT;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.DatagramChannel;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -43,16 +40,7 @@ class EspIT {
     /** Less than the new daemon needs until it is connected: the kernel goes on by itself. */
     private static final Duration STILL_MAX = Duration.ofSeconds(5);
 
-    /** The kernel carries frames for 30 s after the connection has ended. */
-    private static final Duration WITHOUT_DAEMON = Duration.ofSeconds(30);
-
-    private static final String SWITCHED = "]: using ";
-    private static final String CLOSED = "connection deleted";
-
     private static final Pattern SPI = Pattern.compile("proto esp spi 0x([0-9a-f]+)");
-
-    /** Who sends from it goes by no rule of the daemon's. */
-    private static final int STRANGER_PORT = 7777;
 
     private static final int STRANGER_DATAGRAMS = 3;
 
@@ -117,36 +105,14 @@ class EspIT {
     @Test
     @Order(2)
     void shouldDropPlaintextWhenItComesFromThePeersAddress() throws Exception {
-        assertThrows(
-                IOException.class,
-                () -> two.namespace().call(() -> sendVxlan(one.address())),
-                "a local user's datagram would be encrypted");
-        // The daemon keeps its own rules first in OUTPUT, but root can stop it.
-        two.pause();
-        try {
-            run(two, "iptables -t mangle -I OUTPUT -p udp --sport 7777 -j ACCEPT".split(" "));
-            two.namespace().call(() -> sendVxlan(one.address()));
-        } finally {
-            two.resume();
-        }
+        EspHosts.sendVxlanInClear(two, one.address(), STRANGER_DATAGRAMS);
 
         Await.until(
                 () -> "dropped: " + droppedIn(one),
                 Host.SOON,
                 () -> droppedIn(one) >= STRANGER_DATAGRAMS);
-        cable.awaitInClear(STRANGER_DATAGRAMS, "udp src port " + STRANGER_PORT);
+        cable.awaitInClear(STRANGER_DATAGRAMS, "udp src port " + FORGER_PORT);
         assertNothingInClear();
-    }
-
-    private static Void sendVxlan(String to) throws Exception {
-        try (DatagramChannel channel = DatagramChannel.open()) {
-            channel.bind(new InetSocketAddress(STRANGER_PORT));
-            for (int i = 0; i < STRANGER_DATAGRAMS; i++) {
-                ByteBuffer vxlan = ByteBuffer.allocate(100).put(0, (byte) 0x08);
-                channel.send(vxlan, new InetSocketAddress(to, CableCapture.VXLAN_PORT));
-            }
-            return null;
-        }
     }
 
     /** How many packets the rule against VXLAN in clear has dropped. */
@@ -248,11 +214,11 @@ class EspIT {
     @Test
     @Order(7)
     void shouldCarryOnInEspWhenKilledAndBeTakenOver() {
-        endWhileTheKernelCarries(one::kill);
+        one.kill();
         // What the kernel has goes on, without the daemon and encrypted.
         Set<String> before = spis(one);
         assertFalse(before.isEmpty());
-        left.awaitReaches(right, WITHOUT_DAEMON);
+        left.awaitReaches(right, Host.SOON);
 
         one.start(PASSWORD, VXLAN);
         awaitCarriedBy("fastdp");
@@ -271,7 +237,7 @@ class EspIT {
     void shouldCarryAStreamOnWhenTheDaemonIsAwayAndBack() throws Exception {
         try (SteadyStream stream = SteadyStream.between(left, right)) {
             stream.awaitMore(BLOCKS, Host.SOON);
-            endWhileTheKernelCarries(one::terminate);
+            one.terminate();
             stream.awaitMore(BLOCKS, Host.SOON);
             one.start(PASSWORD, VXLAN);
             awaitCarriedBy("fastdp");
@@ -338,36 +304,6 @@ class EspIT {
         assertNothingInClear();
     }
 
-    /**
-     * Ends the first host's daemon at a moment when both hosts use the fast datapath. On a loaded
-     * machine heartbeats are sometimes late, and sleeve takes over for a moment; a daemon that ends
-     * just then leaves nothing in the kernel to test, so it is started again.
-     */
-    private void endWhileTheKernelCarries(Runnable end) {
-        Await.until(
-                () -> "both hosts stay on the fast datapath: " + String.join("\n", two.log()),
-                Host.SOON,
-                () -> {
-                    if (!one.isRunning()) {
-                        one.start(PASSWORD, VXLAN);
-                    }
-                    awaitCarriedBy("fastdp");
-                    long switches = count(one, SWITCHED) + count(two, SWITCHED);
-                    long closed = count(two, CLOSED);
-                    // The first frames teach the kernel both MACs; the others give it time.
-                    left.awaitReaches(right, Host.SOON);
-                    left.namespace().run("ping", "-n", "-c", "3", "-i", "0.3", right.ip());
-                    awaitCarriedBy("fastdp");
-                    end.run();
-                    two.awaitLogCount(CLOSED, Math.toIntExact(closed + 1), Host.SOON);
-                    return count(one, SWITCHED) + count(two, SWITCHED) == switches;
-                });
-    }
-
-    private static long count(Host host, String text) {
-        return host.log().stream().filter(line -> line.contains(text)).count();
-    }
-
     /** Keeps a test that fails while the daemon is down from failing the next ones too. */
     @BeforeEach
     void restartTheFirstHost() {
@@ -409,26 +345,11 @@ class EspIT {
     }
 
     private void assertNothingInClear() {
-        assertEquals(0, cable.inClear("not udp src port " + STRANGER_PORT), "VXLAN in clear");
+        assertEquals(0, cable.inClear("not udp src port " + FORGER_PORT), "VXLAN in clear");
     }
 
     private void awaitCarriedBy(String overlay) {
-        try {
-            one.awaitConnection("established", overlay + " .*encrypted=true", Host.SOON);
-            two.awaitConnection("established", overlay + " .*encrypted=true", Host.SOON);
-        } catch (AssertionError late) {
-            throw new AssertionError(late.getMessage() + counters(one) + counters(two), late);
-        }
-    }
-
-    /** Shows in which direction, and at which key or rule, packets are lost. */
-    private static String counters(Host host) {
-        String script =
-                "ip -s xfrm state; ip xfrm policy; cat /proc/net/xfrm_stat; iptables-save -c";
-        return "\n--- "
-                + host.nickname()
-                + "\n"
-                + host.namespace().run("sh", "-c", script).stdout();
+        EspHosts.awaitEncrypted(overlay, List.of(one, two));
     }
 
     private static Set<String> spis(Host host) {

@@ -2,12 +2,8 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static weave.tools.hosts.EspHosts.FORGER_PORT;
 
-import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -36,7 +32,6 @@ class EspIpv6IT {
     private static final Pattern SPI = Pattern.compile("proto esp spi 0x([0-9a-f]+)");
     private static final int TRANSFER_BYTES = 200_000;
     private static final int BLOCKS = 50;
-    private static final int FORGER_PORT = 7777;
 
     /** A stream of so many full segments is more than heartbeats and probes add meanwhile. */
     private static final int PACKETS_MIN = TRANSFER_BYTES / Lab.CONTAINER_MTU;
@@ -80,22 +75,8 @@ class EspIpv6IT {
     @Order(2)
     void shouldDropVxlanWhenANeighbourSendsItUnencrypted() throws Exception {
         long before = dropped();
-        byte[] vxlan = new byte[100];
-        vxlan[0] = 0x08;
-        InetAddress target = InetAddress.ofLiteral(dual.ipv6Address());
-        var packet = new DatagramPacket(vxlan, vxlan.length, target, CableCapture.VXLAN_PORT);
 
-        try (DatagramSocket socket = six.namespace().call(() -> new DatagramSocket(FORGER_PORT))) {
-            assertThrows(IOException.class, () -> socket.send(packet), "it would be encrypted");
-            // The daemon keeps its own rules first in OUTPUT, but root can stop it.
-            six.pause();
-            try {
-                run(six, "ip6tables -t mangle -I OUTPUT -p udp --sport 7777 -j ACCEPT");
-                socket.send(packet);
-            } finally {
-                six.resume();
-            }
-        }
+        EspHosts.sendVxlanInClear(six, dual.ipv6Address(), 1);
 
         cable.awaitInClear(1, "udp src port " + FORGER_PORT);
         Await.until("the datagram is dropped", Host.SOON, () -> dropped() > before);

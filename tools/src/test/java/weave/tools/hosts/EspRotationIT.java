@@ -31,8 +31,7 @@ class EspRotationIT {
         two.start(write(two, "old"), VXLAN, one.address());
         one.awaitAnswers();
         List<Host> hosts = List.of(one, two);
-        hosts.forEach(
-                host -> host.awaitConnection("established", "fastdp .*encrypted=true", Host.SOON));
+        EspHosts.awaitEncrypted("fastdp", hosts);
         Container left = lab.container(one);
         Container right = lab.container(two);
         left.awaitReaches(right, Host.SOON);
