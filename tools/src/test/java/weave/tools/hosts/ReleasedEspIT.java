@@ -37,7 +37,7 @@ class ReleasedEspIT {
         lab.cable(hosts.getFirst(), hosts.getLast());
         CableCapture cable = CableCapture.start(hosts.getFirst(), "eth0");
         hosts.forEach(host -> start(host.by(released), datapath, hosts.getFirst()));
-        awaitEsp(hosts);
+        EspHosts.awaitEncrypted("fastdp", hosts);
         Container left = lab.container(hosts.getFirst());
         Container right = lab.container(hosts.getLast());
         left.awaitReaches(right, Host.SOON);
@@ -47,7 +47,7 @@ class ReleasedEspIT {
                 for (Host host : hosts) {
                     host.terminate();
                     start(host.by(program), datapath, hosts.getFirst());
-                    awaitEsp(hosts);
+                    EspHosts.awaitEncrypted("fastdp", hosts);
                     stream.awaitMore(BLOCKS, Host.SOON);
                 }
             }
@@ -60,11 +60,5 @@ class ReleasedEspIT {
     private static void start(Host host, String datapath, Host listener) {
         String peers = host == listener ? "--no-discovery" : "--peers=" + listener.address();
         host.start("--password=shared", "--datapath=" + datapath, peers);
-    }
-
-    private static void awaitEsp(List<Host> hosts) {
-        for (Host host : hosts) {
-            host.awaitConnection("established", "fastdp .*encrypted=true", Host.SOON);
-        }
     }
 }
