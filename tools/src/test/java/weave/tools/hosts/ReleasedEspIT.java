@@ -1,7 +1,6 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -14,12 +13,12 @@ import weave.testkit.InKernelLab;
 import weave.testkit.Soak;
 
 /**
- * Upgrades and rolls back two hosts that use ESP, one at a time. The release's distribution is in
- * {@code $WEAVED_RELEASED}. The same host always dials, so each version dials the other once.
+ * Upgrades and rolls back two hosts that use ESP, one at a time. The same host always dials, so
+ * each version dials the other once.
  */
 @InKernelLab
 @Soak
-@Tag("released")
+@Tag("by-name")
 class ReleasedEspIT {
     private static final int BLOCKS = 50;
 
@@ -29,10 +28,7 @@ class ReleasedEspIT {
     @ValueSource(strings = {"vxlan", "odp"})
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void shouldKeepAStreamEncryptedWhenUpgradedAndRolledBack(String datapath) throws Exception {
-        String distribution = System.getenv("WEAVED_RELEASED");
-        assertNotNull(distribution, "run this with tools/check --soak released");
-        String released = distribution + "/bin/weaved";
-        String current = Host.DIST.resolve("bin/weaved").toString();
+        String released = Host.releasedWeaved();
         List<Host> hosts = List.of(lab.host("listener"), lab.host("dialler"));
         lab.cable(hosts.getFirst(), hosts.getLast());
         CableCapture cable = CableCapture.start(hosts.getFirst(), "eth0");
@@ -43,7 +39,7 @@ class ReleasedEspIT {
         left.awaitReaches(right, Host.SOON);
 
         try (SteadyStream stream = SteadyStream.between(left, right)) {
-            for (String program : List.of(current, released)) {
+            for (String program : List.of(Host.WEAVED, released)) {
                 for (Host host : hosts) {
                     host.terminate();
                     start(host.by(program), datapath, hosts.getFirst());
