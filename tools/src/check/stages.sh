@@ -38,7 +38,7 @@ unit_tests_without() {
     run_tests -Pprivileged surefire:test
 }
 
-# Sets `units`, `hosts` and `named`, and writes the patterns of the classes that are not to run.
+# Sets `units`, `hosts` and `named`, and writes the files `selected` and `excluded`, which name test classes.
 select_tests() {
     local argument
     units=yes hosts=yes named=no
@@ -51,6 +51,7 @@ select_tests() {
     for argument in "${arguments[@]}"; do
         case $argument in -Dtest=* | -Dit.test=* | -pl | --projects) named=yes ;; esac
     done
+    test_classes >"$work/selected"
     [ -z "$since" ] || select_changed_tests
 }
 
@@ -61,7 +62,8 @@ lint_and_compile() {
     if [ "$named" = yes ]; then
         maven -Plint -T 1C test-compile "${arguments[@]}"
     else
-        maven -Plint -T 1C test "-Dtest=$QUICK_TESTS" -Dsurefire.failIfNoSpecifiedTests=false "${arguments[@]}"
+        maven -Plint -T 1C test "-Dtest=$QUICK_TESTS" -Dsurefire.failIfNoSpecifiedTests=false "${arguments[@]}" \
+            && tr , '\n' <<<"$QUICK_TESTS" | sed 's#.*#**/&.java#' >>"$work/excluded"
     fi
 }
 
@@ -117,19 +119,16 @@ run_fast() {
     unit_tests
 }
 
-# The tests of the gate that need another kernel.
+# user_mode_linux SUFFIX: the selected tests that need another kernel, of the classes whose names end so.
 user_mode_linux() {
-    local classes=()
-    [ "$lab$named" = yesno ] || return 0
-    if [ -z "$since" ] || grep -q 'ProgramLoadTest\.java$' "$work/selected" \
-        || grep -q /weave/kernel/ "$work/files"; then
-        kernel_tests --kernel process --programs
-    fi
-    if [ -n "$since" ]; then
-        mapfile -t classes < <(selected_with InKernelLab)
-        [ ${#classes[@]} != 0 ] || return 0
-    fi
-    kernel_tests --kernel process --marked --tests "${classes[@]}"
+    local classes
+    mapfile -t classes < <(selected_with InKernelLab | grep "$1\$")
+    [ "$lab" = no ] || [ ${#classes[@]} = 0 ] || kernel_tests --kernel process --marked --tests "${classes[@]}"
+}
+
+load_programs() {
+    [ "$lab" = no ] || ! grep -qE '^weave/kernel/|ProgramLoadTest' "$work/selected" \
+        || kernel_tests --kernel process --programs
 }
 
 # follow PID LOG: shows the log of a background job until that ends; returns its status.
@@ -145,10 +144,12 @@ distribution_and_unit_tests() {
         build_distribution && unit_tests -Pprivileged
         return
     fi
-    { build_distribution && user_mode_linux; } >"$work/distribution.log" 2>&1 &
+    { build_distribution && user_mode_linux IT; } >"$work/distribution.log" 2>&1 &
     distribution=$!
-    test_classes | sort | comm -23 - <(test_classes "${LATE_MODULES[@]}" | sort) \
-        | unit_tests_without early-classes >"$work/late.log" 2>&1 &
+    {
+        test_classes | sort | comm -23 - <(test_classes "${LATE_MODULES[@]}" | sort) \
+            | unit_tests_without early-classes && load_programs && user_mode_linux Test
+    } >"$work/late.log" 2>&1 &
     late=$!
     test_classes "${LATE_MODULES[@]}" | unit_tests_without late-classes || status=$?
     follow "$late" "$work/late.log" || status=$?

@@ -36,7 +36,7 @@ elapsed_of_classes() {
         # One report for all classes.
         FILENAME ~ /kernel-lab/ && /<testcase / {
             kernel = FILENAME
-            gsub(/.*TEST-|\.xml$/, "", kernel)
+            gsub(/.*TEST-|(-.*)?\.xml$/, "", kernel)
             seconds[of("classname") " (kernel " kernel ")"] += of("time")
         }
         END { for (name in seconds) print seconds[name], name }' {} +
