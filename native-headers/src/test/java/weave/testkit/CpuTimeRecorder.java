@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -18,7 +19,8 @@ public final class CpuTimeRecorder implements AfterAllCallback {
     /** USER_HZ, which is the same on all supported architectures. */
     private static final double TICKS_PER_SECOND = 100;
 
-    private long recordedTicks;
+    /** Static, because Maven starts a new engine for each class when several JVMs share them. */
+    private static final AtomicLong RECORDED_TICKS = new AtomicLong();
 
     @Override
     public void afterAll(ExtensionContext context) throws IOException {
@@ -26,8 +28,7 @@ public final class CpuTimeRecorder implements AfterAllCallback {
             return;
         }
         long ticks = ticks();
-        double seconds = (ticks - recordedTicks) / TICKS_PER_SECOND;
-        recordedTicks = ticks;
+        double seconds = (ticks - RECORDED_TICKS.getAndSet(ticks)) / TICKS_PER_SECOND;
         Files.writeString(
                 Path.of(FILE),
                 context.getRequiredTestClass().getName() + " " + seconds + "\n",
