@@ -95,10 +95,12 @@ select_changed_tests() {
     [ "$hosts" = yes ] || [ -n "$(selected_with 'Privileged|InKernelLab')" ] || mode=fast
 }
 
-# selected_with ANNOTATIONS: prints the selected classes that use one of them, given as a regular expression.
+# selected_with ANNOTATIONS: prints the selected classes of the gate that use one of them, given as a regular
+# expression.
 selected_with() {
-    local class
+    local class file
     while read -r class; do
-        ! grep -qsE "^ *@($1)" "$top"/*/"src/test/java/$class" || echo "${class%.java}"
+        file=("$top"/*/"src/test/java/$class")
+        if grep -qsE "^ *@($1)" "${file[@]}" && ! grep -q '^@Soak' "${file[@]}"; then echo "${class%.java}"; fi
     done <"$work/selected" | tr / .
 }
