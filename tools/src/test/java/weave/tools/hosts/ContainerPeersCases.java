@@ -198,6 +198,22 @@ abstract class ContainerPeersCases {
                 .orElseThrow();
     }
 
+    /**
+     * While a test has removed the rules, nothing keeps the container from host two. Pausing its
+     * daemon is not enough, because its kernel still retransmits.
+     */
+    private void holdInside() {
+        inside.pause();
+        Stream.of(two.address(), two.ipv6Address())
+                .forEach(address -> inside.namespace().ip("route add blackhole " + address));
+    }
+
+    private void releaseInside() {
+        Stream.of(two.address(), two.ipv6Address())
+                .forEach(address -> inside.namespace().ip("route del blackhole " + address));
+        inside.resume();
+    }
+
     private void assertInsideNeverJoined() {
         for (Host host : List.of(one, two)) {
             assertFalse(host.log().toString().contains(inside.peerName()), host.log().toString());
@@ -269,13 +285,12 @@ abstract class ContainerPeersCases {
     @Test
     @Order(5)
     void shouldRestoreTheRulesWhenTheyAreFlushed() throws Exception {
-        // Until they are back, nothing keeps the container from host two.
-        inside.pause();
+        holdInside();
         for (String program : List.of("iptables", "ip6tables")) {
             run(one, program + " -t mangle -F");
             awaitRules(program);
         }
-        inside.resume();
+        releaseInside();
         assertRefused(inside.namespace(), two, two.address());
     }
 
@@ -284,7 +299,7 @@ abstract class ContainerPeersCases {
     void shouldRefuseFromTheStartWhenNoRulesAreLeft() throws Exception {
         one.kill();
         assertFalse(inside.namespace().call(() -> connects(two.address(), OVERLAY_PORT)));
-        inside.pause();
+        holdInside();
         run(one, "iptables -t mangle -F");
         AtomicBoolean isOver = new AtomicBoolean();
         FutureTask<Boolean> hasConnected =
@@ -305,7 +320,7 @@ abstract class ContainerPeersCases {
             one.awaitConnectedTo(two);
         } finally {
             isOver.set(true);
-            inside.resume();
+            releaseInside();
         }
         assertFalse(hasConnected.get());
     }
@@ -314,7 +329,7 @@ abstract class ContainerPeersCases {
     @Order(7)
     void shouldMakeNoConnectionWhileTheRulesCannotBeInstalled() throws Exception {
         one.terminate();
-        inside.pause();
+        holdInside();
         Files.createFile(failing);
         run(one, "iptables -t mangle -F");
         startOne(FLAG);
@@ -326,7 +341,7 @@ abstract class ContainerPeersCases {
 
         Files.delete(failing);
         one.awaitConnectedTo(two);
-        inside.resume();
+        releaseInside();
         assertFalse(one.get("/status").contains("PeerRulesMissing"), one.get("/status"));
         assertInsideNeverJoined();
     }
