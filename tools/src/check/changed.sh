@@ -95,12 +95,16 @@ select_changed_tests() {
     [ "$hosts" = yes ] || [ -n "$(selected_with 'Privileged|InKernelLab')" ] || mode=fast
 }
 
-# selected_with ANNOTATIONS: prints the selected classes of the gate that use one of them, given as a regular
-# expression.
+# selected_with ANNOTATIONS: prints the selected classes in which a test of the gate has one of them, given as a
+# regular expression. It does not count beside @Soak, or in a class that is @Soak.
 selected_with() {
-    local class file
+    local class
     while read -r class; do
-        file=("$top"/*/"src/test/java/$class")
-        if grep -qsE "^ *@($1)" "${file[@]}" && ! grep -q '^@Soak' "${file[@]}"; then echo "${class%.java}"; fi
+        awk -v "wanted=^ *@($1)" -v "class=${class%.java}" '
+            /^@Soak/ { exit }
+            /^ *@Soak/ { is_soak = 1 }
+            $0 ~ wanted { is_marked = 1 }
+            /(void|class) / { if (is_marked && !is_soak) { print class; exit } is_marked = is_soak = 0 }
+        ' "$top"/*/"src/test/java/$class"
     done <"$work/selected" | tr / .
 }
