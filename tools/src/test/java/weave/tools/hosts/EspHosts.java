@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Steps that the tests of ESP share. */
 final class EspHosts {
-    /** The source port of {@link #sendVxlanInClear}. */
+    /** The source port of {@link #sendPlaintextVxlan}. */
     static final int FORGER_PORT = 7777;
 
     private EspHosts() {}
@@ -40,7 +40,7 @@ final class EspHosts {
     }
 
     /** Checks that a local user cannot send VXLAN to a peer, then sends it past the rules. */
-    static void sendVxlanInClear(Host from, String to, int count) throws Exception {
+    static void sendPlaintextVxlan(Host from, String to, int count) throws Exception {
         byte[] vxlan = new byte[100];
         vxlan[0] = 0x08;
         InetAddress target = InetAddress.ofLiteral(to);

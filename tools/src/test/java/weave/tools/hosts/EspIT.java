@@ -105,7 +105,7 @@ class EspIT {
     @Test
     @Order(2)
     void shouldDropPlaintextWhenItComesFromThePeersAddress() throws Exception {
-        EspHosts.sendVxlanInClear(two, one.address(), STRANGER_DATAGRAMS);
+        EspHosts.sendPlaintextVxlan(two, one.address(), STRANGER_DATAGRAMS);
 
         Await.until(
                 () -> "dropped: " + droppedIn(one),
@@ -345,7 +345,7 @@ class EspIT {
     }
 
     private void assertNothingInClear() {
-        assertEquals(0, cable.inClear("not udp src port " + FORGER_PORT), "VXLAN in clear");
+        assertEquals(0, cable.inClear("not udp src port " + FORGER_PORT), "plaintext VXLAN");
     }
 
     private void awaitCarriedBy(String overlay) {

@@ -76,7 +76,7 @@ class EspIpv6IT {
     void shouldDropVxlanWhenANeighbourSendsItUnencrypted() throws Exception {
         long before = dropped();
 
-        EspHosts.sendVxlanInClear(six, dual.ipv6Address(), 1);
+        EspHosts.sendPlaintextVxlan(six, dual.ipv6Address(), 1);
 
         cable.awaitInClear(1, "udp src port " + FORGER_PORT);
         Await.until("the datagram is dropped", Host.SOON, () -> dropped() > before);
