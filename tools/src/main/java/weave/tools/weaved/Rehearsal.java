@@ -74,7 +74,8 @@ final class Rehearsal {
                 Node _ = Node.start(config(0, prefix, port, http.toString(), ""));
                 Node _ = Node.rehearse(config(1, prefix, port, "", ""), far.port())) {
             Thread.sleep(ACT_MILLIS);
-        } catch (HostException refused) {
+            RehearsedRequests.sendTo(http);
+        } catch (HostException | IOException refused) {
             // This kernel or this user may do less; the rest is learned all the same.
         } catch (InterruptedException e) {
             throw new InterruptedIOException();

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,15 @@ class TrainedIT {
         String out = run(program, "-Xlog:aot:stdout");
         assertTrue(out.contains(USED), out);
         assertTrue(out.contains("0.1.0"), out);
+    }
+
+    /** The training run ignores error responses, so only the cache shows that a request worked. */
+    @Test
+    void shouldHoldTheClassesOfFirstRequestsWhenTrainedAsRoot() throws Exception {
+        String loaded = run("weaved", "-Xlog:class+load:stdout");
+        for (String name : List.of("EndpointProgram", "ReportJson")) {
+            assertTrue(loaded.contains("." + name + " source: shared objects file"), name);
+        }
     }
 
     @ParameterizedTest
