@@ -65,7 +65,7 @@ public final class LivePage implements AutoCloseable {
     }
 
     private final PageState state;
-    private final StateStream stream;
+    private final StateStream stream = new StateStream();
     private final Executor threads = Executors.newVirtualThreadPerTaskExecutor();
 
     /** Guards {@link #state} and {@link #stream}. */
@@ -87,7 +87,6 @@ public final class LivePage implements AutoCloseable {
     public LivePage(Source source, DaemonInfo info) {
         this.source = source;
         this.state = new PageState(info);
-        this.stream = new StateStream(PageFiles.build());
     }
 
     /** Starts polling, on a platform thread: it is woken half as often as a virtual one. */

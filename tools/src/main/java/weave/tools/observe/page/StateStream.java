@@ -14,17 +14,9 @@ import weave.tools.support.http.Response;
  * the changes. Not thread-safe.
  */
 final class StateStream {
-    private final String build;
     private final EventStream events = new EventStream();
     private Map<String, Object> state = Map.of();
     private long atMillis;
-
-    /**
-     * @param build the version of the scripts; a client with another version reloads the page
-     */
-    StateStream(String build) {
-        this.build = build;
-    }
 
     boolean hasClients() {
         return events.isRead();
@@ -64,6 +56,8 @@ final class StateStream {
      */
     Response subscribe(Set<String> selected) {
         return events.answer(
-                "state", () -> PageJson.json(new PageJson.State(build, atMillis, state)), selected);
+                "state",
+                () -> PageJson.json(new PageJson.State(PageFiles.build(), atMillis, state)),
+                selected);
     }
 }
