@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -39,6 +38,9 @@ class EspIT {
 
     /** Less than the new daemon needs until it is connected: the kernel goes on by itself. */
     private static final Duration STILL_MAX = Duration.ofSeconds(5);
+
+    /** The kernel carries frames for 30 s after the connection has ended. */
+    private static final Duration WITHOUT_DAEMON = Duration.ofSeconds(30);
 
     private static final Pattern SPI = Pattern.compile("proto esp spi 0x([0-9a-f]+)");
 
@@ -218,7 +220,7 @@ class EspIT {
         // What the kernel has goes on, without the daemon and encrypted.
         Set<String> before = spis(one);
         assertFalse(before.isEmpty());
-        left.awaitReaches(right, Host.SOON);
+        left.awaitReaches(right, WITHOUT_DAEMON);
 
         one.start(PASSWORD, VXLAN);
         awaitCarriedBy("fastdp");
@@ -302,15 +304,6 @@ class EspIT {
                         left.reaches(right)
                                 && flows(two).contains("set(skb_mark(0x20000)),set(tunnel("));
         assertNothingInClear();
-    }
-
-    /** Keeps a test that fails while the daemon is down from failing the next ones too. */
-    @BeforeEach
-    void restartTheFirstHost() {
-        if (!one.isRunning()) {
-            one.start(PASSWORD, VXLAN);
-            awaitCarriedBy("fastdp");
-        }
     }
 
     private static String flows(Host host) {

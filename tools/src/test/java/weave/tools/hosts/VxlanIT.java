@@ -186,18 +186,19 @@ class VxlanIT {
     @Test
     @DirtiesLab
     void shouldInteroperateWhenAPeerHasSleeveOnly() throws Exception {
-        three.terminate();
-        startThree("--datapath=sleeve");
-        two.awaitCarriedBy("fastdp", one);
-        two.awaitCarriedBy("sleeve", three);
-        left.awaitReaches(right, Host.SOON);
-        Traffic.tcpBothWays(left, right, TRANSFER_BYTES);
-        Traffic.tcpBothWays(right, middle, TRANSFER_BYTES);
-        Traffic.arp(right, left);
-        Traffic.arp(left, right);
-        Traffic.multicast(right, middle, left);
-        Traffic.udpEcho(right, left, 9_000, PINGS);
-        Traffic.udpEcho(left, right, 1_400, PINGS);
+        Host plain = lab.host("plain");
+        lab.cable(two, plain);
+        plain.start("--datapath=sleeve", "--no-discovery", "--peers=" + Lab.address(2, 1));
+        two.awaitCarriedBy("sleeve", plain);
+        Container far = lab.container(plain);
+        left.awaitReaches(far, Host.SOON);
+        Traffic.tcpBothWays(left, far, TRANSFER_BYTES);
+        Traffic.tcpBothWays(far, middle, TRANSFER_BYTES);
+        Traffic.arp(far, left);
+        Traffic.arp(left, far);
+        Traffic.multicast(far, middle, left);
+        Traffic.udpEcho(far, left, 9_000, PINGS);
+        Traffic.udpEcho(left, far, 1_400, PINGS);
     }
 
     @Test
