@@ -157,13 +157,7 @@ class AttachAddressesIT {
         assertEquals("", lonely.weave("hide").orFail());
         assertEquals("10.77.0.1\n", lonely.weave("detach", box.name()).orFail());
         Process waiting =
-                lonely.namespace()
-                        .start(
-                                "timeout",
-                                "1",
-                                Host.DIST.resolve("bin/weave").toString(),
-                                "attach",
-                                box.name());
+                lonely.namespace().start("timeout", "1", Host.WEAVE, "attach", box.name());
         Await.until("the attempt is given up", Host.SOON, () -> !waiting.isAlive());
         assertEquals("", lonely.weave("detach", box.name()).orFail());
         assertFalse(box.namespace().ip("link").contains("ethwe"));

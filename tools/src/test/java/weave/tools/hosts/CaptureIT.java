@@ -59,6 +59,7 @@ class CaptureIT {
                         one, List.of("--container", near.namespace().name()), 4, this::talk);
         Path ofNearIp = SwitchCapture.take(one, List.of("--container", near.ip()), 4, this::talk);
 
+        List<String> pings = SwitchCapture.pings(all);
         assertEquals(
                 List.of(
                         line(asking, far),
@@ -69,10 +70,10 @@ class CaptureIT {
                         line(near, asking),
                         line(asking, near),
                         line(near, asking)),
-                SwitchCapture.pings(all));
-        assertEquals(SwitchCapture.pings(all).subList(0, 4), SwitchCapture.pings(ofFar));
-        assertEquals(SwitchCapture.pings(all).subList(4, 8), SwitchCapture.pings(ofNear));
-        assertEquals(SwitchCapture.pings(all).subList(4, 8), SwitchCapture.pings(ofNearIp));
+                pings);
+        assertEquals(pings.subList(0, 4), SwitchCapture.pings(ofFar));
+        assertEquals(pings.subList(4, 8), SwitchCapture.pings(ofNear));
+        assertEquals(pings.subList(4, 8), SwitchCapture.pings(ofNearIp));
         assertRefused("no such peer: nobody", "--peer", "nobody");
         assertRefused("nobody", "--container", "nobody");
     }

@@ -67,7 +67,7 @@ final class Cli {
     }
 
     static Result runProcess(NetworkNamespace namespace, String... arguments) {
-        Stream<String> launcher = Stream.of(Host.DIST.resolve("bin/weave").toString());
-        return namespace.run(Stream.concat(launcher, Stream.of(arguments)).toArray(String[]::new));
+        return namespace.run(
+                Stream.concat(Stream.of(Host.WEAVE), Stream.of(arguments)).toArray(String[]::new));
     }
 }

@@ -60,11 +60,11 @@ class CommandLineIT {
     @ParameterizedTest
     @ValueSource(strings = {"", "connections", "peers", "targets", "dns", "ipam", "dataplane"})
     void shouldShowStatusWithoutAJvmAsWithOne(String page) {
-        String weave = Host.DIST.resolve("bin/weave").toString();
         List<String> status = page.isEmpty() ? List.of("status") : List.of("status", page);
-        List<String> quick = new ArrayList<>(List.of("env", "WEAVED_JAVA_HOME=/nowhere", weave));
+        List<String> quick =
+                new ArrayList<>(List.of("env", "WEAVED_JAVA_HOME=/nowhere", Host.WEAVE));
         quick.addAll(status);
-        List<String> whole = new ArrayList<>(List.of(weave, "--http-addr=127.0.0.1:6784"));
+        List<String> whole = new ArrayList<>(List.of(Host.WEAVE, "--http-addr=127.0.0.1:6784"));
         whole.addAll(status);
         // Numbers of frames and times change between the two.
         assertEquals(

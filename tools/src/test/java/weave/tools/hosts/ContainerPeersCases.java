@@ -366,7 +366,6 @@ abstract class ContainerPeersCases {
         startOne(FLAG + "=false");
         inside.weave("connect", "--replace", BRIDGE_ADDRESS).orFail();
         one.awaitLog(inside.peerName(), Host.SOON);
-        inside.terminate();
     }
 
     @Test
@@ -375,7 +374,7 @@ abstract class ContainerPeersCases {
         one.terminate();
         startOne(FLAG);
         awaitRules("ip6tables");
-        one.run(List.of(Host.DIST.resolve("bin/weave").toString(), "reset")).orFail();
+        one.run(List.of(Host.WEAVE, "reset")).orFail();
         one.awaitExit();
         String rules = run(one, "iptables-save") + run(one, "ip6tables-save");
         assertFalse(rules.contains("WEAVE-PEERS"), rules);

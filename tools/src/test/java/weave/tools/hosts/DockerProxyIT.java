@@ -280,8 +280,7 @@ class DockerProxyIT {
     }
 
     private static NetworkNamespace.Result shell(Host host, String command) {
-        String program = Host.DIST.resolve("bin/weave").toString();
-        return host.run(List.of("sh", "-c", command.replace("$weave", program)));
+        return host.run(List.of("sh", "-c", command.replace("$weave", Host.WEAVE)));
     }
 
     /** Newer clients build by way of connections that turn into another protocol. */

@@ -25,6 +25,9 @@ final class Host implements AutoCloseable {
     /** The daemon's launcher in {@link #DIST}. */
     static final String WEAVED = DIST.resolve("bin/weaved").toString();
 
+    /** The CLI's launcher in {@link #DIST}. */
+    static final String WEAVE = DIST.resolve("bin/weave").toString();
+
     static final int HTTP_PORT = 6784;
     static final int OVERLAY_PORT = 6783;
 

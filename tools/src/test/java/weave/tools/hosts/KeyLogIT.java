@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,9 +47,7 @@ class KeyLogIT {
         Await.until(
                 () -> "both are in " + read(capture, keys, "icmp"),
                 Host.SOON,
-                () ->
-                        read(capture, keys, "icmp").contains(asked)
-                                && read(capture, keys, "icmp").contains(answered));
+                () -> Stream.of(asked, answered).allMatch(read(capture, keys, "icmp")::contains));
         String said = read(capture, keys, "weave");
         assertTrue(said.contains("features of two"), said);
         assertTrue(said.contains("gossip topology from one"), said);

@@ -82,7 +82,7 @@ final class NetavarkPodman {
                         List.of(
                                 "env",
                                 "PATH=" + folder.resolve("bin") + ":" + System.getenv("PATH"),
-                                Host.DIST.resolve("bin/weave").toString(),
+                                Host.WEAVE,
                                 "setup-cni",
                                 "--bin-dir=" + folder.resolve("cni"),
                                 "--conf-dir=" + folder.resolve("cni"),

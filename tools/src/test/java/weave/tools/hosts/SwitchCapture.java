@@ -37,7 +37,7 @@ final class SwitchCapture {
         Path file = Files.createTempFile(host.folder(), "capture", ".pcapng");
         Path log = file.resolveSibling(file.getFileName() + ".log");
         List<String> command = new ArrayList<>();
-        command.addAll(List.of(Host.DIST.resolve("bin/weave").toString(), "capture"));
+        command.addAll(List.of(Host.WEAVE, "capture"));
         command.addAll(List.of("-w", file.toString()));
         command.addAll(choice);
         Process capture = host.namespace().start(log, command.toArray(String[]::new));

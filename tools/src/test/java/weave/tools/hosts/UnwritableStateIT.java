@@ -86,8 +86,7 @@ class UnwritableStateIT {
     }
 
     private NetworkNamespace.Result weave(String... arguments) {
-        String weave = Host.DIST.resolve("bin/weave").toString();
-        return one.run(Stream.concat(Stream.of(weave), Stream.of(arguments)).toList());
+        return one.run(Stream.concat(Stream.of(Host.WEAVE), Stream.of(arguments)).toList());
     }
 
     private String shell(String script) {

@@ -169,7 +169,8 @@ abstract class ZeroCopyCases {
                         """
                                 .formatted(VLAN, GUEST))
                 .orFail();
-        startDaemon("--datapath=xdp --uplink=vlan");
+        // The emulated verifier needs most of a minute for the programs that count flows.
+        startDaemon("--datapath=xdp --uplink=vlan --flows=false");
         awaitUplink("/Nics", "eth0 (active), eth1 (standby)");
         assertContainersExchangeTraffic();
 
