@@ -45,7 +45,8 @@ tests_that_use() {
     names=$(basename "$1" .java)
     while [ "$found" != "$previous" ]; do
         previous=$found
-        found=$(grep -rlwF --include='*.java' "$names" "$top"/*/src/test/java | sort)
+        # Nothing names a class that was deleted.
+        found=$({ grep -rlwF --include='*.java' "$names" "$top"/*/src/test/java || [ $? = 1 ]; } | sort)
         # Other tests name a test in comments, so only helpers and superclasses pass a change on.
         names=$({ echo "$names"; sed -E '/^$/d; s#.*/##; s#\.java$##; /(Test|IT)$/d' <<<"$found"; } | sort -u)
     done
@@ -65,7 +66,7 @@ tests_of_file() {
         pom.xml | .mvn/* | */pom.xml) test_classes ;;
         */src/main/java/module-info.java) ;;
         */src/main/*) test_classes ;;
-        */src/test/resources/*) test_classes "${1%%/*}" | grep 'Test\.java$' ;;
+        */src/test/resources/*) test_classes "${1%%/*}" | sed -n '/Test\.java$/p' ;;
     esac
 }
 
@@ -76,7 +77,7 @@ tests_of_changes() {
         owners=''
         [[ $file = */src/test/java/* ]] || owners=$(features_of <<<"$file")
         features+=$owners$'\n'
-        [ -n "$owners" ] || tests_of_file "$file" || true
+        [ -n "$owners" ] || tests_of_file "$file"
     done
     features=$(sort -u <<<"$features" | xargs)
     say "changed features: ${features:-none}" >&2
