@@ -61,6 +61,8 @@
         <test.heap>1g</test.heap>
         <!-- A single test that takes ten minutes hangs. -->
         <test.options>-ea -Djunit.jupiter.extensions.autodetection.enabled=true -Djunit.jupiter.execution.timeout.default=600 -Djunit.jupiter.execution.timeout.threaddump.enabled=true -Xmx${test.heap} ${test.system-calls} ${test.libraries} --enable-native-access=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED</test.options>
+        <!-- Mesh simulations allocate many short-lived objects: G1 needs a fifth more CPU time. -->
+        <test.unit-options>-XX:+UseParallelGC</test.unit-options>
         <vectors.dir/>
 
         <!-- Every check of Error Prone that is on by itself is an error here, but for these. -->
@@ -286,9 +288,7 @@
                     <version>3.6.1</version>
                     <configuration>
                         <useModulePath>false</useModulePath>
-                        <!-- Storms of a whole mesh make much that lives shortly: G1 takes a fifth more
-                             of the processors. -->
-                        <argLine>${test.options} -XX:+UseParallelGC</argLine>
+                        <argLine>${test.options} ${test.unit-options}</argLine>
                         <excludedGroups>${excluded.tests}</excludedGroups>
                         <trimStackTrace>false</trimStackTrace>
                         <systemPropertyVariables>

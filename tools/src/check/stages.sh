@@ -1,6 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
-# Part of tools/check: the stages of the gate. They run one after the other; each has just enough
-# processes to keep two CPUs busy.
+# Part of tools/check: the stages of the gate. Background jobs use the CPU time that a stage leaves idle.
 
 # Tests of the sources, the documents and released names: they take seconds.
 QUICK_TESTS=TidyTest,FeatureMapTest,DocsTest,MetricsDocumentTest,ReleasedNamesTest
@@ -9,8 +8,9 @@ COMPILED=(-Dspotless.check.skip=true -Denforcer.skip=true -Dmaven.compiler.useIn
 
 # A test run changes nothing in the modules' class folders, so that several can run at once.
 READ_ONLY=(-Dmaven.resources.skip=true -Dexec.skip=true -Dmdep.skip=true)
-# The unit tests of these modules take about as long as those of the others, and run beside them.
-LATE_MODULES=(bench tools)
+
+# The pids of the background jobs, by name.
+declare -A running=()
 
 maven() {
     local log=$work/maven.$BASHPID.log
@@ -31,11 +31,18 @@ unit_tests() { [ "$units" = no ] || run_tests -T 1C surefire:test "$@"; }
 parallel_tests() { [ "$hosts" = no ] || run_tests -Pprivileged failsafe:integration-test@side-by-side "$@"; }
 serial_tests() { [ "$hosts" = no ] || run_tests -Pprivileged failsafe:integration-test@alone "$@"; }
 
-# unit_tests_without NAME: omits the classes that it reads. NAME is that of a file in `work`.
-unit_tests_without() {
-    local excluded_units=$work/$1
-    cat "$work/excluded" - >"$excluded_units"
-    run_tests -Pprivileged surefire:test
+# The module tools depends on all others, so their tests can run while it is being compiled.
+unit_tests_of_libraries() {
+    until grep -qs 'Building weaved tools' "$work"/maven.*.log; do sleep 1; done
+    unit_tests -Pprivileged -pl '!tools'
+}
+
+# Maven cannot select tools without the modules that it needs, so their tests are excluded.
+unit_tests_of_tools() {
+    local excluded_units=$work/excluded-libraries
+    test_classes | sort | comm -23 - <(test_classes tools | sort) | cat "$work/excluded" - >"$excluded_units"
+    # They end before C2 has paid off.
+    unit_tests -Pprivileged '-Dtest.unit-options=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 }
 
 # Sets `units`, `hosts` and `named`, and writes the files `selected` and `excluded`, which name test classes.
@@ -131,39 +138,60 @@ load_programs() {
         || kernel_tests --kernel process --programs
 }
 
-# follow PID LOG: shows the log of a background job until that ends; returns its status.
-follow() {
-    tail -n +1 -f --pid="$1" "$2"
-    wait "$1"
+# start_job FUNCTION [ARGUMENT...]: runs it in the background.
+start_job() {
+    "$@" >"$work/$1.log" 2>&1 &
+    running[$1]=$!
 }
 
-# Three jobs that use one CPU each, and often less.
-distribution_and_unit_tests() {
-    local distribution late status=0
+# Shows the log of each background job until that ends; fails if one has failed.
+await_jobs() {
+    local name status=0
+    for name in "${!running[@]}"; do
+        tail -n +1 -f --pid="${running[$name]}" "$work/$name.log"
+        wait "${running[$name]}" || status=$?
+    done
+    running=()
+    return "$status"
+}
+
+cancel_jobs() {
+    [ ${#running[@]} != 0 ] || return 0
+    with_descendants "${running[@]}" | xargs -r kill 2>/dev/null
+    wait "${running[@]}"
+    running=()
+    # The summary would report the interrupted classes as hung.
+    rm -f "$work"/maven.*.log
+    remove_abandoned
+}
+
+distribution_and_kernel_unit_tests() { build_distribution && load_programs && user_mode_linux Test; }
+
+build_and_unit_tests() {
+    local status=0
+    [ "$named" = yes ] || start_job unit_tests_of_libraries
+    if ! { lint_and_compile && prepare_platforms; }; then
+        cancel_jobs
+        return 1
+    fi
+    stage "distribution and unit tests"
     if [ "$named" = yes ]; then
         build_distribution && unit_tests -Pprivileged
         return
     fi
-    { build_distribution && user_mode_linux IT; } >"$work/distribution.log" 2>&1 &
-    distribution=$!
-    {
-        test_classes | sort | comm -23 - <(test_classes "${LATE_MODULES[@]}" | sort) \
-            | unit_tests_without early-classes && load_programs && user_mode_linux Test
-    } >"$work/late.log" 2>&1 &
-    late=$!
-    test_classes "${LATE_MODULES[@]}" | unit_tests_without late-classes || status=$?
-    follow "$late" "$work/late.log" || status=$?
-    follow "$distribution" "$work/distribution.log" || status=$?
-    return "$status"
+    start_job distribution_and_kernel_unit_tests
+    unit_tests_of_tools || status=$?
+    await_jobs && return "$status"
 }
 
 run_gate() {
-    lint_and_compile && prepare_platforms || return
-    stage "distribution, unit tests and Linux 6.1"
-    distribution_and_unit_tests || return
+    local status=0
+    build_and_unit_tests || return
     [ "$hosts" = yes ] || return 0
     stage "hosts, several classes at a time"
     parallel_tests "-Dexcluded.tests=$excluded_tags" || return
-    stage "zero copy and the cluster, one class at a time"
-    serial_tests "-Dexcluded.tests=$excluded_tags"
+    stage "zero copy, the cluster, and hosts on Linux 6.1"
+    [ "$named" = yes ] || start_job user_mode_linux IT
+    serial_tests "-Dexcluded.tests=$excluded_tags" || status=$?
+    await_jobs && return "$status"
 }
