@@ -87,10 +87,11 @@ tests_of_changes() {
 # Restricts the run to the tests for the changes since `since`.
 select_changed_tests() {
     changed_files "$since" >"$work/files"
-    say "$(wc -l <"$work/files") files changed since this branch left $since"
+    say "files changed since this branch left $since: $(wc -l <"$work/files")"
     tests_of_changes <"$work/files" | sort -u >"$work/selected"
     test_classes | sort | comm -23 - "$work/selected" >>"$work/excluded"
-    say "selected $(grep -c 'Test\.java$' "$work/selected") classes of unit tests, and these integration tests:" \
+    say "selected $(grep -c 'Test\.java$' "$work/selected") classes of unit tests, and these integration tests," \
+        "without any that are @Soak:" \
         "$(sed -n 's#.*/\(.*IT\)\.java$#\1#p' "$work/selected" | sort | xargs)"
     grep -q 'IT\.java$' "$work/selected" || hosts=no
     [ "$hosts" = yes ] || [ -n "$(selected_with 'Privileged|InKernelLab')" ] || mode=fast

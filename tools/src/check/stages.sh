@@ -65,7 +65,7 @@ select_tests() {
 lint_and_compile() {
     stage "linters"
     "$top/tools/lint" || return
-    stage "format, compiler, Error Prone and quick tests"
+    stage "build: format, compiler, Error Prone and quick tests"
     if [ "$named" = yes ]; then
         maven -Plint -T 1C test-compile "${arguments[@]}"
     else
@@ -174,7 +174,7 @@ build_and_unit_tests() {
         cancel_jobs
         return 1
     fi
-    stage "distribution and unit tests"
+    stage "unit tests, and the distribution"
     if [ "$named" = yes ]; then
         build_distribution && unit_tests -Pprivileged
         return
@@ -188,9 +188,9 @@ run_gate() {
     local status=0
     build_and_unit_tests || return
     [ "$hosts" = yes ] || return 0
-    stage "hosts, several classes at a time"
+    stage "hosts: several classes at a time"
     parallel_tests "-Dexcluded.tests=$excluded_tags" || return
-    stage "zero copy, the cluster, and hosts on Linux 6.1"
+    stage "platforms: NIC driver, cluster and Linux 6.1, as far as selected"
     [ "$named" = yes ] || start_job user_mode_linux IT
     serial_tests "-Dexcluded.tests=$excluded_tags" || status=$?
     await_jobs && return "$status"

@@ -51,6 +51,8 @@ summarize() {
     print_stages
     [ "$tests" = 0 ] || print_classes
     [ ! -e "$work/scripts-passed" ] || tests=$((tests + $(wc -l <"$work/scripts-passed")))
+    # Again, because they were reported far above.
+    cat "$work/problems"
     first_failures
     tests_with 'failure|error' | while read -r line; do say "failed: $line"; done
     tests_with skipped | while read -r line; do say "skipped: $line"; done

@@ -55,7 +55,7 @@ print_classes() {
             cost = name in cpu && name !~ /\.cluster\./ ? cpu[name] : $1
             printf "%f\t%7.0f  %7s  %s\n", cost, $1, name in cpu ? sprintf("%.0f", cpu[name]) : "-", name
         }' "$work/cpu" - | sort -rn | cut -f2 >"$all"
-    say "the most expensive classes, in seconds (all are in ${all#"$top"/}):"
+    say "the most expensive classes, in seconds; - is not measured (all are in ${all#"$top"/}):"
     echo "elapsed      CPU"
     head -n 10 "$all"
 }
