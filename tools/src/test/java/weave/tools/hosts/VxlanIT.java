@@ -190,6 +190,7 @@ class VxlanIT {
         lab.cable(two, plain);
         plain.start("--datapath=sleeve", "--no-discovery", "--peers=" + Lab.address(2, 1));
         two.awaitCarriedBy("sleeve", plain);
+        two.awaitCarriedBy("fastdp", one);
         Container far = lab.container(plain);
         left.awaitReaches(far, Host.SOON);
         Traffic.tcpBothWays(left, far, TRANSFER_BYTES);
