@@ -169,7 +169,7 @@ abstract class ZeroCopyCases {
                         """
                                 .formatted(VLAN, GUEST))
                 .orFail();
-        // The emulated verifier needs most of a minute for the programs that count flows.
+        // The guest needs most of a minute to open the programs that count flows.
         startDaemon("--datapath=xdp --uplink=vlan --flows=false");
         awaitUplink("/Nics", "eth0 (active), eth1 (standby)");
         assertContainersExchangeTraffic();
