@@ -20,7 +20,7 @@ public final class BypassState {
         return switch (verdict.rules()) {
             case NONE -> BypassMode.ALL;
             case STANDARD -> BypassMode.PER_CONNECTION;
-            case FOREIGN -> BypassMode.OFF;
+            case BY_ADDRESS, FOREIGN -> BypassMode.OFF;
         };
     }
 

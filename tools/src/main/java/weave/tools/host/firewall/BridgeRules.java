@@ -11,6 +11,9 @@ public enum BridgeRules {
      */
     STANDARD,
 
+    /** Also other rules, all of which decide by address. Other connections may bypass. */
+    BY_ADDRESS,
+
     /** Any other rule, or rules that cannot be read: nothing may bypass. */
     FOREIGN
 }
