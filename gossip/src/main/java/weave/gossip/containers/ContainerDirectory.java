@@ -3,6 +3,7 @@ package weave.gossip.containers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -12,6 +13,7 @@ import weave.gossip.channel.GossipSender;
 import weave.gossip.mesh.ControlLoop;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.shared.SharedChannel;
+import weave.gossip.topology.Peer;
 
 /**
  * The containers of the mesh, each with its labels and addresses: tells everybody of those of this
@@ -29,6 +31,7 @@ public final class ContainerDirectory {
     private final LongSupplier clock;
     private final ContainerTable table;
     private final SharedChannel<Container, ContainerTable> channel;
+    private final StateRequests requests;
     private final List<Runnable> listeners = new ArrayList<>();
 
     /**
@@ -51,6 +54,7 @@ public final class ContainerDirectory {
         this.table = new ContainerTable(self, bounds, _ -> changed());
         this.channel =
                 new SharedChannel<>("containers", new ContainerCodec(), table, isKnown, clock);
+        this.requests = new StateRequests(channel, loop, this::tellListeners);
     }
 
     /** Joins a mesh that is about to start; to be called once. */
@@ -66,9 +70,30 @@ public final class ContainerDirectory {
 
     /** The same where something else than a mesh carries the channel. */
     public void join(BiFunction<String, GossipChannel, GossipSender> register) {
-        channel.sender(register.apply(CHANNEL, channel));
+        GossipSender sender = register.apply(CHANNEL, requests);
+        channel.sender(sender);
+        requests.sender(sender);
         channel.holdEarlyEntries(loop);
         channel.sweep(loop);
+    }
+
+    /** Asks each peer for its containers once the mesh has a connection. Call it before that. */
+    public void askPeers(MeshRouter mesh) {
+        requests.ask(() ->
+                mesh.peers().all().stream()
+                        .map(Peer::name)
+                        .filter(peer -> !peer.equals(mesh.name()))
+                        .toList());
+    }
+
+    /** Declares that all containers of this host are announced, so that peers get answers. */
+    public void beginAnswering() {
+        requests.beginAnswering();
+    }
+
+    /** The peers that have sent all their containers in answer to {@link #askPeers}. */
+    public Set<PeerName> answered() {
+        return requests.answered();
     }
 
     /**
@@ -95,14 +120,18 @@ public final class ContainerDirectory {
         return table.byHost();
     }
 
-    /** Adds somebody who is called when {@link #all} has changed, once for what changed at once. */
+    /** Adds a listener for changes of {@link #all} and {@link #answered}. */
     public void onChange(Runnable listener) {
         listeners.add(listener);
     }
 
     private void changed() {
         if (table.takeChange()) {
-            List.copyOf(listeners).forEach(Runnable::run);
+            tellListeners();
         }
+    }
+
+    private void tellListeners() {
+        List.copyOf(listeners).forEach(Runnable::run);
     }
 }

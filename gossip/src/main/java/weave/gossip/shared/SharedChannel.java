@@ -75,7 +75,12 @@ public class SharedChannel<E extends SharedEntry<E>, T extends SharedTable<E>>
         }
     }
 
-    /** Ignored, because on these channels nothing is ever said to one peer alone. */
+    /** The live entries of this peer. */
+    public final GossipData ownEntries() {
+        return data(clock.getAsLong(), table.own());
+    }
+
+    /** Ignored, because the table has no messages for one peer alone. */
     @Override
     public final void onUnicast(PeerName source, byte[] data) {}
 

@@ -120,4 +120,29 @@ class ContainersOverMeshTest {
         assertTrue(one.isEstablishedWith(original));
         assertEquals(0, original.status().terminationCount());
     }
+
+    @Test
+    void shouldGetAnswersThroughARelayWhenPeersKnowAllTheirContainers() {
+        TestPeer relay = peer(1);
+        List<TestPeer> others = List.of(peer(2), peer(3), peer(4));
+        List<ContainerDirectory> theirs = others.stream().map(this::directory).toList();
+        others.forEach(one -> one.connect(relay));
+        Entry container = container("c1", "web", "10.32.0.1");
+        theirs.get(0).announce(container);
+        theirs.get(0).beginAnswering();
+        theirs.get(1).beginAnswering();
+        loop.runSeconds(5);
+
+        TestPeer late = peer(5);
+        ContainerDirectory asking = directory(late);
+        asking.askPeers(late.router);
+        late.connect(relay);
+
+        assertTrue(loop.runUntil(3, () -> asking.answered().size() == 2));
+        assertEquals(List.of(container), asking.all());
+        assertEquals(Set.of(others.get(0).name, others.get(1).name), asking.answered());
+        theirs.get(2).beginAnswering();
+        assertTrue(loop.runUntil(5, () -> asking.answered().size() == 3));
+        assertEquals(0, relay.status().terminationCount());
+    }
 }

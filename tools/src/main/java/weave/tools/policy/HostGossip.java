@@ -27,7 +27,7 @@ import weave.kernel.link.Link;
 
 /**
  * Announces this host's addresses to the mesh, and reads what the mesh knows about the other hosts.
- * After construction, all methods run on the control loop.
+ * Once the mesh has started, all methods run on the control loop.
  */
 final class HostGossip {
     /** Has the format of the container directory, with one entry for each peer. */
@@ -103,8 +103,14 @@ final class HostGossip {
                         .toList());
     }
 
+    /** Call it before the mesh starts. */
+    void askPeers() {
+        directory.askPeers(mesh);
+    }
+
     void announce(Entry entry) {
         directory.announce(entry);
+        directory.beginAnswering();
     }
 
     HostTable.Peers peers() {

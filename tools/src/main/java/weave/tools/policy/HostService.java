@@ -95,6 +95,9 @@ public final class HostService implements Service {
         this.gossip =
                 new HostGossip(mesh, loop, ring, ipv6, hasPolicy ? wakeups::release : () -> {});
         this.table = new HostTable(hasPolicy ? SavedHosts.read(store) : Map.of(), loop.nanoTime());
+        if (hasPolicy) {
+            gossip.askPeers();
+        }
     }
 
     @Override

@@ -46,7 +46,8 @@ public final class PodAddresses {
      * @return the pods that have addresses
      */
     public synchronized List<Workload> join(List<Workload> listed) {
-        Map<Sandbox, List<AddressPrefix>> sandboxes = sandboxes(registry.snapshot());
+        WorkloadSnapshot snapshot = registry.snapshot();
+        Map<Sandbox, List<AddressPrefix>> sandboxes = sandboxes(snapshot);
         confirmed.retainAll(sandboxes.keySet());
         Map<String, List<Sandbox>> byPod = new HashMap<>();
         Set<AddressPrefix> attached = new HashSet<>();
@@ -54,15 +55,44 @@ public final class PodAddresses {
             byPod.computeIfAbsent(sandbox.pod, _ -> new ArrayList<>()).add(sandbox);
             attached.addAll(addresses);
         });
+        Map<String, List<AddressPrefix>> retained = retained(snapshot, listed, attached);
         List<Workload> joined = new ArrayList<>();
         for (Workload pod : listed) {
             List<Sandbox> own = byPod.getOrDefault(pod.fullName(), List.of());
-            List<AddressPrefix> addresses = List.copyOf(addresses(pod, own, sandboxes, attached));
+            Set<AddressPrefix> found = addresses(pod, own, sandboxes, attached);
+            if (own.isEmpty()) {
+                found.addAll(retained.getOrDefault(pod.fullName(), List.of()));
+            }
+            List<AddressPrefix> addresses = List.copyOf(found);
             if (!addresses.isEmpty()) {
                 joined.add(addresses.equals(pod.addresses()) ? pod : pod.at(addresses));
             }
         }
         return List.copyOf(joined);
+    }
+
+    /**
+     * By pod, the addresses of a retained sandbox that the API server confirms: it lists one of
+     * them for this pod, and no other pod has any. It may lack those of the other family.
+     */
+    private static Map<String, List<AddressPrefix>> retained(
+            WorkloadSnapshot snapshot, List<Workload> listed, Set<AddressPrefix> attached) {
+        Map<String, List<AddressPrefix>> byPod = new HashMap<>();
+        if (snapshot.retained().isEmpty()) {
+            return byPod;
+        }
+        Map<AddressPrefix, String> holders = new HashMap<>();
+        listed.forEach(pod -> pod.addresses().forEach(one -> holders.put(one, pod.fullName())));
+        for (weave.tools.workload.Workload one : snapshot.retained()) {
+            List<AddressPrefix> addresses = LocalEndpoint.prefixes(one.addresses());
+            List<String> pods =
+                    addresses.stream().filter(holders::containsKey).map(holders::get).toList();
+            if (Set.copyOf(pods).equals(Set.of(one.displayName()))
+                    && Collections.disjoint(attached, addresses)) {
+                byPod.put(one.displayName(), addresses);
+            }
+        }
+        return byPod;
     }
 
     private Set<AddressPrefix> addresses(

@@ -27,9 +27,11 @@ import weave.tools.host.SwitchPorts;
 import weave.tools.support.HostException;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
+import weave.tools.workload.RemoteHosts;
 import weave.tools.workload.Workload;
 import weave.tools.workload.WorkloadListener;
 import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.WorkloadRegistry.Predecessor;
 
 /**
  * Network policy. Each port gets the policy programs before it joins the switch, and its workload's
@@ -98,6 +100,7 @@ public final class PolicyService implements Service, WorkloadListener {
      *     enforced
      * @param nodePods called only while pods that Weave Net attached are unidentified
      * @param nodeSources creates the sources of the hosts' addresses
+     * @param askPeers asks the other hosts for their workloads
      * @return empty if policy is off
      * @throws HostException if the policy file is invalid, or the kernel too old
      */
@@ -108,6 +111,7 @@ public final class PolicyService implements Service, WorkloadListener {
             Supplier<PolicySource> clusterSource,
             InheritedPods.Lister nodePods,
             Supplier<List<PolicySource>> nodeSources,
+            Supplier<RemoteHosts> askPeers,
             WorkloadRegistry registry,
             ControlLoop loop) {
         if (!settings.isOn()) {
@@ -125,14 +129,37 @@ public final class PolicyService implements Service, WorkloadListener {
         Optional<InheritedPods> inherited =
                 cluster.map(pods -> new InheritedPods(node.bridge(), registry, pods, nodePods));
         inherited.ifPresent(all::add);
-        all.addAll(nodeSources.get());
-        all.add(new MeshSource(registry, loop, cluster));
+        RemoteHosts peers = askPeers.get();
+        // A cluster's pods come from the API server, which the first tables wait for anyway.
+        if (cluster.isEmpty()
+                && registry.predecessor() == Predecessor.WITHOUT_SAVED_WORKLOADS
+                && PortGuards.unguarded(node.bridge()).isEmpty()) {
+            all.add(new InheritedTables(registry, loop, peers, all.getFirst()));
+        }
+        List<PolicySource> hosts = nodeSources.get();
+        all.addAll(hosts);
+        all.add(new MeshSource(registry, loop, cluster, memory(node, registry, peers, hosts)));
         all.add(new HostSource(registry, cluster.isPresent()));
         PolicyService service =
                 new PolicyService(
                         node, endpoints, registry, cluster, inherited, settings.sources(), all);
         registry.addListener(service);
         return Optional.of(service);
+    }
+
+    private static MeshSource.Memory memory(
+            NodeConfig node,
+            WorkloadRegistry registry,
+            RemoteHosts peers,
+            List<PolicySource> hosts) {
+        SavedWorkloads file = SavedWorkloads.at(node.databasePrefix());
+        return new MeshSource.Memory(
+                file,
+                registry.predecessor() == Predecessor.WITH_SAVED_WORKLOADS
+                        ? file.read()
+                        : List.of(),
+                peers,
+                () -> hosts.stream().flatMap(one -> one.snapshot().nodes().stream()).toList());
     }
 
     /** Wraps the switch so that each port gets the policy programs before it joins. */

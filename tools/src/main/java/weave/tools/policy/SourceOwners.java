@@ -81,6 +81,10 @@ final class SourceOwners {
                         .flatMap(one -> one.interfaces().stream())
                         .sorted(WEAKEST_FIRST)
                         .toList();
+        // The addresses of retained workloads are among those of all workloads, unless disputed.
+        registry.retained().stream()
+                .flatMap(one -> one.interfaces().stream())
+                .forEach(one -> claim(List.of(), one.mac(), Sources.ELSEWHERE));
         local.stream().filter(one -> unidentified.contains(one.port())).forEach(this::claim);
         Map<String, Interface> localPods = new HashMap<>();
         registry.local().stream()

@@ -46,6 +46,8 @@ public final class HostReset {
                     "state.db",
                     "state.db.new",
                     "counters",
+                    "workloads",
+                    "workloads.new",
                     ClusterSafeguardsCache.FILE,
                     LEFT,
                     StateLock.FILE);

@@ -161,7 +161,7 @@ final class NodeServices {
         var findings = new NodeFindings(mesh, loop, services, isReady, neighbours, ring);
         var dns = services.add("dns", () -> dns(pool, inherited));
         NameRegistry names = dns.map(DnsService::registry).orElse(NameRegistry.none());
-        services.add("directory", this::directory);
+        var directory = services.add("directory", this::directory);
         services.add(DirectRoutingService.NAME, this::directRouting);
         var translation = services.add(ServiceTranslation.NAME, this::translation);
         services.require("endpoints", this::endpoints);
@@ -172,7 +172,8 @@ final class NodeServices {
         var hosts = services.require("hosts", () -> hosts(ring));
         var policy =
                 services.require(
-                        "policy", () -> hosts.flatMap(all -> policy(all, translation, pods)));
+                        "policy",
+                        () -> hosts.flatMap(all -> policy(all, directory, translation, pods)));
         var metadata =
                 services.add(
                         ClusterMetadataService.NAME,
@@ -304,6 +305,7 @@ final class NodeServices {
 
     private Optional<PolicyService> policy(
             HostService hosts,
+            Optional<DirectoryService> directory,
             Optional<ServiceTranslation> translation,
             Optional<ClusterPods> pods) {
         PolicySources sources = new PolicySources(config, store, hosts);
@@ -323,6 +325,7 @@ final class NodeServices {
                                 cluster,
                                 this::nodePods,
                                 nodes,
+                                () -> directory.orElseThrow().askPeers(mesh),
                                 workloads,
                                 loop));
     }

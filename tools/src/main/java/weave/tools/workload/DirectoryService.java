@@ -3,16 +3,20 @@ package weave.tools.workload;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import weave.core.peer.PeerName;
 import weave.gossip.containers.ContainerDirectory;
 import weave.gossip.containers.Entry;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.mesh.ControlLoop;
 import weave.gossip.mesh.MeshRouter;
+import weave.gossip.topology.Peer;
 import weave.tools.daemon.Service;
 import weave.tools.workload.Workload.Interface;
 import weave.tools.workload.Workload.Source;
@@ -37,6 +41,10 @@ public final class DirectoryService implements Service, WorkloadListener {
     /** Where each local workload is announced, by its id. */
     private final Map<String, ContainerDirectory> announced = new HashMap<>();
 
+    /** The peers that had answered, and those that had entries, at the last copy. */
+    private Set<PeerName> answered = Set.of();
+
+    private Set<PeerName> listed = Set.of();
     private long entryCount;
     private boolean isCopyScheduled;
     private volatile boolean isClosed;
@@ -71,6 +79,51 @@ public final class DirectoryService implements Service, WorkloadListener {
                 loop,
                 peer -> mesh.peers().find(peer).isPresent(),
                 () -> System.currentTimeMillis() / MILLIS_PER_SECOND);
+    }
+
+    /** Asks the peers for their workloads. Call it before the mesh starts. */
+    public RemoteHosts askPeers(MeshRouter mesh) {
+        containers.askPeers(mesh);
+        pods.askPeers(mesh);
+        return new RemoteHosts() {
+            @Override
+            public boolean hasAnswered(PeerName peer) {
+                return answered.contains(peer);
+            }
+
+            @Override
+            public boolean isUnattended(PeerName peer) {
+                return mesh.unattended().all().contains(peer);
+            }
+
+            @Override
+            public boolean isAlone() {
+                return mesh.peers().count() == 1;
+            }
+
+            @Override
+            public boolean haveAllReported() {
+                return !isAlone()
+                        && mesh.peers().all().stream().map(Peer::name).allMatch(this::hasReported);
+            }
+
+            /** A neighbour sends all that it knows when it connects. */
+            private boolean hasReported(PeerName peer) {
+                return peer.equals(self)
+                        || answered.contains(peer)
+                        || listed.contains(peer)
+                        || mesh.isNeighbour(peer);
+            }
+        };
+    }
+
+    /** All services have begun, so the registry has this host's workloads. */
+    @Override
+    public void awaitReady() {
+        loop.execute(() -> {
+            containers.beginAnswering();
+            pods.beginAnswering();
+        });
     }
 
     DirectoryService listening() {
@@ -138,6 +191,9 @@ public final class DirectoryService implements Service, WorkloadListener {
         hosts.addAll(pods.byHost().entrySet());
         hosts.removeIf(host -> host.getKey().equals(self));
         entryCount = hosts.stream().mapToLong(host -> host.getValue().size()).sum();
+        listed = hosts.stream().map(Map.Entry::getKey).collect(Collectors.toSet());
+        answered = new HashSet<>(containers.answered());
+        answered.retainAll(pods.answered());
         registry.setGossiped(() ->
                 hosts.stream()
                         .flatMap(host ->

@@ -16,6 +16,7 @@ import weave.gossip.store.StateStore;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.tools.workload.Workload.Interface;
+import weave.tools.workload.WorkloadRegistry.Predecessor;
 
 /**
  * Stores the MAC and the addresses of each port. A starting daemon reads interfaces from inside
@@ -31,7 +32,14 @@ final class PortRecord {
     private static final String SEPARATOR = "\t";
     private static final int HEX = 16;
 
+    /**
+     * A line which says that this daemon also saves the other hosts' workloads. A release that does
+     * not save them ignores the line and removes it, so that their file is known to be outdated.
+     */
+    private static final String SAVES_WORKLOADS = "saves-workloads";
+
     private final StateStore store;
+    private final Predecessor predecessor;
 
     /** The limits for interfaces that are read from a container, by port index. */
     private final Map<Integer, Entry> limits = new ConcurrentHashMap<>();
@@ -59,6 +67,17 @@ final class PortRecord {
                 limits.put(port, new Entry(Long.parseLong(parts.get(1), HEX), addresses));
             }
         }
+        if (limits.isEmpty()) {
+            predecessor = Predecessor.NONE;
+        } else if (text.lines().anyMatch(SAVES_WORKLOADS::equals)) {
+            predecessor = Predecessor.WITH_SAVED_WORKLOADS;
+        } else {
+            predecessor = Predecessor.WITHOUT_SAVED_WORKLOADS;
+        }
+    }
+
+    Predecessor predecessor() {
+        return predecessor;
     }
 
     /** Deletes the record, which a daemon that does not maintain it would leave stale. */
@@ -133,11 +152,12 @@ final class PortRecord {
         Map<Integer, Entry> entries = entries(interfaces);
         entries.keySet().retainAll(links.keySet());
         limits.forEach(entries::putIfAbsent);
-        byte[] text =
-                entries.entrySet().stream()
-                        .map(one -> line(links.get(one.getKey()), one.getValue()))
-                        .collect(Collectors.joining("\n"))
-                        .getBytes(StandardCharsets.UTF_8);
+        List<String> lines = new ArrayList<>();
+        entries.forEach((port, entry) -> lines.add(line(links.get(port), entry)));
+        if (!lines.isEmpty()) {
+            lines.add(SAVES_WORKLOADS);
+        }
+        byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
         if (!Arrays.equals(text, store.get(KEY).orElse(new byte[0]))) {
             store.putOrDefer(KEY, text);
         }

@@ -81,6 +81,20 @@ public final class WorkloadRegistry {
         return portRecord.isPresent();
     }
 
+    /** What the previous daemon has left. Valid after {@link #protectIdentities}. */
+    public Predecessor predecessor() {
+        return portRecord.map(PortRecord::predecessor).orElse(Predecessor.NONE);
+    }
+
+    /** The previous daemon on this host, as far as network policy is concerned. */
+    public enum Predecessor {
+        /** It enforced no policy, or its ports are gone, as after a reboot. */
+        NONE,
+        /** A release that enforced policy, but did not save the other hosts' workloads. */
+        WITHOUT_SAVED_WORKLOADS,
+        WITH_SAVED_WORKLOADS
+    }
+
     void savePorts() {
         portRecord.ifPresent(record -> record.save(() -> snapshot.localInterfaces()));
     }
@@ -286,6 +300,11 @@ public final class WorkloadRegistry {
     /** Sets the pods that the API server lists. The collection must not change afterwards. */
     public synchronized void setPods(Collection<weave.core.policy.Workload> pods) {
         snapshot = snapshot.withPods(pods);
+    }
+
+    /** Sets the {@link WorkloadSnapshot#retained} workloads. */
+    public synchronized void setRetained(List<Workload> workloads) {
+        snapshot = snapshot.withRetained(workloads);
     }
 
     /**

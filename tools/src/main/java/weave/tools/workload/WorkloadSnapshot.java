@@ -23,11 +23,12 @@ import weave.tools.workload.Workload.Source;
  */
 public final class WorkloadSnapshot {
     static final WorkloadSnapshot EMPTY =
-            new WorkloadSnapshot(new TreeMap<>(), List::of, List.of());
+            new WorkloadSnapshot(new TreeMap<>(), List::of, List.of(), List.of());
 
     private final SortedMap<String, Workload> local;
     private final Map<InetAddress, Workload> localByAddress = new HashMap<>();
     private final Supplier<List<Workload>> gossiped;
+    private final List<Workload> retained;
     private final Collection<weave.core.policy.Workload> pods;
     private final Supplier<List<Workload>> all = new Lazy<>(this::merge);
     private final Supplier<Map<InetAddress, Workload>> byAddress = new Lazy<>(() -> index(all()));
@@ -35,9 +36,11 @@ public final class WorkloadSnapshot {
     private WorkloadSnapshot(
             SortedMap<String, Workload> local,
             Supplier<List<Workload>> gossiped,
+            List<Workload> retained,
             Collection<weave.core.policy.Workload> pods) {
         this.local = local;
         this.gossiped = gossiped;
+        this.retained = retained;
         this.pods = pods;
         for (Workload one : local.values()) {
             one.otherAddresses().forEach(address -> localByAddress.putIfAbsent(address, one));
@@ -48,15 +51,19 @@ public final class WorkloadSnapshot {
     WorkloadSnapshot withLocal(Workload workload) {
         SortedMap<String, Workload> changed = new TreeMap<>(local);
         changed.compute(workload.id(), (_, _) -> workload.interfaces().isEmpty() ? null : workload);
-        return new WorkloadSnapshot(changed, gossiped, pods);
+        return new WorkloadSnapshot(changed, gossiped, retained, pods);
     }
 
     WorkloadSnapshot withGossiped(Supplier<List<Workload>> announced) {
-        return new WorkloadSnapshot(local, new Lazy<>(announced), pods);
+        return new WorkloadSnapshot(local, new Lazy<>(announced), retained, pods);
     }
 
     WorkloadSnapshot withPods(Collection<weave.core.policy.Workload> ofCluster) {
-        return new WorkloadSnapshot(local, gossiped, ofCluster);
+        return new WorkloadSnapshot(local, gossiped, retained, ofCluster);
+    }
+
+    WorkloadSnapshot withRetained(List<Workload> unannounced) {
+        return new WorkloadSnapshot(local, gossiped, List.copyOf(unannounced), pods);
     }
 
     /** The workloads of this host, by id, without the API server's data. */
@@ -94,6 +101,14 @@ public final class WorkloadSnapshot {
     /** The workloads of other hosts as they announce them: pods have no labels. */
     public List<Workload> gossiped() {
         return gossiped.get();
+    }
+
+    /**
+     * With network policy, the workloads that other hosts announced earlier, also to the previous
+     * daemon, and that may still exist. Any other claim to one of their addresses is stronger.
+     */
+    public List<Workload> retained() {
+        return retained;
     }
 
     /** The workloads of all hosts, local ones first, with the API server's data. */

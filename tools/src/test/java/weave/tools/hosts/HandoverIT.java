@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.hosts.SteadyDatagrams.Gap;
 
 /**
@@ -30,7 +32,6 @@ class HandoverIT {
     private static final int FIRST_PORT = 5000;
     private static final String LEFT_ADDRESS = "10.32.0.1";
 
-    /** A successor knows no workload of another host at first, so an address allows that one. */
     private static final String POLICY =
             """
             apiVersion: networking.k8s.io/v1
@@ -40,10 +41,8 @@ class HandoverIT {
               podSelector: {}
               ingress:
               - from:
-                - podSelector: {names: ["*-right-*", "*-friend-*"]}
-                - ipBlock: {cidr: %s/32}
-            """
-                    .formatted(LEFT_ADDRESS);
+                - podSelector: {names: ["*-left-*", "*-right-*", "*-friend-*"]}
+            """;
 
     @RegisterExtension final Lab lab = new Lab();
     private final List<SteadyDatagrams> betweenHosts = new ArrayList<>();
@@ -55,6 +54,7 @@ class HandoverIT {
     private NamedContainer left;
     private NamedContainer right;
     private String[] flags;
+    private String program = Host.WEAVED;
 
     @AfterEach
     void stopDatagrams() throws IOException {
@@ -112,13 +112,52 @@ class HandoverIT {
         handOverUnderTraffic();
 
         one.awaitCarriedBy("fastdp", two);
+        requireAllUnaffected();
+
+        // Nobody can tell the next daemon of the other host's workloads.
+        one.kill();
+        two.kill();
+        two.start(flags);
+        two.awaitLogCount("Network policy is on", 3, Host.SOON);
+        requireAllUnaffected();
+    }
+
+    @Test
+    @Soak
+    @Tag("released")
+    void shouldLoseNothingWhenTheReleasedDaemonHandsOver() throws Exception {
+        program = Host.releasedWeaved();
+        start("fastdp", "--datapath=vxlan");
+
+        // The second upgrade must not trust what the first has saved.
+        for (int upgrades = 1; upgrades <= 2; upgrades++) {
+            two.by(Host.WEAVED).handOver(flags);
+            two.awaitLogCount("Keeping the enforced policies", upgrades, Host.SOON);
+            Await.until(
+                    "the successor enforces its own tables",
+                    Host.SOON,
+                    () -> !two.weave("policy", "status").stdout().contains("waiting for"));
+            requireAllUnaffected();
+            if (upgrades == 1) {
+                // The release itself starts without the other host's workloads.
+                two.by(program).handOver(flags);
+                one.awaitCarriedBy("fastdp", two);
+                Box.awaitReaches(left.namespace(), right.ip(), Host.SOON);
+                betweenHosts.clear();
+                betweenHosts.addAll(List.of(send(left, right), send(right, left)));
+                betweenHosts.forEach(SteadyDatagrams::awaitArrivals);
+            }
+        }
+    }
+
+    private void requireAllUnaffected() {
         betweenHosts.forEach(SteadyDatagrams::requireNoneLost);
         requireLocalAndForbiddenUnaffected();
     }
 
     private void start(String overlay, String... common) throws Exception {
-        one = lab.host("one");
-        two = lab.host("two");
+        one = lab.host("one").by(program);
+        two = lab.host("two").by(program);
         lab.cable(one, two);
         Path policy = Files.writeString(lab.folder().resolve("policy.yaml"), POLICY);
         flags =

@@ -1,28 +1,209 @@
 package weave.tools.policy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import weave.core.policy.AddressPrefix;
+import weave.core.policy.Direction;
+import weave.core.policy.NamespacePolicy;
+import weave.core.policy.Node;
+import weave.core.policy.Selector;
 import weave.core.policy.Workload;
+import weave.gossip.ipam.Cidr;
 import weave.gossip.testkit.VirtualLoop;
 import weave.tools.workload.FakeGossip;
+import weave.tools.workload.Workload.Interface;
+import weave.tools.workload.Workload.Source;
 
 class MeshSourceTest {
+    private static final Set<String> WEB = Set.of("default/web[10.32.0.1]");
+    private static final NamespacePolicy NOBODY =
+            new NamespacePolicy(
+                    "default",
+                    "nobody",
+                    new Selector(Map.of(), List.of(), List.of(), List.of()),
+                    Set.of(Direction.INGRESS),
+                    Map.of());
+
     private final VirtualLoop loop = new VirtualLoop();
-    private final FakeGossip gossip = new FakeGossip();
-    private final MeshSource source = new MeshSource(gossip.registry(), loop, Optional.empty());
+    private final List<MeshSource> started = new ArrayList<>();
+    private final List<Node> nodes = new ArrayList<>();
+    private final long startMillis = System.currentTimeMillis();
+    private FakeGossip gossip = new FakeGossip();
+    private MeshSource source;
+    private String boot = "first";
     private int changes;
+    @TempDir private Path folder;
 
     @BeforeEach
     void begin() {
+        source = source(gossip, Optional.empty());
         source.begin(() -> changes++);
         loop.runSeconds(0.1);
+    }
+
+    @AfterEach
+    void close() {
+        started.forEach(MeshSource::close);
+    }
+
+    private SavedWorkloads file() {
+        return new SavedWorkloads(
+                folder.resolve("workloads"),
+                boot,
+                () -> Instant.ofEpochMilli(startMillis).plusNanos(loop.nanoTime()));
+    }
+
+    private MeshSource source(FakeGossip mesh, Optional<PolicySource> cluster) {
+        var memory = new MeshSource.Memory(file(), file().read(), mesh, () -> nodes);
+        started.add(new MeshSource(mesh.registry(), loop, cluster, memory));
+        return started.getLast();
+    }
+
+    /** Returns what the first tables of the next daemon are compiled from. */
+    private Set<String> restartAfter(double seconds) {
+        source.close();
+        loop.runSeconds(seconds);
+        gossip = new FakeGossip();
+        source = source(gossip, Optional.empty());
+        Set<String> first = known();
+        source.begin(() -> changes++);
+        loop.runSeconds(0.1);
+        return first;
+    }
+
+    @Test
+    void shouldKeepSavedWorkloadsWhenTheirPeerHasNotAnswered() {
+        gossip.announce("c1", "shop", "web", Map.of("a", "ä b"), "10.32.0.1", "fd00::1");
+        announce("c2", "db", "10.32.0.2");
+        Set<Workload> before = Set.copyOf(source.snapshot().workloads());
+
+        assertEquals(2, restartAfter(5).size());
+        assertEquals(before, Set.copyOf(source.snapshot().workloads()));
+        assertEquals(2, gossip.registry().snapshot().retained().size());
+        announce("c2", "db", "10.32.0.2");
+        assertEquals(before, Set.copyOf(source.snapshot().workloads()));
+        gossip.answer();
+        assertEquals(Set.of("default/db[10.32.0.2]"), known());
+    }
+
+    @Test
+    void shouldDropSavedWorkloadsAfterAMinuteWhenTheirPeerIsNotUnattended() {
+        announce("c1", "web", "10.32.0.1");
+        restartAfter(5);
+        gossip.setUnattended(true);
+        loop.runSeconds(3600);
+        assertEquals(WEB, restartAfter(5));
+        loop.runSeconds(59);
+        assertEquals(WEB, known());
+        loop.runSeconds(1.1);
+        assertEquals(Set.of(), known());
+    }
+
+    @Test
+    void shouldDropASavedWorkloadWhenItsAddressHasANewHolder() {
+        for (int i = 1; i <= 3; i++) {
+            announce("c" + i, "web", "10.32.0." + i);
+        }
+        restartAfter(5);
+        announce("c4", "db", "10.32.0.1");
+        List<Cidr> second = List.of(Cidr.parse("10.32.0.2/12"));
+        gossip.registry().attached("local", "", new Interface(Source.CNI, 7, 7, second));
+        List<AddressPrefix> third = Texts.addresses("10.32.0.3");
+        nodes.add(new Node("n", List.of(), third, OptionalLong.empty(), List.of(), false));
+        assertEquals(Set.of("default/db[10.32.0.1]"), known());
+
+        loop.runSeconds(0.1);
+        gossip.registry().ended("local");
+        assertEquals(Set.of("default/db[10.32.0.1]"), known());
+    }
+
+    @Test
+    void shouldIgnoreSavedWorkloadsWhenRestartsHaveNotConfirmedThemForLong() {
+        announce("c1", "web", "10.32.0.1");
+        loop.runSeconds(3600);
+        assertEquals(WEB, restartAfter(400));
+        assertEquals(Set.of(), restartAfter(400));
+    }
+
+    @Test
+    void shouldIgnoreSavedWorkloadsWhenTheHostHasRebootedOrTheFileIsDamaged() throws IOException {
+        announce("c1", "web", "10.32.0.1");
+        source.close();
+        Path file = folder.resolve("workloads");
+        byte[] bytes = Files.readAllBytes(file);
+        assertEquals(1, file().read().size());
+        boot = "second";
+        assertEquals(List.of(), file().read());
+        boot = "first";
+        Files.write(file, Arrays.copyOf(bytes, bytes.length - 1));
+        assertEquals(List.of(), file().read());
+    }
+
+    @Test
+    void shouldNotProlongTheGraceOfAVanishedWorkloadWhenRestarted() {
+        announce("c1", "web", "10.32.0.1");
+        withdraw("c1");
+        assertEquals(WEB, restartAfter(50));
+        loop.runSeconds(10);
+        assertEquals(Set.of(), known());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"reported, 4", "alone, 10", "silent, 36", "attachment, 0", "policy, 0"})
+    void shouldLeaveInheritedTablesInForceWhenNothingIsSaved(String event, int seconds) {
+        List<NamespacePolicy> policies = new ArrayList<>();
+        PolicySource file =
+                new PolicySource() {
+                    @Override
+                    public void begin(Runnable changed) {}
+
+                    @Override
+                    public Snapshot snapshot() {
+                        return new Snapshot(List.copyOf(policies), Map.of(), List.of());
+                    }
+                };
+        List<Cidr> address = List.of(Cidr.parse("10.32.0.2/12"));
+        gossip.registry().attached("old", "", new Interface(Source.DISCOVERED, 7, 7, address));
+        InheritedTables tables = new InheritedTables(gossip.registry(), loop, gossip, file);
+        assertFalse(tables.isReady());
+        tables.begin(() -> {});
+        gossip.registry().attached("old", "web", new Interface(Source.CNI, 7, 7, address));
+        assertFalse(tables.isReady());
+
+        gossip.setAlone(event.equals("alone"));
+        switch (event) {
+            case "reported" -> gossip.answer();
+            case "attachment" ->
+                    gossip.registry().attached("new", "", new Interface(Source.CNI, 8, 8, address));
+            case "policy" -> policies.add(NOBODY);
+            default -> {}
+        }
+        if (seconds > 0) {
+            loop.runSeconds(seconds - 0.5);
+            assertFalse(tables.isReady());
+            loop.runSeconds(1);
+        }
+        assertTrue(tables.isReady());
     }
 
     private void announce(String ident, String name, String address) {
@@ -93,8 +274,8 @@ class MeshSourceTest {
     void shouldOmitPodsWhenTheClusterSuppliesThem() {
         // Any source can stand in for the cluster.
         FakeGossip api = new FakeGossip();
-        MeshSource cluster = new MeshSource(api.registry(), loop, Optional.empty());
-        MeshSource mesh = new MeshSource(gossip.registry(), loop, Optional.of(cluster));
+        MeshSource cluster = source(api, Optional.empty());
+        MeshSource mesh = source(gossip, Optional.of(cluster));
         cluster.begin(() -> {});
         mesh.begin(() -> {});
         api.announce("p", "shop", "old", Map.of(), "10.32.0.2");

@@ -31,6 +31,17 @@ class PodAddressesTest {
     }
 
     @Test
+    void shouldUseARetainedSandboxOnlyWhenTheApiServerConfirmsIt() {
+        gossip.announce("cni:a:eth0", "shop", "web", Map.of(), OLD, "fd00::1");
+        gossip.registry().setRetained(gossip.registry().snapshot().gossiped());
+        gossip.withdraw("cni:a:eth0");
+
+        assertEquals(List.of(pod("web", OLD, "fd00::1")), joined(pod("web", OLD)));
+        assertEquals(
+                List.of(pod("web", NEW), pod("db", OLD)), joined(pod("web", NEW), pod("db", OLD)));
+    }
+
+    @Test
     void shouldUseTheGossipedAddressWhenTheApiServerHasNoneOrAnOldOne() {
         assertEquals(List.of(), joined(pod("web")));
         announce("a", "web", NEW);

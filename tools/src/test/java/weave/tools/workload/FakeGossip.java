@@ -12,10 +12,13 @@ import weave.tools.workload.Workload.Interface;
 import weave.tools.workload.Workload.Source;
 
 /** A registry whose remote workloads a test sets. */
-public final class FakeGossip {
+public final class FakeGossip implements RemoteHosts {
     private final WorkloadRegistry registry =
             new WorkloadRegistry(new PeerName(1), "weave", Optional.empty());
     private final Map<String, Workload> announced = new HashMap<>();
+    private boolean hasAnswered;
+    private boolean isUnattended;
+    private boolean isAlone;
 
     public WorkloadRegistry registry() {
         return registry;
@@ -34,6 +37,39 @@ public final class FakeGossip {
     public void withdraw(String id) {
         announced.remove(id);
         publish();
+    }
+
+    public void answer() {
+        hasAnswered = true;
+        publish();
+    }
+
+    public void setUnattended(boolean unattended) {
+        isUnattended = unattended;
+    }
+
+    public void setAlone(boolean alone) {
+        isAlone = alone;
+    }
+
+    @Override
+    public boolean hasAnswered(PeerName peer) {
+        return hasAnswered;
+    }
+
+    @Override
+    public boolean isUnattended(PeerName peer) {
+        return isUnattended;
+    }
+
+    @Override
+    public boolean isAlone() {
+        return isAlone;
+    }
+
+    @Override
+    public boolean haveAllReported() {
+        return hasAnswered;
     }
 
     private void publish() {

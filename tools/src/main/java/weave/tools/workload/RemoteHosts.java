@@ -1,0 +1,20 @@
+package weave.tools.workload;
+
+import weave.core.peer.PeerName;
+
+/** How complete the registry's knowledge of other hosts is. Used on the control loop. */
+public interface RemoteHosts {
+    /** Whether the registry has had all workloads of this peer, since this daemon started. */
+    boolean hasAnswered(PeerName peer);
+
+    /** Whether the peer forwards without its daemon, which therefore cannot answer. */
+    boolean isUnattended(PeerName peer);
+
+    /** Whether the mesh has no other peer. */
+    boolean isAlone();
+
+    /**
+     * Whether there are peers, and each has answered or has probably sent its workloads unasked.
+     */
+    boolean haveAllReported();
+}
