@@ -165,6 +165,14 @@ final class EndTracker {
         return holder.ref;
     }
 
+    /** The subnets of the container at a local port. */
+    List<AddressPrefix> subnetsAt(int ifindex) {
+        return Optional.ofNullable(holderAt(ifindex).workload).stream()
+                .flatMap(one -> one.addresses().stream())
+                .flatMap(cidr -> AddressPrefix.parse(cidr.network().toString()).stream())
+                .toList();
+    }
+
     boolean isWorkload(AddressPrefix address) {
         return workloadAt(address).isPresent();
     }

@@ -248,7 +248,7 @@ final class FlowHistory {
     /** The ends of all flows. */
     Set<EndRef> ends() {
         return rows.keySet().stream()
-                .flatMap(key -> Stream.of(key.own(), key.peer()))
+                .flatMap(key -> Stream.of(key.own(), key.peer(), key.destination()))
                 .collect(Collectors.toSet());
     }
 }

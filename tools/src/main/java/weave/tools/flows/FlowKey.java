@@ -1,5 +1,6 @@
 package weave.tools.flows;
 
+import java.util.Optional;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.Flow.Verdict;
 
@@ -8,6 +9,7 @@ import weave.tools.flows.model.Flow.Verdict;
  *
  * @param isOutbound whether that container is the source
  * @param isMasqueraded whether this host has replaced the source address
+ * @param forwardedTo the destination of an inbound flow for which the container is a gateway
  */
 record FlowKey(
         EndRef own,
@@ -17,13 +19,36 @@ record FlowKey(
         boolean isMasqueraded,
         String service,
         String protocol,
-        int port) {
+        int port,
+        Optional<EndRef> forwardedTo) {
+    /** A flow of which the container is an end. */
+    FlowKey(
+            EndRef own,
+            EndRef peer,
+            boolean isOutbound,
+            boolean isDenied,
+            boolean isMasqueraded,
+            String service,
+            String protocol,
+            int port) {
+        this(
+                own,
+                peer,
+                isOutbound,
+                isDenied,
+                isMasqueraded,
+                service,
+                protocol,
+                port,
+                Optional.empty());
+    }
+
     EndRef source() {
         return isOutbound ? own : peer;
     }
 
     EndRef destination() {
-        return isOutbound ? peer : own;
+        return isOutbound ? peer : forwardedTo.orElse(own);
     }
 
     Verdict verdict() {
@@ -35,15 +60,16 @@ record FlowKey(
 
     /** The flow that sums the further ports of this one's peer. */
     FlowKey anyPort() {
-        return overflow(peer);
+        return overflow(peer, forwardedTo);
     }
 
     /** The flow that sums the further peers of this one's container. */
     FlowKey anyPeer() {
-        return overflow(EndRef.OVERFLOW);
+        return overflow(EndRef.OVERFLOW, forwardedTo.map(_ -> EndRef.OVERFLOW));
     }
 
-    private FlowKey overflow(EndRef other) {
-        return new FlowKey(own, other, isOutbound, isDenied, false, "", "", Flow.MANY_PORTS);
+    private FlowKey overflow(EndRef other, Optional<EndRef> beyond) {
+        return new FlowKey(
+                own, other, isOutbound, isDenied, false, "", "", Flow.MANY_PORTS, beyond);
     }
 }

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
+import weave.tools.flows.model.Gateways;
 
 /**
  * Merges the hosts' flows so that each connection counts once. Both ends of a connection count it.
@@ -26,29 +27,17 @@ final class FlowMerger {
 
     private final boolean trustsClients;
 
-    /** What identifies an end on all hosts, which may differ in its other fields. */
-    private record Identity(FlowEnd.Kind kind, String name, String host) {
-        static final Identity OVERFLOW = of(FlowEnd.OVERFLOW);
-
-        static Identity of(FlowEnd end) {
-            return new Identity(
-                    end.kind(),
-                    end.displayName(),
-                    end.kind() == FlowEnd.Kind.CONTAINER ? end.host() : "");
-        }
-    }
-
     /** What both ends know of a flow. */
-    private record Edge(Identity source, Identity destination, String protocol, int port) {
+    private record Edge(EndIdentity source, EndIdentity destination, String protocol, int port) {
         static Edge of(FlowEnd source, Flow flow) {
             return new Edge(
-                    Identity.of(source),
-                    Identity.of(flow.destination()),
+                    EndIdentity.of(source),
+                    EndIdentity.of(flow.destination()),
                     flow.protocol(),
                     flow.port());
         }
 
-        static Edge overflow(Identity source, Identity destination) {
+        static Edge overflow(EndIdentity source, EndIdentity destination) {
             return new Edge(source, destination, "", Flow.MANY_PORTS);
         }
 
@@ -83,13 +72,13 @@ final class FlowMerger {
     static List<Flow> merge(List<HostFlows> hosts, boolean trustsClients) {
         FlowMerger merger = new FlowMerger(trustsClients);
         List<Flow> outbound = hosts.stream().flatMap(host -> host.outbound().stream()).toList();
-        List<Flow> sent = outbound.stream().filter(flow -> !flow.isDenied()).toList();
+        GatewayMerger.Result views = GatewayMerger.merge(hosts);
         Map<Edge, List<Flow>> context =
                 hosts.stream()
                         .flatMap(host -> host.context().stream())
                         .collect(Collectors.groupingBy(flow -> Edge.of(flow.source(), flow)));
-        hosts.forEach(host -> host.inbound().forEach(merger::addReceived));
-        sent.forEach(flow -> merger.addSent(flow, context));
+        views.received().forEach(merger::addReceived);
+        views.sent().forEach(flow -> merger.addSent(flow, context));
         Stream<Flow> merged =
                 merger.edges.entrySet().stream()
                         .flatMap(edge -> merger.choose(edge.getKey(), edge.getValue()));
@@ -153,23 +142,10 @@ final class FlowMerger {
      * Takes a masqueraded flow's share out of what the server has counted for the client's host.
      */
     private static List<Flow> unmask(Flow sent, List<Flow> fromHost) {
-        List<Flow> shares = new ArrayList<>();
-        FlowCounts left = sent.counts();
-        for (int i = 0; i < fromHost.size(); i++) {
-            Flow flow = fromHost.get(i);
-            FlowCounts rest = flow.counts().minus(left).atLeastZero();
-            // The two ends count slightly different packets, which must not leave a flow behind.
-            if (rest.connections() == 0 && rest.bytes() < flow.counts().bytes() / 2) {
-                rest = FlowCounts.ZERO;
-            }
-            FlowCounts share = flow.counts().minus(rest);
-            left = left.minus(share).atLeastZero();
-            fromHost.set(i, flow.withCounts(rest, flow.firstSeen(), flow.lastSeen()));
-            shares.add(
-                    flow.withEnds(sent.source(), flow.destination(), sent.masqueradedAs())
-                            .withCounts(share, flow.firstSeen(), flow.lastSeen()));
-        }
-        return shares;
+        return FlowSums.take(fromHost, _ -> true, sent.counts()).stream()
+                .map(share ->
+                        share.withEnds(sent.source(), share.destination(), sent.masqueradedAs()))
+                .toList();
     }
 
     private Stream<Flow> choose(Edge edge, Views views) {
@@ -182,7 +158,19 @@ final class FlowMerger {
                                     FlowSums.policies(
                                             flow, flow.isDenied() ? List.of() : views.sent)));
         }
+        // Only the receivers know the gateways, and whether one of them has masqueraded.
+        Gateways gateways = FlowSums.gateways(views.received);
+        Optional<FlowEnd> seenAs =
+                views.received.stream()
+                        .flatMap(flow -> flow.masqueradedAs().stream())
+                        .filter(FlowEnd::isContainer)
+                        .findFirst();
         return views.sent.stream()
+                .map(flow ->
+                        seenAs.isEmpty()
+                                ? flow
+                                : flow.withEnds(flow.source(), flow.destination(), seenAs))
+                .map(flow -> flow.through(gateways))
                 .map(flow ->
                         flow.withNames(flow.service(), FlowSums.policies(flow, views.received)));
     }
@@ -208,6 +196,6 @@ final class FlowMerger {
 
     private boolean isInClientOverflow(Edge edge) {
         return !at(edge.anyPort()).sent.isEmpty()
-                || !at(Edge.overflow(edge.source, Identity.OVERFLOW)).sent.isEmpty();
+                || !at(Edge.overflow(edge.source, EndIdentity.OVERFLOW)).sent.isEmpty();
     }
 }

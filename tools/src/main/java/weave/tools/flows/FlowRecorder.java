@@ -20,6 +20,7 @@ import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowQuery;
+import weave.tools.flows.model.Gateways;
 import weave.tools.policy.PolicyState;
 import weave.tools.workload.Workload;
 import weave.tools.workload.WorkloadSnapshot;
@@ -35,7 +36,6 @@ final class FlowRecorder {
     private final Sources sources;
     private final FlowEnd host;
     private final EndTracker ends;
-    private final SampleResolver resolver;
     private final FlowHistory history;
     private final long startNanos = System.nanoTime();
 
@@ -66,7 +66,6 @@ final class FlowRecorder {
         this.sources = sources;
         this.host = FlowEnd.of(FlowEnd.Kind.HOST, nickname, List.of());
         this.ends = new EndTracker(sources.directory(), nickname);
-        this.resolver = new SampleResolver(ends, sources.directory());
         this.history = new FlowHistory(listener);
     }
 
@@ -94,6 +93,7 @@ final class FlowRecorder {
         history.advance(now, cursors.values());
 
         PolicyAttribution policies = new PolicyAttribution(sources.policy().get());
+        SampleResolver resolver = new SampleResolver(ends, sources.directory(), batch.samples());
         for (FlowSample sample : batch.samples()) {
             var names = policies.policies(sample).or(() -> previousPolicies.policies(sample));
             resolver.resolve(sample).ifPresent(key -> history.add(key, sample.totals(), names));
@@ -180,6 +180,7 @@ final class FlowRecorder {
                 entry.policies(),
                 entry.counts(),
                 entry.firstSeen() + epochOffset,
-                entry.lastSeen() + epochOffset);
+                entry.lastSeen() + epochOffset,
+                key.forwardedTo().isPresent() ? Gateways.entering(key.own().end()) : Gateways.NONE);
     }
 }

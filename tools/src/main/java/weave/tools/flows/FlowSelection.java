@@ -84,9 +84,10 @@ final class FlowSelection {
                         .filter(isWanted)
                         .map(flow ->
                                 flow.withEnds(
-                                        grouped(flow.source()),
-                                        grouped(flow.destination()),
-                                        flow.masqueradedAs().map(this::grouped))));
+                                                grouped(flow.source()),
+                                                grouped(flow.destination()),
+                                                flow.masqueradedAs().map(this::grouped))
+                                        .withGateways(flow.gateways().map(this::grouped))));
     }
 
     /** The filters that apply to merged flows. */
@@ -107,7 +108,7 @@ final class FlowSelection {
                 && (isDestination.test(flow.destination())
                         || flow.service().equals(query.to())
                         || flow.service().endsWith("/" + query.to()))
-                && (isInNamespace(flow.source()) || isInNamespace(flow.destination()));
+                && flow.participants().anyMatch(this::isInNamespace);
     }
 
     /** Policies see all containers outside Kubernetes in the namespace {@code default}. */

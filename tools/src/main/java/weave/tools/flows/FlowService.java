@@ -92,7 +92,8 @@ public final class FlowService implements Service, WorkloadListener {
     }
 
     private void count(FlowKey key, FlowCounts counts) {
-        if (settings.hasMetrics()) {
+        // The destination counts the ingress of a forwarded connection.
+        if (settings.hasMetrics() && key.forwardedTo().isEmpty()) {
             metrics.add(
                     key.source().end(),
                     key.destination().end(),

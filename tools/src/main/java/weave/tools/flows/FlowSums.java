@@ -1,12 +1,15 @@
 package weave.tools.flows;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowCounts;
+import weave.tools.flows.model.Gateways;
 
 /** Sums and orders lists of flows. */
 final class FlowSums {
@@ -46,6 +49,36 @@ final class FlowSums {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    static Gateways gateways(List<Flow> flows) {
+        return flows.stream().map(Flow::gateways).reduce(Gateways.NONE, Gateways::plus);
+    }
+
+    /**
+     * Subtracts counts from the matching flows of a list.
+     *
+     * @return what was taken from each
+     */
+    static List<Flow> take(List<Flow> flows, Predicate<Flow> matching, FlowCounts counts) {
+        List<Flow> shares = new ArrayList<>();
+        FlowCounts left = counts;
+        for (int i = 0; i < flows.size(); i++) {
+            Flow flow = flows.get(i);
+            if (!matching.test(flow)) {
+                continue;
+            }
+            FlowCounts rest = flow.counts().minus(left).atLeastZero();
+            // Two ports count slightly different packets, which must not leave a flow behind.
+            if (rest.connections() == 0 && rest.bytes() < flow.counts().bytes() / 2) {
+                rest = FlowCounts.ZERO;
+            }
+            FlowCounts share = flow.counts().minus(rest);
+            left = left.minus(share).atLeastZero();
+            flows.set(i, flow.withCounts(rest, flow.firstSeen(), flow.lastSeen()));
+            shares.add(flow.withCounts(share, flow.firstSeen(), flow.lastSeen()));
+        }
+        return shares;
     }
 
     static long connections(List<Flow> flows) {

@@ -1,5 +1,6 @@
 package weave.tools.flows;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,10 +13,31 @@ import weave.kernel.policy.FlowSample.Target;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
 
-/** Turns the ports and addresses of the kernel's samples into workloads, hosts and services. */
-record SampleResolver(EndTracker ends, EndDirectory directory) {
+/** Turns the ports and addresses of an interval's samples into workloads, hosts and services. */
+final class SampleResolver {
     private static final int ICMP = 1;
     private static final int ICMPV6 = 58;
+    private static final AddressPrefix LINK_LOCAL = AddressPrefix.parse("fe80::/10").orElseThrow();
+
+    private final EndTracker ends;
+    private final EndDirectory directory;
+
+    /** How many samples, and so ports, have each inbound flow. */
+    private final Map<Arrival, Integer> portCounts = new HashMap<>();
+
+    private record Arrival(Optional<AddressPrefix> source, Optional<Target> target) {
+        static Arrival of(FlowSample sample) {
+            return new Arrival(sample.peer(), sample.target());
+        }
+    }
+
+    SampleResolver(EndTracker ends, EndDirectory directory, List<FlowSample> samples) {
+        this.ends = ends;
+        this.directory = directory;
+        samples.stream()
+                .filter(sample -> sample.client() != Client.CONTAINER)
+                .forEach(sample -> portCounts.merge(Arrival.of(sample), 1, Integer::sum));
+    }
 
     /** Empty if the sample describes no flow of its own. */
     Optional<FlowKey> resolve(FlowSample sample) {
@@ -44,23 +66,42 @@ record SampleResolver(EndTracker ends, EndDirectory directory) {
         if (isOutbound) {
             return outbound(sample, target, own, peer);
         }
-        boolean isForwarded = sample.client() == Client.PEER && ends.isOwnHost(peer);
+        boolean isMasqueraded = sample.client() == Client.PEER && ends.isOwnHost(peer);
         return Optional.of(
                 new FlowKey(
                         own,
                         peer,
                         false,
                         sample.isDenied(),
-                        isForwarded,
+                        isMasqueraded,
                         "",
                         protocol(target),
-                        target.port()));
+                        target.port(),
+                        forwardedTo(target, own.end())));
+    }
+
+    /** Whether an inbound sample was addressed to someone other than the container. */
+    private static boolean isForOther(Target target, FlowEnd own) {
+        return !own.addresses().isEmpty()
+                && !ExternalEnds.isMulticast(target.frontend())
+                && own.addresses().stream()
+                        .map(AddressPrefix::parse)
+                        .noneMatch(Optional.of(target.frontend())::equals);
+    }
+
+    /** The real destination, if the container has received the sample as a gateway. */
+    private Optional<EndRef> forwardedTo(Target target, FlowEnd own) {
+        if (!isForOther(target, own) || LINK_LOCAL.contains(target.frontend())) {
+            return Optional.empty();
+        }
+        return Optional.of(ends.atAddress(target.frontend()))
+                .filter(holder -> !EndIdentity.of(own).is(holder.end()));
     }
 
     /**
      * The bridge floods frames for an unknown MAC to every container, and all but one ignore them.
      */
-    private static boolean isFlooded(FlowSample sample, Target target, FlowEnd own) {
+    private boolean isFlooded(FlowSample sample, Target target, FlowEnd own) {
         if (sample.hasSent()) {
             return false;
         }
@@ -71,11 +112,28 @@ record SampleResolver(EndTracker ends, EndDirectory directory) {
                     && totals.connections() == 0
                     && totals.lateAnswers() == 0;
         }
-        return !own.addresses().isEmpty()
-                && !ExternalEnds.isMulticast(target.frontend())
-                && own.addresses().stream()
-                        .map(AddressPrefix::parse)
-                        .noneMatch(Optional.of(target.frontend())::equals);
+        return isForOther(target, own) && !isRouted(sample, target);
+    }
+
+    /**
+     * A gateway returns nothing of one-way or denied traffic. Unlike flooded frames, that reaches
+     * no other port, and crosses from one of the gateway's subnets, or between outside networks.
+     */
+    private boolean isRouted(FlowSample sample, Target target) {
+        AddressPrefix source = sample.peer().orElseThrow();
+        AddressPrefix destination = target.frontend();
+        if (portCounts.get(Arrival.of(sample)) > 1 || LINK_LOCAL.contains(destination)) {
+            return false;
+        }
+        List<AddressPrefix> subnets = ends.subnetsAt(sample.ifindex());
+        List<AddressPrefix> ofSource =
+                subnets.stream().filter(one -> one.contains(source)).toList();
+        if (!ofSource.isEmpty()) {
+            return ofSource.stream().noneMatch(one -> one.contains(destination));
+        }
+        return !ends.isWorkload(source)
+                && !ends.isWorkload(destination)
+                && subnets.stream().noneMatch(one -> one.contains(destination));
     }
 
     private Optional<FlowKey> outbound(FlowSample sample, Target target, EndRef own, EndRef peer) {

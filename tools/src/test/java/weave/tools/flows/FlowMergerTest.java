@@ -24,6 +24,7 @@ import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowQuery;
 import weave.tools.flows.model.FlowReport;
+import weave.tools.flows.model.Gateways;
 import weave.tools.support.http.RefusalException;
 import weave.tools.support.http.Request;
 
@@ -34,6 +35,9 @@ class FlowMergerTest {
     private static final FlowEnd WEB = pod("web", 1);
     private static final FlowEnd WEB_2 = pod("web", 2);
     private static final FlowEnd DB = pod("db", 3);
+    private static final FlowEnd GATEWAY = pod("gateway", 4);
+    private static final FlowEnd OUTSIDER =
+            FlowEnd.of(FlowEnd.Kind.EXTERNAL, "203.0.113.9", List.of("203.0.113.9"));
     private static final FlowEnd NODE = FlowEnd.of(FlowEnd.Kind.HOST, "node", List.of("10.32.0.9"));
 
     private final List<Flow> outbound = new ArrayList<>();
@@ -105,6 +109,68 @@ class FlowMergerTest {
                                 + (flow.isDenied() ? " denied " : " ")
                                 + flow.counts().connections())
                 .collect(Collectors.joining(", "));
+    }
+
+    private void entered(FlowEnd source, Verdict verdict, long connections) {
+        inbound.add(flow(source, 80, verdict, connections).through(Gateways.entering(GATEWAY)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, ''", "true, ''", "false, by=workload", "true, by=workload"})
+    void shouldKeepAGatewaysOwnConnectionsWhenItAlsoForwards(boolean masquerades, String query)
+            throws IOException {
+        sent(WEB, 80, 5);
+        entered(WEB, Verdict.ALLOWED, 5);
+        sent(GATEWAY, 80, 7);
+        received(GATEWAY, 80, masquerades ? 7 : 2);
+        if (!masquerades) {
+            received(WEB, 80, 5);
+        }
+        assertEquals("shop/web 5, shop/gateway 2", summary(query).replaceAll("-\\d", ""));
+        Flow forwarded = merge(query).getFirst();
+        assertEquals(masquerades, forwarded.masqueradedAs().isPresent());
+        assertEquals(1, forwarded.gateways().left().size());
+        assertEquals(forwarded.gateways().left(), forwarded.gateways().entered());
+        assertEquals(Gateways.NONE, merge(query).getLast().gateways());
+    }
+
+    @Test
+    void shouldUseTheGatewaysViewWhenItDeniesOrTheClientsHostIsMissing() throws IOException {
+        sent(WEB, 80, 5);
+        entered(WEB, Verdict.DENIED_AT_INGRESS, 5);
+        entered(WEB_2, Verdict.ALLOWED, 2);
+        assertEquals("shop/web-1 denied 5, shop/web-2 2", summary(""));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "5|0|203.0.113.9 5",
+                "7|2|203.0.113.9 5, shop/gateway-4 2",
+                "9|9|shop/gateway-4 9, 203.0.113.9 5",
+                "9|8|shop/gateway-4 9, 203.0.113.9 5",
+                "9|0|shop/gateway-4 9, 203.0.113.9 5"
+            })
+    void shouldTakeAContainerForAGatewayOnlyWhenExternalClientsExplainItsCount(
+            int sent, int received, String expected) throws IOException {
+        received(OUTSIDER, 80, 5);
+        sent(GATEWAY, 80, sent);
+        if (received > 0) {
+            received(GATEWAY, 80, received);
+        }
+        assertEquals(expected, summary(""));
+    }
+
+    @Test
+    void shouldTakeNoContainerForAGatewayWhenTheServersHostBeganRecordingLater() {
+        sent(WEB, 80, 5);
+        received(OUTSIDER, 80, 5);
+        List<HostFlows> hosts =
+                List.of(
+                        new HostFlows(0, 90_000, outbound, List.of(), List.of(), 0, 0),
+                        new HostFlows(60_000, 90_000, List.of(), inbound, List.of(), 0, 0));
+        assertEquals(2, FlowMerger.merge(hosts, false).size());
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.testkit.Await;
 import weave.tools.flows.model.Flow;
@@ -58,7 +59,7 @@ final class FlowProbes {
     }
 
     private static String line(Flow flow) {
-        return "%s > %s %d/%d%s%s%s"
+        return "%s > %s %d/%d%s%s%s%s"
                 .formatted(
                         flow.source().name(),
                         flow.destination().name(),
@@ -66,6 +67,10 @@ final class FlowProbes {
                         flow.counts().failed(),
                         flow.service().isEmpty() ? "" : " via " + flow.service(),
                         flow.masqueradedAs().map(host -> " as " + host.name()).orElse(""),
+                        flow.gateways()
+                                .all()
+                                .map(one -> " through " + one.name())
+                                .collect(Collectors.joining()),
                         flow.isDenied() ? " " + flow.verdict() + flow.policies() : "");
     }
 

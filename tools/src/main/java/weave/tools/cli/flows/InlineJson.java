@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -48,6 +49,12 @@ public final class InlineJson {
                     flow.remove(key);
                 } else {
                     flow.set(key, end);
+                }
+            }
+            for (String key : List.of("enteredGateways", "leftGateways")) {
+                if (flow.get(key) instanceof ArrayNode indexes) {
+                    ArrayNode gateways = flow.putArray(key);
+                    indexes.forEach(index -> gateways.add(ends.path(index.asInt())));
                 }
             }
         }

@@ -2,12 +2,13 @@ package weave.tools.flows.model;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * All connections from one end to one port of another with the same verdict.
  *
- * @param masqueradedAs the host that the destination saw, and its policy judged, in place of the
- *     source
+ * @param masqueradedAs the host or gateway that the destination saw, and its policy judged, in
+ *     place of the source
  * @param service what the source addressed if not the destination: {@code namespace/name} or {@code
  *     address:port}
  * @param protocol {@code TCP}, {@code UDP}, {@code SCTP}, {@code ICMP} or a number; empty with
@@ -27,7 +28,8 @@ public record Flow(
         List<String> policies,
         FlowCounts counts,
         long firstSeen,
-        long lastSeen) {
+        long lastSeen,
+        Gateways gateways) {
     /** The port of a flow that sums the traffic beyond a limit, such as a port scan. */
     public static final int MANY_PORTS = -1;
 
@@ -38,6 +40,34 @@ public record Flow(
         DENIED_AT_INGRESS
     }
 
+    /** Without gateways. */
+    public Flow(
+            FlowEnd source,
+            FlowEnd destination,
+            Optional<FlowEnd> masqueradedAs,
+            String service,
+            String protocol,
+            int port,
+            Verdict verdict,
+            List<String> policies,
+            FlowCounts counts,
+            long firstSeen,
+            long lastSeen) {
+        this(
+                source,
+                destination,
+                masqueradedAs,
+                service,
+                protocol,
+                port,
+                verdict,
+                policies,
+                counts,
+                firstSeen,
+                lastSeen,
+                Gateways.NONE);
+    }
+
     public boolean isDenied() {
         return verdict != Verdict.ALLOWED;
     }
@@ -45,7 +75,33 @@ public record Flow(
     public Flow withEnds(FlowEnd client, FlowEnd server, Optional<FlowEnd> seenAs) {
         return new Flow(
                 client, server, seenAs, service, protocol, port, verdict, policies, counts,
-                firstSeen, lastSeen);
+                firstSeen, lastSeen, gateways);
+    }
+
+    public Flow withGateways(Gateways all) {
+        return new Flow(
+                source,
+                destination,
+                masqueradedAs,
+                service,
+                protocol,
+                port,
+                verdict,
+                policies,
+                counts,
+                firstSeen,
+                lastSeen,
+                all);
+    }
+
+    /** With further gateways. */
+    public Flow through(Gateways more) {
+        return more.isEmpty() ? this : withGateways(gateways.plus(more));
+    }
+
+    /** Its source, its destination and its gateways. */
+    public Stream<FlowEnd> participants() {
+        return Stream.concat(Stream.of(source, destination), gateways.all());
     }
 
     public Flow withNames(String serviceName, List<String> policyNames) {
@@ -60,7 +116,8 @@ public record Flow(
                 policyNames,
                 counts,
                 firstSeen,
-                lastSeen);
+                lastSeen,
+                gateways);
     }
 
     public Flow withCounts(FlowCounts totals, long first, long last) {
@@ -75,7 +132,8 @@ public record Flow(
                 policies,
                 totals,
                 first,
-                last);
+                last,
+                gateways);
     }
 
     /** Whether its ports, and perhaps one end, are unknown. */

@@ -61,7 +61,9 @@ public final class FlowJson {
             long packets,
             long bytes,
             long firstSeen,
-            long lastSeen) {}
+            long lastSeen,
+            List<Integer> enteredGateways,
+            List<Integer> leftGateways) {}
 
     private final Map<FlowEnd, Integer> indexes = new LinkedHashMap<>();
 
@@ -116,7 +118,9 @@ public final class FlowJson {
                 counts.packets(),
                 counts.bytes(),
                 flow.firstSeen(),
-                flow.lastSeen());
+                flow.lastSeen(),
+                flow.gateways().entered().stream().map(this::index).toList(),
+                flow.gateways().left().stream().map(this::index).toList());
     }
 
     /**
@@ -165,6 +169,9 @@ public final class FlowJson {
                 row.policies(),
                 new FlowCounts(row.connections(), row.failed(), row.packets(), row.bytes()),
                 row.firstSeen(),
-                row.lastSeen());
+                row.lastSeen(),
+                new Gateways(
+                        row.enteredGateways().stream().map(ends::get).toList(),
+                        row.leftGateways().stream().map(ends::get).toList()));
     }
 }

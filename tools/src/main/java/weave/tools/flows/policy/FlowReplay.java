@@ -49,7 +49,11 @@ public final class FlowReplay {
 
     private List<Flow> blocked(Observation.Category category) {
         return observation.flows(category).stream()
-                .flatMap(flow -> atEgress(flow).or(() -> atIngress(flow)).stream())
+                .flatMap(flow ->
+                        atEgress(flow)
+                                .or(() -> atGateways(flow))
+                                .or(() -> atIngress(flow))
+                                .stream())
                 .toList();
     }
 
@@ -72,8 +76,24 @@ public final class FlowReplay {
                         .anyMatch(node -> node.name().equals(client.host()));
     }
 
+    private Optional<Flow> atGateways(Flow flow) {
+        Stream<Optional<Flow>> entering =
+                observation.identified(flow.gateways().entered()).stream()
+                        .filter(one -> Observation.hasIngress(flow, one))
+                        .map(one ->
+                                denial(
+                                        flow,
+                                        one,
+                                        Direction.INGRESS,
+                                        Observation.clientsAt(one, flow, hosts)));
+        Stream<Optional<Flow>> leaving =
+                observation.identified(flow.gateways().left()).stream()
+                        .map(one -> denial(flow, one, Direction.EGRESS, observation.targets(flow)));
+        return Stream.concat(entering, leaving).flatMap(Optional::stream).findFirst();
+    }
+
     private Optional<Flow> atIngress(Flow flow) {
-        if (!Observation.hasIngress(flow)) {
+        if (!Observation.hasIngress(flow, flow.destination())) {
             return Optional.empty();
         }
         FlowEnd client = Observation.arrivingClient(flow, hosts);
@@ -120,7 +140,8 @@ public final class FlowReplay {
                         side.policies(),
                         flow.counts(),
                         flow.firstSeen(),
-                        flow.lastSeen()));
+                        flow.lastSeen(),
+                        flow.gateways()));
     }
 
     private Stream<Remote> remotes(FlowEnd end) {

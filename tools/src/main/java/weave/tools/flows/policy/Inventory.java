@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload;
+import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowReport;
 import weave.tools.policy.PolicyControl;
@@ -40,7 +40,7 @@ final class Inventory {
             add(end);
         }
         report.flows().stream()
-                .flatMap(flow -> Stream.of(flow.source(), flow.destination()))
+                .flatMap(Flow::participants)
                 .filter(end -> end.isContainer() && !isUnidentified(end))
                 .map(this::current)
                 .forEach(this::add);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.core.policy.PortSet;
 import weave.core.policy.Protocol;
 import weave.tools.flows.model.Flow;
@@ -74,7 +75,7 @@ public final class Observation {
                                         Pair::new,
                                         Collectors.mapping(Flow::port, Collectors.toSet())));
         for (Flow flow : report.flows()) {
-            if (isInScope(flow.source()) || isInScope(flow.destination())) {
+            if (flow.participants().anyMatch(this::isInScope)) {
                 boolean isScanned =
                         probed.getOrDefault(new Pair(flow), Set.of()).size() >= SCANNED_PORTS_MIN;
                 flows.computeIfAbsent(category(flow, isScanned), _ -> new ArrayList<>()).add(flow);
@@ -134,12 +135,12 @@ public final class Observation {
     }
 
     /** Whether ingress policies apply: a host may always connect to its own containers. */
-    static boolean hasIngress(Flow flow) {
+    static boolean hasIngress(Flow flow, FlowEnd receiver) {
         boolean isFromOwnHost =
                 flow.source().kind() == FlowEnd.Kind.HOST
                         && flow.masqueradedAs().isEmpty()
-                        && flow.source().name().equals(flow.destination().host());
-        return flow.destination().isContainer() && !isFromOwnHost;
+                        && flow.source().name().equals(receiver.host());
+        return receiver.isContainer() && !isFromOwnHost;
     }
 
     /**
@@ -157,6 +158,28 @@ public final class Observation {
                 .findFirst()
                 .map(host -> FlowEnd.of(client.kind(), host.name(), host.bridgeAddresses()))
                 .orElse(flow.source());
+    }
+
+    /** The gateways that policies can select. */
+    List<FlowEnd> identified(List<FlowEnd> gateways) {
+        return gateways.stream()
+                .filter(one -> one.isContainer() && !inventory.isUnidentified(one))
+                .toList();
+    }
+
+    /**
+     * What a gateway may have seen as the client. The order of several gateways is unknown, so it
+     * may be before or behind one that masquerades.
+     */
+    static List<FlowEnd> clientsAt(FlowEnd gateway, Flow flow, KnownHosts hosts) {
+        FlowEnd arriving = arrivingClient(flow, hosts);
+        if (!arriving.isContainer()) {
+            return List.of(arriving);
+        }
+        return Stream.of(flow.source(), arriving)
+                .filter(one -> !one.equals(gateway))
+                .distinct()
+                .toList();
     }
 
     /** The destination or, for a service whose backend was not seen, each of its backends. */

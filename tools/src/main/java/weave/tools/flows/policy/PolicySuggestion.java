@@ -34,6 +34,9 @@ public final class PolicySuggestion {
     /** Of each category; the rest are counted. */
     private static final int OMISSIONS_SHOWN_MAX = 10;
 
+    private static final String GATEWAY_NOTE =
+            "Also allows the traffic that it forwards; it may need --source-exempt.";
+
     private final Observation observation;
     private final Inventory inventory;
     private final SortedMap<WorkloadId, PodSelector> selectors;
@@ -49,7 +52,7 @@ public final class PolicySuggestion {
         List<Flow> required = observation.flows(Category.REQUIRED);
         this.active =
                 required.stream()
-                        .flatMap(flow -> Stream.of(flow.source(), flow.destination()))
+                        .flatMap(Flow::participants)
                         .filter(FlowEnd::isContainer)
                         .map(this::idOf)
                         .collect(Collectors.toSet());
@@ -153,17 +156,37 @@ public final class PolicySuggestion {
                     .targets(flow)
                     .forEach(target -> addRule(flow, flow.source(), Direction.EGRESS, target));
         }
-        if (Observation.hasIngress(flow)) {
+        addGatewayRules(flow, hosts);
+        if (Observation.hasIngress(flow, flow.destination())) {
             addRule(
                     flow,
                     flow.destination(),
                     Direction.INGRESS,
                     Observation.arrivingClient(flow, hosts));
             // On its server's host, a masqueraded container is evaluated as itself.
-            if (flow.masqueradedAs().isPresent() && flow.source().isContainer()) {
+            if (flow.masqueradedAs().filter(seenAs -> !seenAs.isContainer()).isPresent()
+                    && flow.source().isContainer()) {
                 addRule(flow, flow.destination(), Direction.INGRESS, flow.source());
             }
         }
+    }
+
+    /** A gateway's policy judges forwarded connections as if they were its own. */
+    private void addGatewayRules(Flow flow, KnownHosts hosts) {
+        for (FlowEnd gateway : observation.identified(flow.gateways().entered())) {
+            if (Observation.hasIngress(flow, gateway)) {
+                Observation.clientsAt(gateway, flow, hosts)
+                        .forEach(client -> addRule(flow, gateway, Direction.INGRESS, client));
+            }
+        }
+        for (FlowEnd gateway : observation.identified(flow.gateways().left())) {
+            observation
+                    .targets(flow)
+                    .forEach(target -> addRule(flow, gateway, Direction.EGRESS, target));
+        }
+        observation.identified(flow.gateways().all().toList()).stream()
+                .flatMap(gateway -> draftsByContainer.get(inventory.current(gateway)).stream())
+                .forEach(draft -> draft.note(GATEWAY_NOTE));
     }
 
     private void addRule(Flow flow, FlowEnd subject, Direction direction, FlowEnd remote) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
+import weave.tools.flows.model.Gateways;
 
 /** Each suggestion must also be valid without warnings, and allow the traffic that it came from. */
 class PolicySuggestionTest {
@@ -41,6 +42,22 @@ class PolicySuggestionTest {
 
     private static void assertLacks(String yaml, String... parts) {
         Stream.of(parts).forEach(part -> assertFalse(yaml.contains(part), part + " in\n" + yaml));
+    }
+
+    @Test
+    void shouldAllowForwardedTrafficAtAGatewayWhenOnlyItsNamespaceIsRequested() throws IOException {
+        FlowEnd gateway = mesh.pod("infra/vpn", "app=vpn");
+        FlowEnd web = mesh.pod("shop/web", "app=web");
+        mesh.call(web, ReportFixture.external("192.168.7.1"), 80);
+        mesh.call(ReportFixture.external("192.168.7.1"), web, 443);
+        String withoutGateway = suggest("");
+        mesh.flows.set(0, mesh.flows.get(0).through(Gateways.entering(gateway)));
+        mesh.flows.set(1, mesh.flows.get(1).through(Gateways.leaving(gateway)));
+
+        assertEquals(2, mesh.blockedBy(withoutGateway, HOSTS, folder).size());
+        assertHas(suggest("infra"), "port: 80}", "port: 443}", "--source-exempt");
+        assertLacks(suggest("infra"), "192.168.7.1");
+        assertLacks(suggest("shop"), "vpn");
     }
 
     @Test
