@@ -52,6 +52,10 @@ public record HostRules(
     private static final Pattern JUMP = Pattern.compile("-o (\\S+) -j " + EXPOSE);
     private static final Pattern WHOSE = Pattern.compile("--comment \"?weaved-([^\\s\"]+)");
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_-]+");
+    private static final Pattern REFUSING_JUMP =
+            Pattern.compile(
+                    "-m conntrack --ctstate NEW -m comment --comment \"kubernetes [a-z -]+\""
+                            + " -j KUBE-(SERVICES|EXTERNAL-SERVICES|PROXY-FIREWALL)");
     private static final String UNMARKED = "weave";
 
     /** Docker's bridge and its address; empty for IPv6, whose rules cover all its addresses. */
@@ -170,6 +174,17 @@ public record HostRules(
     /** The jump to the operator's chain is possible only once Docker has created that. */
     static boolean canBeAdded(String rule, SavedRules saved) {
         return !isDockerUserJump(rule) || saved.hasChain(DOCKER_USER);
+    }
+
+    /**
+     * kube-proxy's jumps to the chains that refuse connections to services, which must precede our
+     * accepting rules. They are moved, never copied: kube-proxy looks only for their presence, and
+     * could not delete a chain to which a rule of ours refers.
+     */
+    static List<String> refusingJumps(SavedRules saved, String table, String chain) {
+        return table.equals("filter") && chain.equals("FORWARD")
+                ? saved.rules(chain).stream().filter(REFUSING_JUMP.asMatchPredicate()).toList()
+                : List.of();
     }
 
     /** The rule in FORWARD that lets frames pass that a bridge passes on. */

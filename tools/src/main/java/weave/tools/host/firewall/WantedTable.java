@@ -13,7 +13,8 @@ import java.util.Set;
  * @param name such as {@code nat}
  * @param essential whether anything is lost without it
  * @param chains our own ones, with all their rules
- * @param first rules that stand at the top of other chains, in this order
+ * @param first rules that stand at the top of other chains, in this order, below only {@link
+ *     HostRules#refusingJumps}
  * @param last rules that stand anywhere in other chains; added at the end
  * @param sharing what is others' there
  */
@@ -40,8 +41,8 @@ public record WantedTable(
             }
         });
         first.forEach((chain, wanted) -> {
-            List<String> rules =
-                    wanted.stream().filter(rule -> HostRules.canBeAdded(rule, saved)).toList();
+            List<String> rules = new ArrayList<>(HostRules.refusingJumps(saved, name, chain));
+            wanted.stream().filter(rule -> HostRules.canBeAdded(rule, saved)).forEach(rules::add);
             List<String> present = withoutTheirs(saved.rules(chain));
             boolean atTop =
                     present.size() >= rules.size()
