@@ -16,6 +16,7 @@ public final class NetfilterConstants {
     public static final int NFPROTO_IPV6 = 10;
 
     public static final int NF_INET_PRE_ROUTING = 0;
+    public static final int NF_INET_LOCAL_IN = 1;
     public static final int NF_INET_FORWARD = 2;
     public static final int NF_INET_LOCAL_OUT = 3;
     public static final int NF_INET_POST_ROUTING = 4;
@@ -105,6 +106,25 @@ public final class NetfilterConstants {
     public static final int NFTA_NG_DREG = 1;
     public static final int NFTA_NAT_TYPE = 1;
     public static final int NFT_NAT_DNAT = 1;
+    public static final int NFT_MSG_GETSET = 10;
+    public static final int NFTA_SET_TABLE = 1;
+    public static final int NFTA_SET_NAME = 2;
+    public static final int NFTA_SET_FLAGS = 3;
+    public static final int NFTA_SET_DESC = 9;
+    public static final int NFTA_SET_DESC_SIZE = 1;
+    public static final int NFT_SET_CONSTANT = 2;
+    public static final int NFT_SET_INTERVAL = 4;
+    public static final int NFT_SET_TIMEOUT = 16;
+    public static final int NFT_SET_EVAL = 32;
+    public static final int NFTA_RULE_USERDATA = 7;
+    public static final int NFT_META_IIF = 4;
+    public static final int NFT_META_OIF = 5;
+    public static final int NFT_META_SKUID = 10;
+    public static final int NFT_META_SKGID = 11;
+    public static final int NFT_META_NFPROTO = 15;
+    public static final int NFTA_META_SREG = 3;
+    public static final int NFT_CT_MARK = 3;
+    public static final int NFTA_CT_SREG = 4;
 
     public static final int IPT_SO_GET_INFO = 64;
 

@@ -43,7 +43,7 @@ class StandardRulesIT extends FilteredHosts {
         awaitStatus(PER_CONNECTION);
         // Only --ipalloc-range tells this from a ClusterIP.
         onTwo("nft add element ip kube-proxy cluster-ips { 10.47.0.1 }");
-        awaitStatus("has rules, in chain cluster-ips-check");
+        awaitStatus("has rules, in chain cluster-ips-check: rule 1");
     }
 
     private static Path resource(String name) throws Exception {

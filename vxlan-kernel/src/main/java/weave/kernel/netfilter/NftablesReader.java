@@ -6,7 +6,10 @@ import static weave.linux.netlink.NetfilterConstants.NFTA_RULE_TABLE;
 import static weave.linux.netlink.NetfilterConstants.NFTA_SET_ELEM_LIST_ELEMENTS;
 import static weave.linux.netlink.NetfilterConstants.NFTA_SET_ELEM_LIST_SET;
 import static weave.linux.netlink.NetfilterConstants.NFTA_SET_ELEM_LIST_TABLE;
+import static weave.linux.netlink.NetfilterConstants.NFTA_SET_NAME;
+import static weave.linux.netlink.NetfilterConstants.NFTA_SET_TABLE;
 import static weave.linux.netlink.NetfilterConstants.NFT_MSG_GETRULE;
+import static weave.linux.netlink.NetfilterConstants.NFT_MSG_GETSET;
 import static weave.linux.netlink.NetfilterConstants.NFT_MSG_GETSETELEM;
 import static weave.linux.netlink.NetlinkConstants.NETLINK_NETFILTER;
 
@@ -81,6 +84,29 @@ public final class NftablesReader implements AutoCloseable {
             }
         }
         return elements;
+    }
+
+    /**
+     * The kind of a set or map; {@link NftSetKind#DYNAMIC} if it does not exist.
+     *
+     * @throws LinuxException if the kernel refuses
+     */
+    public NftSetKind kind(String set) {
+        RequestWriter request =
+                request(NFT_MSG_GETSET)
+                        .putString(NFTA_SET_TABLE, table)
+                        .putString(NFTA_SET_NAME, set);
+        try {
+            return socket.request("find a set of nftables", request).stream()
+                    .map(answer -> NftSetKind.read(answer.attributes(Nfgenmsg.SIZE)))
+                    .findFirst()
+                    .orElse(NftSetKind.DYNAMIC);
+        } catch (LinuxException refused) {
+            if (refused.errno() == Errno.ENOENT) {
+                return NftSetKind.DYNAMIC;
+            }
+            throw refused;
+        }
     }
 
     private RequestWriter request(int message) {

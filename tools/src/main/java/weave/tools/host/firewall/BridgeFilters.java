@@ -6,10 +6,7 @@ import static weave.linux.netlink.NetfilterConstants.NFPROTO_INET;
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV4;
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV6;
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_NETDEV;
-import static weave.linux.netlink.NetfilterConstants.NF_INET_FORWARD;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_INGRESS;
-import static weave.linux.netlink.NetfilterConstants.NF_INET_POST_ROUTING;
-import static weave.linux.netlink.NetfilterConstants.NF_INET_PRE_ROUTING;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,9 +23,7 @@ import weave.kernel.netfilter.BaseChain;
 import weave.kernel.netfilter.BridgeNetfilter;
 import weave.linux.LinuxException;
 import weave.tools.host.firewall.analysis.AddressSpan;
-import weave.tools.host.firewall.analysis.EntryChain;
 import weave.tools.host.firewall.analysis.HostFacts;
-import weave.tools.host.firewall.analysis.Traffic;
 
 /**
  * Classifies the rules that frames meet when a bridge forwards them. Rules for the host's own
@@ -37,8 +32,7 @@ import weave.tools.host.firewall.analysis.Traffic;
  * <pre>
  *   nftables    family bridge; netdev and ingress on a bridge, a veth or a TAP: always foreign
  *   ebtables    legacy: always foreign
- *   if bridge-nf-call-iptables is on     PREROUTING, FORWARD and POSTROUTING of IPv4, by content;
- *                                        family inet is always foreign
+ *   if bridge-nf-call-iptables is on     PREROUTING, FORWARD and POSTROUTING of IPv4, by content
  *   if bridge-nf-call-ip6tables is on    the same of IPv6
  *   if bridge-nf-call-arptables is on    FORWARD of ARP: always foreign
  * </pre>
@@ -47,8 +41,6 @@ import weave.tools.host.firewall.analysis.Traffic;
  */
 public final class BridgeFilters implements WatchedFilters {
     private static final long MULTIPLIER = 1_000_003;
-    private static final Set<Integer> BRIDGED =
-            Set.of(NF_INET_PRE_ROUTING, NF_INET_FORWARD, NF_INET_POST_ROUTING);
     private static final Path TCP_LOOSE = Path.of("/proc/sys/net/netfilter/nf_conntrack_tcp_loose");
     private static final String STRICT_CONNTRACK =
             "net.netfilter.nf_conntrack_tcp_loose is 0, so a TCP connection that bypassed the"
@@ -120,71 +112,12 @@ public final class BridgeFilters implements WatchedFilters {
     }
 
     private FilterVerdict ofPackets(BridgeNetfilter calls, HostFacts facts) throws IOException {
-        FilterVerdict ipv4 = calls.iptables() ? ofFamily(false, facts) : ofRouted(false, facts);
-        if (ipv4.rules() == BridgeRules.FOREIGN) {
-            return ipv4;
+        try (PacketRules rules = new PacketRules(calls, facts, dockerBridge)) {
+            FilterVerdict found = rules.verdict();
+            return found.rules() != BridgeRules.FOREIGN && rules.meetsOthersRules() && isStrict()
+                    ? FilterVerdict.foreign(STRICT_CONNTRACK)
+                    : found;
         }
-        FilterVerdict ipv6 = calls.ip6tables() ? ofFamily(true, facts) : ofRouted(true, facts);
-        if (ipv6.rules() == BridgeRules.FOREIGN) {
-            return ipv6;
-        }
-        String obstacle = (ipv4.mayTranslateServices() ? ipv6 : ipv4).translationObstacle();
-        FilterVerdict both =
-                (ipv6.rules() == BridgeRules.STANDARD ? ipv6 : ipv4)
-                        .withTranslationObstacle(obstacle);
-        return both.rules() == BridgeRules.STANDARD && isStrict()
-                ? FilterVerdict.foreign(STRICT_CONNTRACK)
-                : both;
-    }
-
-    private FilterVerdict ofFamily(boolean isIpv6, HostFacts facts) {
-        String setting = "bridge-nf-call-" + (isIpv6 ? "ip6" : "ip") + "tables is on, and ";
-        Optional<String> inet = ofInet();
-        if (inet.isPresent()) {
-            return FilterVerdict.foreign(setting + inet.get());
-        }
-        try (HostRuleset rules = new HostRuleset(isIpv6, facts, BridgeFilters::isBridged)) {
-            Optional<String> obstacle = rules.obstacle(Traffic.CONTAINERS);
-            if (obstacle.isPresent()) {
-                return FilterVerdict.foreign(setting + obstacle.get());
-            }
-            boolean isOurs = rules.chains().stream().allMatch(this::hasOnlyOurRules);
-            FilterVerdict found = isOurs ? FilterVerdict.NONE : FilterVerdict.STANDARD;
-            return isIpv6 && !facts.isIpv6Gateway()
-                    ? found
-                    : found.withTranslationObstacle(rules.obstacle(Traffic.SERVICES).orElse(""));
-        }
-    }
-
-    /** The host routes packets for a ClusterIP, so they meet its rules without br_netfilter too. */
-    private static FilterVerdict ofRouted(boolean isIpv6, HostFacts facts) {
-        return isIpv6 && !facts.isIpv6Gateway()
-                ? FilterVerdict.NONE
-                : FilterVerdict.NONE.withTranslationObstacle(ofRoutedServices(isIpv6, facts));
-    }
-
-    private static String ofRoutedServices(boolean isIpv6, HostFacts facts) {
-        try (HostRuleset rules = new HostRuleset(isIpv6, facts, BridgeFilters::isBridged)) {
-            return ofInet().or(() -> rules.obstacle(Traffic.SERVICES)).orElse("");
-        } catch (LinuxException | FirewallException unknown) {
-            return UNREADABLE + unknown.getMessage();
-        }
-    }
-
-    /** Any daemon's rules let all bridged frames pass, whatever conntrack knows of them. */
-    private boolean hasOnlyOurRules(HostRuleset.Chain chain) {
-        Optional<SavedRules> saved = chain.table().saved();
-        if (saved.isEmpty()) {
-            return false;
-        }
-        String name = chain.entry().name();
-        Set<String> ours = HostRules.ours(saved.get(), chain.table().name(), name, dockerBridge);
-        return saved.get().rules(name).stream()
-                .allMatch(rule -> ours.contains(rule) || ContainerPeerRules.isJump(rule));
-    }
-
-    private static boolean isBridged(EntryChain chain) {
-        return BRIDGED.contains(chain.hook());
     }
 
     /** Whether conntrack refuses to pick up a TCP connection whose handshake it has not seen. */
@@ -194,10 +127,6 @@ public final class BridgeFilters implements WatchedFilters {
         } catch (NoSuchFileException withoutConntrack) {
             return false;
         }
-    }
-
-    private static Optional<String> ofInet() {
-        return decidingIn(NFPROTO_INET).map(chain -> text(chain) + " has rules");
     }
 
     private static Optional<String> ofFrames(Links links) {
@@ -242,8 +171,7 @@ public final class BridgeFilters implements WatchedFilters {
 
     private static Optional<BaseChain> decidingIn(int family) {
         return BaseChain.of(family).stream()
-                .filter(chain -> chain.decides() && BRIDGED.contains(chain.hook()))
-                .filter(chain -> !NftTable.owns(chain))
+                .filter(chain -> chain.decides() && PacketRules.BRIDGED.contains(chain.hook()))
                 .findFirst();
     }
 

@@ -38,6 +38,8 @@ final class ConfirmedVerdict {
 
     /** Whether the last verdict lets packets bypass rules that exist. */
     boolean isStandard() {
-        return current != null && current.rules() == BridgeRules.STANDARD;
+        return current != null
+                && (current.rules() == BridgeRules.STANDARD
+                        || current.rules() == BridgeRules.BY_ADDRESS);
     }
 }

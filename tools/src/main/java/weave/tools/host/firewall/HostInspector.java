@@ -1,5 +1,6 @@
 package weave.tools.host.firewall;
 
+import java.net.Inet4Address;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class HostInspector {
         Map<String, Boolean> bridges = new HashMap<>();
         return new HostFacts(
                 bridge.name(),
+                bridge.index(),
                 range,
                 exposed,
                 local(all),
@@ -38,13 +40,15 @@ final class HostInspector {
 
     /** For traffic that has nothing to do with the bridge or the overlay's addresses. */
     static HostFacts withoutBridge() {
-        return new HostFacts("", Optional.empty(), List.of(), local(addresses()), _ -> false);
+        return new HostFacts("", 0, Optional.empty(), List.of(), local(addresses()), _ -> false);
     }
 
     /** Changes with the host's IPv4 and global IPv6 addresses. */
     static long mark() {
         return addresses().stream()
-                .filter(one -> !one.address().isLinkLocalAddress())
+                .filter(one ->
+                        one.address() instanceof Inet4Address
+                                || !one.address().isLinkLocalAddress())
                 .mapToLong(LinkAddress::hashCode)
                 .sum();
     }

@@ -1,8 +1,10 @@
 package weave.tools.host.firewall;
 
+import static weave.linux.netlink.NetfilterConstants.NFPROTO_INET;
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV4;
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV6;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_FORWARD;
+import static weave.linux.netlink.NetfilterConstants.NF_INET_LOCAL_IN;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_LOCAL_OUT;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_POST_ROUTING;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_PRE_ROUTING;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import weave.kernel.netfilter.BaseChain;
 import weave.kernel.netfilter.NftablesReader;
@@ -25,7 +28,8 @@ import weave.tools.host.firewall.analysis.Traffic;
 
 /**
  * One reading of the host's IPv4 or IPv6 rules: iptables of both variants through their programs,
- * and other nftables tables through netlink. Each table is read at most once.
+ * and other nftables tables, those of the family inet included, through netlink. Each table is read
+ * at most once.
  */
 final class HostRuleset implements AutoCloseable {
     private static final String NAT = "nat";
@@ -34,12 +38,14 @@ final class HostRuleset implements AutoCloseable {
     private static final Map<Integer, String> IPTABLES_CHAINS =
             Map.of(
                     NF_INET_PRE_ROUTING, "PREROUTING",
+                    NF_INET_LOCAL_IN, "INPUT",
                     NF_INET_FORWARD, "FORWARD",
                     NF_INET_LOCAL_OUT, "OUTPUT",
                     NF_INET_POST_ROUTING, "POSTROUTING");
 
     private final boolean isIpv6;
     private final HostFacts facts;
+    private final IntSupplier arrivingMarks;
     private final List<NftablesReader> readers = new ArrayList<>();
     private final List<Chain> chains = new ArrayList<>();
 
@@ -49,40 +55,62 @@ final class HostRuleset implements AutoCloseable {
      * @param description for the operator
      */
     record Chain(Table table, EntryChain entry, String description) {
-        /** Why the traffic must pass this chain, if it must. */
-        Optional<String> obstacle(Traffic traffic) {
-            return table.analysis().obstacle(entry, traffic).map(this::describe);
+        private static final int RULE_LENGTH_MAX = 200;
+
+        List<Obstacle> obstacles(Traffic traffic) {
+            return table.analysis().obstacles(entry, traffic);
         }
 
-        private String describe(Obstacle obstacle) {
-            if (obstacle.isMasquerade()) {
+        /** The bits of a mark that its rules may set. */
+        int marksSet() {
+            return table.rules().marksSetFrom(entry.name());
+        }
+
+        /** One line for the operator. */
+        String describe(Obstacle obstacle) {
+            if (obstacle.kind() == Obstacle.Kind.MASQUERADE) {
                 return "kube-proxy masquerades connections from pods to ClusterIPs: it runs with"
                         + " --masquerade-all, or its --cluster-cidr does not cover"
                         + (table.isIpv6() ? " --ipv6-prefix" : " --ipalloc-range");
             }
             boolean isHere = obstacle.chain().equals(entry.name());
-            return description + " has rules" + (isHere ? "" : ", in chain " + obstacle.chain());
+            String where = isHere ? "" : ", in chain " + obstacle.chain();
+            String rule = obstacle.rule();
+            if (rule.codePointCount(0, rule.length()) > RULE_LENGTH_MAX) {
+                rule = rule.substring(0, rule.offsetByCodePoints(0, RULE_LENGTH_MAX)) + "...";
+            }
+            String text = description + " has rules" + where + (rule.isEmpty() ? "" : ": " + rule);
+            return text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", " ");
         }
     }
 
     /** Reads its rules when they are first needed. */
     final class Table {
+        private final int family;
         private final String name;
 
         /** Such as {@code iptables-nft}; empty for a table that only nftables can read. */
         private final String program;
 
         private final List<EntryChain> entries = new ArrayList<>();
+        private boolean isOwn;
         private SavedRules saved;
+        private RuleTable rules;
         private TableAnalysis analysis;
 
-        private Table(String name, String program) {
+        private Table(int family, String name, String program) {
+            this.family = family;
             this.name = name;
             this.program = program;
         }
 
         String name() {
             return name;
+        }
+
+        /** Whether it belongs to a weaved alone. */
+        boolean isOwn() {
+            return isOwn;
         }
 
         private boolean isIpv6() {
@@ -92,28 +120,32 @@ final class HostRuleset implements AutoCloseable {
         /** Empty if it is not a table of iptables. */
         Optional<SavedRules> saved() {
             if (saved == null && !program.isEmpty()) {
-                SavedRules read = Iptables.saved(program, name);
-                // iptables-nft-save skips a table with rules that only nft can express.
-                if (!entries.stream().map(EntryChain::name).allMatch(read::hasChain)) {
-                    throw new FirewallException(program + " cannot list table " + name);
-                }
-                saved = read;
+                saved = Iptables.saved(program, name);
             }
-            return Optional.ofNullable(saved);
+            // iptables-nft-save skips a table with rules that only nft can express.
+            return Optional.ofNullable(saved)
+                    .filter(read ->
+                            entries.stream().map(EntryChain::name).allMatch(read::hasChain));
+        }
+
+        private RuleTable rules() {
+            if (rules == null) {
+                rules =
+                        saved().map(text -> RuleTable.ofIptables(text.byChain(), isIpv6))
+                                .orElseGet(this::openNftables);
+            }
+            return rules;
         }
 
         private TableAnalysis analysis() {
             if (analysis == null) {
-                RuleTable rules =
-                        saved().map(text -> RuleTable.ofIptables(text.byChain()))
-                                .orElseGet(this::openNftables);
-                analysis = new TableAnalysis(facts, rules, entries);
+                analysis = new TableAnalysis(facts, rules(), entries, arrivingMarks);
             }
             return analysis;
         }
 
         private RuleTable openNftables() {
-            NftablesReader reader = new NftablesReader(family(), name);
+            NftablesReader reader = new NftablesReader(family, name);
             readers.add(reader);
             return RuleTable.ofNftables(reader, isIpv6);
         }
@@ -121,13 +153,20 @@ final class HostRuleset implements AutoCloseable {
 
     /**
      * @param isRelevant selects the chains for {@link #chains}
+     * @param arrivingMarks the bits that may be set in a frame's mark before any rule sees it
      * @throws FirewallException or {@link weave.linux.LinuxException}, here or later, if the rules
      *     cannot be read
      */
-    HostRuleset(boolean isIpv6, HostFacts facts, Predicate<EntryChain> isRelevant) {
+    HostRuleset(
+            boolean isIpv6,
+            HostFacts facts,
+            Predicate<EntryChain> isRelevant,
+            IntSupplier arrivingMarks) {
         this.isIpv6 = isIpv6;
         this.facts = facts;
-        addNftables();
+        this.arrivingMarks = arrivingMarks;
+        addNftables(family());
+        addNftables(NFPROTO_INET);
         addLegacy(isRelevant);
         chains.removeIf(chain -> !isRelevant.test(chain.entry));
     }
@@ -136,27 +175,23 @@ final class HostRuleset implements AutoCloseable {
         return chains;
     }
 
-    /** The first reason why the traffic must pass these rules. */
-    Optional<String> obstacle(Traffic traffic) {
-        return chains.stream()
-                .map(chain -> chain.obstacle(traffic))
-                .flatMap(Optional::stream)
-                .findFirst();
-    }
-
-    private void addNftables() {
+    private void addNftables(int family) {
         Map<List<String>, Table> tables = new LinkedHashMap<>();
-        for (BaseChain base : BaseChain.of(family())) {
-            if (!base.decides() || NftTable.owns(base)) {
+        for (BaseChain base : BaseChain.of(family)) {
+            boolean isOwn = NftTable.owns(base);
+            if (!base.decides() || (isOwn && !base.type().equals(NAT))) {
                 continue;
             }
             boolean isIptables =
-                    IPTABLES_TABLES.contains(base.table())
+                    family != NFPROTO_INET
+                            && IPTABLES_TABLES.contains(base.table())
                             && base.name().equals(IPTABLES_CHAINS.get(base.hook()));
             String program = isIptables ? program("nft") : "";
             Table table =
                     tables.computeIfAbsent(
-                            List.of(base.table(), program), _ -> new Table(base.table(), program));
+                            List.of(base.table(), program),
+                            _ -> new Table(family, base.table(), program));
+            table.isOwn = isOwn;
             add(
                     table,
                     new EntryChain(base.name(), base.hook(), base.type().equals(NAT), base.drops()),
@@ -178,7 +213,7 @@ final class HostRuleset implements AutoCloseable {
     private void addLegacy(Predicate<EntryChain> isRelevant) {
         List<Integer> hooks = IPTABLES_CHAINS.keySet().stream().sorted().toList();
         for (String name : isIpv6 ? Iptables.legacyTablesOfIpv6() : Iptables.legacyTables()) {
-            Table table = new Table(name, program("legacy"));
+            Table table = new Table(family(), name, program("legacy"));
             boolean isNat = name.equals(NAT);
             for (int hook : hooks) {
                 String chain = IPTABLES_CHAINS.get(hook);

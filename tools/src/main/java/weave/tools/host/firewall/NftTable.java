@@ -76,8 +76,8 @@ final class NftTable {
 
     /**
      * Whether the chain is in a table of any weaved that leaves traffic between containers and
-     * unencrypted VXLAN alone. Rules that others add there are removed again. Published ports
-     * depend on conntrack, so their table is analysed like any other.
+     * unencrypted VXLAN alone, apart from its masquerading. Rules that others add there are removed
+     * again. Published ports depend on conntrack, so their table is analysed like any other.
      */
     static boolean owns(BaseChain chain) {
         IpFamily ip = chain.family() == NFPROTO_IPV6 ? IpFamily.IPV6 : IpFamily.IPV4;

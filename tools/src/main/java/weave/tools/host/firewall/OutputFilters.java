@@ -1,13 +1,11 @@
 package weave.tools.host.firewall;
 
-import static weave.linux.netlink.NetfilterConstants.NFPROTO_INET;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_LOCAL_OUT;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_POST_ROUTING;
 
 import java.util.Optional;
 import java.util.Set;
 import weave.core.fastdp.EspKernel;
-import weave.kernel.netfilter.BaseChain;
 import weave.kernel.xfrm.Xfrm;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
@@ -44,7 +42,6 @@ public final class OutputFilters implements WatchedFilters {
         hasStandardRules = false;
         try {
             return ofIpsec()
-                    .or(OutputFilters::ofInet)
                     .or(this::ofIpv4)
                     .map(FilterVerdict::foreign)
                     .orElse(FilterVerdict.NONE);
@@ -83,18 +80,14 @@ public final class OutputFilters implements WatchedFilters {
         }
     }
 
-    private static Optional<String> ofInet() {
-        return BaseChain.of(NFPROTO_INET).stream()
-                .filter(chain -> chain.decides() && LEAVING.contains(chain.hook()))
-                .filter(chain -> !chain.type().equals("nat"))
-                .findFirst()
-                .map(chain -> BridgeFilters.text(chain) + " has rules");
-    }
-
     private Optional<String> ofIpv4() {
         HostFacts facts = HostInspector.withoutBridge();
-        try (HostRuleset rules = new HostRuleset(false, facts, OutputFilters::applies)) {
-            Optional<String> obstacle = rules.obstacle(Traffic.VXLAN);
+        try (HostRuleset rules = new HostRuleset(false, facts, OutputFilters::applies, () -> 0)) {
+            Optional<String> obstacle =
+                    rules.chains().stream()
+                            .flatMap(chain ->
+                                    chain.obstacles(Traffic.VXLAN).stream().map(chain::describe))
+                            .findFirst();
             hasStandardRules = obstacle.isEmpty() && !rules.chains().isEmpty();
             return obstacle;
         }

@@ -1,6 +1,7 @@
 package weave.tools.host.firewall;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -115,8 +116,13 @@ class BridgeFiltersTest extends FiltersOnHost<BridgeFilters> {
                 firewall.restore();
                 return null;
             });
-            assertEquals("", reason());
+            FilterVerdict verdict = host.call(filters::verdict);
+            assertEquals(BridgeRules.STANDARD, verdict.rules());
+            assertTrue(new Held(verdict).direct("100.64.0.2", "10.32.0.2"));
+            assertFalse(new Held(verdict).direct("10.32.0.3", "10.32.0.2"));
         }
+        run("iptables-nft -t nat -F WEAVE");
+        assertEquals("", reason());
         run("iptables-nft -A FORWARD -i docker0 -j ACCEPT");
         assertNotEquals("", reason());
     }

@@ -35,6 +35,7 @@ class IptablesVerdictTest {
     private static final HostFacts HOST =
             new HostFacts(
                     "weave",
+                    2,
                     Optional.of(AddressSpan.of(InetAddress.ofLiteral("10.32.0.0"), 12)),
                     List.of(),
                     Set.of(),
@@ -80,10 +81,11 @@ class IptablesVerdictTest {
                             new EntryChain("PREROUTING", NF_INET_PRE_ROUTING, isNat, false),
                             new EntryChain("FORWARD", NF_INET_FORWARD, isNat, drops),
                             new EntryChain("POSTROUTING", NF_INET_POST_ROUTING, isNat, false));
-            TableAnalysis analysis = new TableAnalysis(HOST, RuleTable.ofIptables(chains), entries);
-            entries.forEach(entry -> analysis.obstacle(entry, traffic).ifPresent(found::add));
+            TableAnalysis analysis =
+                    new TableAnalysis(HOST, RuleTable.ofIptables(chains, false), entries, () -> 0);
+            entries.forEach(entry -> found.addAll(analysis.obstacles(entry, traffic)));
         });
-        return found.stream().findFirst();
+        return found.stream().filter(one -> one.kind() != Obstacle.Kind.STANDARD).findFirst();
     }
 
     @ParameterizedTest
@@ -94,6 +96,9 @@ class IptablesVerdictTest {
                 "filter FORWARD -m comment --comment \"x\\\" -j DROP\" -j ACCEPT",
                 "mangle PREROUTING -s 127.0.0.0/8 -i weave -j DROP",
                 "nat PREROUTING -m addrtype --dst-type LOCAL -j DNAT --to-destination 10.32.0.5",
+                "nat POSTROUTING -p tcp -m owner --socket-exists -j SNAT --to-source 169.254.7.127",
+                "mangle POSTROUTING -m owner --uid-owner 0 -j DROP",
+                "mangle PREROUTING -j CONNMARK --restore-mark --nfmask 0xff0000 --ctmask 0xff0000",
                 "nat POSTROUTING -s 10.32.0.0/12 -o eth0 -j MASQUERADE",
                 "nat " + SERVICE + " ! -i weave -d 10.96.138.139/32 -j KUBE-MARK-MASQ"
             })
@@ -124,6 +129,8 @@ class IptablesVerdictTest {
                 "filter KUBE-SERVICES " + DNS + "-j REJECT",
                 "filter KUBE-SERVICES -d 10.32.0.5/32 -p tcp -m comment --comment"
                         + " \"a/b:c has no endpoints\" -m tcp --dport 80 -j REJECT",
+                "mangle POSTROUTING -m owner ! --socket-exists -j DROP",
+                "mangle PREROUTING -j CONNMARK --set-xmark 0x1/0x1",
                 "filter WEAVE-EXPOSE -j LOG",
                 "mangle WEAVE-PEERS -p tcp -j TCPMSS --clamp-mss-to-pmtu",
                 "raw PREROUTING " + DNS + "-j NOTRACK",
@@ -134,10 +141,10 @@ class IptablesVerdictTest {
                 "nat POSTROUTING -s 10.32.1.0/24 ! -d 10.32.1.0/24 -j MASQUERADE",
                 "nat KUBE-POSTROUTING -j MASQUERADE"
             })
-    void shouldNameTheChainWhenARuleMayAffectContainers(String rule) {
-        Optional<Obstacle> expected = Optional.of(new Obstacle(insert(rule), false));
-        assertEquals(expected, obstacle(Traffic.CONTAINERS));
-        assertEquals(expected, obstacle(Traffic.SERVICES));
+    void shouldNameTheRuleWhenARuleMayAffectContainers(String rule) {
+        String expected = insert(rule) + ": " + rule.split(" ", 3)[2];
+        assertEquals(expected, obstacle(Traffic.CONTAINERS).orElseThrow().toString());
+        assertEquals(expected, obstacle(Traffic.SERVICES).orElseThrow().toString());
     }
 
     @ParameterizedTest
@@ -154,7 +161,7 @@ class IptablesVerdictTest {
     void shouldStopOnlyTranslationWhenARuleAffectsOnlyServices(String rule) {
         String chain = insert(rule);
         assertEquals(Optional.empty(), obstacle(Traffic.CONTAINERS));
-        assertEquals(Optional.of(new Obstacle(chain, false)), obstacle(Traffic.SERVICES));
+        assertEquals(chain, obstacle(Traffic.SERVICES).orElseThrow().chain());
     }
 
     @ParameterizedTest
@@ -162,7 +169,18 @@ class IptablesVerdictTest {
     void shouldReportMasqueradingWhenKubeProxyMarksPodsConnections(String condition) {
         chain("nat", SERVICE).replaceAll(rule -> rule.replace("! -s 10.32.0.0/12 ", condition));
         assertEquals(Optional.empty(), obstacle(Traffic.CONTAINERS));
-        assertEquals(Optional.of(new Obstacle(SERVICE, true)), obstacle(Traffic.SERVICES));
+        Obstacle found = obstacle(Traffic.SERVICES).orElseThrow();
+        assertEquals(Obstacle.Kind.MASQUERADE, found.kind());
+        assertTrue(found.isUnconditional());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--ctstate DNAT", "! --ctstate DNAT", "--ctstate ESTABLISHED,DNAT"})
+    void shouldStopTranslationWhenAChainForAnotherInterfaceTestsIt(String test) {
+        insert("filter FORWARD -o eth0 -j UPLINK");
+        insert("filter UPLINK -m conntrack " + test + " -j DROP");
+        assertEquals(Optional.empty(), obstacle(Traffic.CONTAINERS));
+        assertTrue(obstacle(Traffic.SERVICES).orElseThrow().isUnconditional());
     }
 
     @Test

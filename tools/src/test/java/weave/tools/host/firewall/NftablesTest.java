@@ -71,7 +71,7 @@ class NftablesTest {
         NftTable peers = new ContainerPeerRules("weave", List.of("weave"), 6783).nftTable();
         assertTrue(host.namespace.call(() -> Nftables.establish(peers)));
         assertFalse(host.namespace.call(() -> Nftables.establish(peers)));
-        assertEquals(BridgeRules.NONE, host.bridgeVerdict().rules());
+        assertEquals(BridgeRules.STANDARD, host.bridgeVerdict().rules());
         assertEquals(BridgeRules.NONE, host.outputVerdict().rules());
 
         host.nft("table inet own { chain c { type filter hook postrouting priority 0; drop; }; }");

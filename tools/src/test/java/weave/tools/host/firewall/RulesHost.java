@@ -49,7 +49,8 @@ final class RulesHost implements AutoCloseable {
     /** A namespace whose {@code eth0} is on the bridge. The caller closes it. */
     NetworkNamespace container(String name, String address) {
         NetworkNamespace container = NetworkNamespace.create(name);
-        namespace.ip("link add %s type veth peer name eth0 netns %s".formatted(name, container.name()));
+        namespace.ip(
+                "link add %s type veth peer name eth0 netns %s".formatted(name, container.name()));
         namespace.ip("link set " + name + " master weave up");
         container.ip("addr add " + address + " dev eth0");
         container.ip("link set eth0 up");

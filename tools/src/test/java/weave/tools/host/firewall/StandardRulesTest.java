@@ -24,6 +24,7 @@ import weave.testkit.Privileged;
 class StandardRulesTest {
     private static final String KUBE = "kube-1.34-ipv4.rules";
     private static final String KUBE_NFT = "kube-1.34.nft";
+    private static final String POD = "10.32.0.2";
     private static final String FLUSH = "flush ruleset\n";
 
     private final RulesHost host = new RulesHost();
@@ -34,7 +35,10 @@ class StandardRulesTest {
     }
 
     private void assertStandard() throws Exception {
-        assertEquals(FilterVerdict.STANDARD, host.bridgeVerdict());
+        FilterVerdict verdict = host.bridgeVerdict();
+        assertEquals(FilterVerdict.STANDARD.reason(), verdict.reason());
+        assertEquals("", verdict.translationObstacle());
+        assertFalse(new Held(verdict).translated(POD, "10.96.0.10", "10.40.0.2"));
         assertEquals(FilterVerdict.NONE, host.outputVerdict());
     }
 
@@ -42,6 +46,15 @@ class StandardRulesTest {
         assertEquals(BridgeRules.FOREIGN, verdict.rules(), rule);
         assertFalse(verdict.mayTranslateServices(), rule);
         assertTrue(verdict.reason().contains(where), verdict.reason());
+    }
+
+    /** The rule stops the bypass for a connection from {@link #POD} to that server, or for all. */
+    private void assertApplies(String server, String where, String rule) throws Exception {
+        FilterVerdict verdict = host.bridgeVerdict();
+        assertTrue(verdict.reason().contains(where), rule + ": " + verdict.reason());
+        assertTrue(
+                verdict.rules() == BridgeRules.FOREIGN || new Held(verdict).direct(POD, server),
+                rule);
     }
 
     private void assertOnlyTranslationStops(String cause, String rule) throws Exception {
@@ -63,7 +76,7 @@ class StandardRulesTest {
 
         host.run("iptables-" + variant + " -I KUBE-FIREWALL -p udp --dport 6784 -j DROP");
         assertForeign(host.outputVerdict(), "in chain KUBE-FIREWALL", variant);
-        host.run("ip6tables-" + variant + " -A KUBE-FORWARD -d fd00::5 -j DROP");
+        host.run("ip6tables-" + variant + " -A KUBE-FORWARD -p udp -j DROP");
         assertForeign(host.bridgeVerdict(), "in chain KUBE-FORWARD", variant);
     }
 
@@ -88,7 +101,7 @@ class StandardRulesTest {
         host.run("iptables -I DOCKER-USER -i eth0 -s 203.0.113.0/24 -j DROP");
         assertStandard();
         host.run("iptables -I DOCKER-USER -s 203.0.113.0/24 -j DROP");
-        assertForeign(host.bridgeVerdict(), "in chain DOCKER-USER", rules);
+        assertApplies("203.0.113.7", "in chain DOCKER-USER: -s 203.0.113.0/24 -j DROP", rules);
     }
 
     @Test
@@ -113,45 +126,52 @@ class StandardRulesTest {
     }
 
     @Test
-    void shouldBeForeignWhenAnOperatorAddsToKubeProxysTable() throws Exception {
+    void shouldApplyTheRuleWhenAnOperatorAddsToKubeProxysTable() throws Exception {
         for (String change :
                 List.of(
                         "add rule ip kube-proxy filter-forward ip daddr 10.32.0.5 drop",
                         "add rule ip kube-proxy filter-forward counter",
                         "add rule ip kube-proxy filter-forward counter iifname eth0 drop",
                         "add rule ip kube-proxy filter-forward iifname \"wea*\" log",
-                        "add rule ip kube-proxy services ip daddr 10.96.0.8 drop",
-                        "add rule ip kube-proxy services ip daddr 10.96.0.8 tcp dport 80 redirect",
+                        "add rule ip kube-proxy services ip daddr 10.32.0.5 drop",
+                        "add rule ip kube-proxy services ip daddr 10.32.0.5 tcp dport 80 redirect",
                         "add rule ip kube-proxy cluster-ips-check ip daddr 10.0.0.0/8 drop",
                         "add rule ip kube-proxy cluster-ips-check"
-                                + " ip daddr { 10.0.0.0/16, 10.47.255.0/24 } drop",
+                                + " ip daddr { 10.0.0.0/16, 10.32.0.0/24 } drop",
                         "add element ip kube-proxy cluster-ips { 10.32.0.5 }",
                         "add element ip kube-proxy service-ips { 10.32.0.5 . tcp . 80 : drop }",
                         "add element ip kube-proxy hairpin-connections"
                                 + " { 10.32.0.3 . 10.32.0.4 . tcp . 80 }\n"
                                 + "add rule ip kube-proxy masquerading ip saddr . ip daddr"
-                                + " . meta l4proto . th dport @hairpin-connections masquerade",
-                        "flush chain ip kube-proxy nat-prerouting")) {
+                                + " . meta l4proto . th dport @hairpin-connections masquerade")) {
             host.nft(FLUSH + resource("kube-later.nft") + change + "\n");
-            assertForeign(host.bridgeVerdict(), "table ip kube-proxy", change);
+            assertApplies("10.32.0.5", "table ip kube-proxy", change);
         }
+        host.nft(FLUSH + resource("kube-later.nft") + "flush chain ip kube-proxy nat-prerouting\n");
+        assertApplies("10.96.0.8", "in chain cluster-ips-check", "without dispatching");
         host.nft("add rule ip kube-proxy filter-output udp dport 6784 counter\n");
         assertForeign(host.outputVerdict(), "table ip kube-proxy", "a counter");
     }
 
     @Test
-    void shouldStopTranslationWhenAnOperatorChangesAServiceInNftables() throws Exception {
+    void shouldLeaveAServiceToKubeProxyWhenAnOperatorChangesItInNftables() throws Exception {
         for (String change :
                 List.of(
                         "insert rule ip kube-proxy service-MGA6RQVU-demo/plain/tcp/t log",
                         "insert rule ip kube-proxy service-MGA6RQVU-demo/plain/tcp/t"
                                 + " dnat to 10.32.0.9",
-                        "add rule ip kube-proxy mark-for-masquerade log",
                         "insert rule ip kube-proxy services ip daddr 10.96.0.10 accept",
                         "add element ip kube-proxy firewall-ips"
                                 + " { 10.96.0.10 . udp . 53 : drop }")) {
             host.nft(FLUSH + resource(KUBE_NFT) + change + "\n");
-            assertOnlyTranslationStops("table ip kube-proxy has rules", change);
+            FilterVerdict verdict = host.bridgeVerdict();
+            Held held = new Held(verdict);
+            assertTrue(verdict.reason().contains("table ip kube-proxy has rules"), change);
+            assertTrue(
+                    held.translated(POD, "10.96.138.139", "10.40.0.2")
+                            || held.translated(POD, "10.96.0.10", "10.40.0.2"),
+                    change);
+            assertFalse(held.translated(POD, "10.96.0.1", "10.40.0.2"), change);
         }
     }
 
@@ -168,11 +188,33 @@ class StandardRulesTest {
     void shouldStopTranslationWhenRulesApplyOnlyToRoutedPackets() throws Exception {
         host.restore("iptables", resource(KUBE));
         host.run("sysctl -qw net.bridge.bridge-nf-call-iptables=0");
-        assertEquals(FilterVerdict.NONE, host.bridgeVerdict());
+        assertEquals("", host.bridgeVerdict().reason());
         host.run("iptables -t raw -A PREROUTING -d 10.96.0.10 -p udp --dport 53 -j NOTRACK");
         FilterVerdict verdict = host.bridgeVerdict();
         assertEquals(BridgeRules.NONE, verdict.rules());
-        assertFalse(verdict.mayTranslateServices());
+        assertTrue(verdict.reason().endsWith("--dport 53 -j NOTRACK"), verdict.reason());
+        assertTrue(new Held(verdict).translated(POD, "10.96.0.10", "10.40.0.2"));
+        assertFalse(new Held(verdict).translated(POD, "10.96.0.1", "10.40.0.2"));
+        host.run("iptables -t raw -A PREROUTING -p udp --dport 53 -j NOTRACK");
+        assertFalse(host.bridgeVerdict().mayTranslateServices());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldLeaveOtherClientsToKubeProxyWhenItMasqueradesThem(int callsIptables)
+            throws Exception {
+        host.run("sysctl -qw net.bridge.bridge-nf-call-iptables=" + callsIptables);
+        host.nft(resource("kube-later.nft"));
+        FilterVerdict verdict = host.bridgeVerdict();
+        assertTrue(new Held(verdict).translated("100.64.0.2", "10.96.0.8", POD));
+        assertFalse(new Held(verdict).direct("100.64.0.2", POD));
+
+        host.nft(
+                """
+                add element ip kube-proxy cluster-ips { 10.96.0.9 }
+                add element ip kube-proxy service-ips { 10.96.0.9 . tcp . 80 : goto service-a }
+                """);
+        assertEquals(verdict, host.bridgeVerdict());
     }
 
     @Test

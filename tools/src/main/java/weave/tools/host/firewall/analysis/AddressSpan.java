@@ -40,7 +40,9 @@ public record AddressSpan(int bits, BigInteger first, BigInteger last) {
                     InetAddress.ofLiteral(slash < 0 ? text : text.substring(0, slash)).getAddress();
             int bits = address.length * Byte.SIZE;
             int length = slash < 0 ? bits : Integer.parseInt(text.substring(slash + 1));
-            return length < 0 || length > bits
+            // InetAddress turns an IPv4-mapped address of IPv6 into one of IPv4.
+            boolean isMapped = bits == Integer.SIZE && text.contains(":");
+            return isMapped || length < 0 || length > bits
                     ? Optional.empty()
                     : Optional.of(of(address, length));
         } catch (IllegalArgumentException _) {
@@ -54,6 +56,14 @@ public record AddressSpan(int bits, BigInteger first, BigInteger last) {
 
     boolean isRoutableIpv6() {
         return bits == LINK_LOCAL_6.bits && !LINK_LOCAL_6.contains(this);
+    }
+
+    boolean isAll() {
+        return first.signum() == 0 && last.bitCount() == bits;
+    }
+
+    boolean isIpv6() {
+        return bits == LINK_LOCAL_6.bits;
     }
 
     boolean isLoopback() {

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
  * The host's configuration, as far as the meaning of rules depends on it.
  *
  * @param bridge ours
+ * @param bridgeIndex its interface index
  * @param range the allocator's, if there is one
  * @param exposed the subnets of the bridge's own addresses
  * @param localAddresses of all interfaces
@@ -16,6 +17,7 @@ import java.util.function.Predicate;
  */
 public record HostFacts(
         String bridge,
+        int bridgeIndex,
         Optional<AddressSpan> range,
         List<AddressSpan> exposed,
         Set<AddressSpan> localAddresses,
@@ -29,6 +31,18 @@ public record HostFacts(
                 .noneMatch(span ->
                         range.filter(span::overlaps).isPresent()
                                 || exposed.stream().anyMatch(span::overlaps));
+    }
+
+    /** The host's addresses of one family. Link-local ones come and go with each interface. */
+    AddressSet local(boolean isIpv6) {
+        return AddressSet.of(
+                localAddresses.stream()
+                        .filter(one -> isIpv6 ? one.isRoutableIpv6() : !one.isIpv6())
+                        .toList());
+    }
+
+    boolean holdsForBridge(Match.Device device) {
+        return device.holdsFor(bridge, bridgeIndex);
     }
 
     /** Whether the host is a gateway for containers' IPv6 traffic. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.tools.host.firewall.analysis.Match.Side;
 
@@ -25,6 +26,7 @@ final class IptablesParser {
                     "physdev",
                     "set",
                     "policy",
+                    "owner",
                     "statistic",
                     "recent",
                     "nfacct");
@@ -61,8 +63,11 @@ final class IptablesParser {
                     "--rsource",
                     0);
 
-    private static final Pattern MARK = Pattern.compile("0x\\p{XDigit}+(/0x\\p{XDigit}+)?");
-    private static final Pattern ZERO = Pattern.compile("0x0+(/.*)?");
+    private static final Pattern MARK =
+            Pattern.compile("0x(\\p{XDigit}{1,8})(?:/0x(\\p{XDigit}{1,8}))?");
+    private static final Pattern MARK_COPY =
+            Pattern.compile("--(save|restore)-mark( --(nf|ct)?mask \\S+)*");
+    private static final int HEXADECIMAL = 16;
 
     private final List<String> words;
     private final List<Match> matches = new ArrayList<>();
@@ -79,7 +84,7 @@ final class IptablesParser {
     static Rule parse(String rule, Set<String> chains) {
         IptablesParser parser = new IptablesParser(split(rule));
         Target target = parser.readRule(chains);
-        return new Rule(parser.matches, target, parser.comment);
+        return new Rule(parser.matches, target, parser.comment, rule);
     }
 
     private Target readRule(Set<String> chains) {
@@ -116,6 +121,9 @@ final class IptablesParser {
             case "--ctorigdst", "--ctorigdstport", "--ctreplsrc", "--ctreplsrcport" ->
                     add(!next().isEmpty(), Match.Kind.CONNECTION_TUPLE);
             case "--mark" -> matches.add(mark(next(), isNegated));
+            case "--socket-exists" -> add(!isNegated, Match.Kind.LOCAL_SOCKET);
+            case "--uid-owner", "--gid-owner" ->
+                    add(!next().isEmpty() && !isNegated, Match.Kind.LOCAL_SOCKET);
             case "--mode" -> add(next().equals("random"), Match.Kind.RANDOM);
             case "--rcheck", "--set" -> matches.add(Match.Kind.AFFINITY);
             case "--nfacct-name" -> {
@@ -152,25 +160,28 @@ final class IptablesParser {
     private Match device(Side side, boolean isNegated) {
         String name = next();
         boolean isPrefix = name.endsWith("+");
-        return new Match.Device(
+        return new Match.DeviceName(
                 side, isNegated, isPrefix ? name.substring(0, name.length() - 1) : name, isPrefix);
     }
 
     private static Match state(String states, boolean isNegated) {
-        if (isNegated) {
-            return Match.Kind.OTHER;
+        if (states.contains("DNAT")) {
+            boolean isRequired = !isNegated && states.equals("DNAT");
+            return isRequired ? Match.Kind.TRANSLATED : Match.Kind.CONNECTION_TUPLE;
         }
-        return switch (states) {
-            case "INVALID" -> Match.Kind.INVALID;
-            case "DNAT" -> Match.Kind.TRANSLATED;
-            default -> Match.Kind.OTHER;
-        };
+        return !isNegated && states.equals("INVALID") ? Match.Kind.INVALID : Match.Kind.OTHER;
     }
 
     private static Match mark(String operand, boolean isNegated) {
-        return MARK.matcher(operand).matches()
-                ? new Match.Mark(ZERO.matcher(operand).matches() != isNegated)
-                : Match.Kind.OTHER;
+        Matcher parts = MARK.matcher(operand);
+        if (!parts.matches()) {
+            return Match.Kind.OTHER;
+        }
+        String mask = parts.group(2);
+        return new Match.Mark(
+                isNegated,
+                Integer.parseUnsignedInt(parts.group(1), HEXADECIMAL),
+                mask == null ? -1 : Integer.parseUnsignedInt(mask, HEXADECIMAL));
     }
 
     private Target readTarget(boolean returns, Set<String> chains) {
@@ -184,6 +195,13 @@ final class IptablesParser {
             case "DROP", "REJECT" -> Target.Kind.DROP;
             case "MASQUERADE", "SNAT" -> Target.Kind.SNAT;
             case "MARK" -> new Target.SetMark(words.getLast());
+            case "CONNMARK" ->
+                    MARK_COPY
+                                    .matcher(
+                                            String.join(" ", words.subList(position, words.size())))
+                                    .matches()
+                            ? Target.Kind.COPY_MARK
+                            : Target.Kind.OTHER;
             case "DNAT" -> new Target.Dnat(dnatAddress());
             default -> Target.Kind.OTHER;
         };

@@ -122,24 +122,42 @@ final class KubeProxyForms {
     }
 
     /** For a rule of {@link #isServiceRule}: what translation at the port would defeat. */
-    Optional<Obstacle> translationObstacle(Rule rule, EntryChain entry, String chain) {
+    List<Obstacle> translationObstacles(Rule rule, EntryChain entry, String chain) {
         if (followsDnat(entry)) {
-            return Optional.empty();
+            return List.of();
         }
         if (rule.target() instanceof Target.ServiceMap map) {
-            return map.services().stream()
-                    .filter(service -> clusterIps.contains(service.address()))
-                    .map(service ->
+            List<Obstacle> found = new ArrayList<>();
+            for (Target.Service service : map.services()) {
+                if (clusterIps.contains(service.address())) {
+                    List<Obstacle> behind =
                             entry.isNat()
-                                    ? serviceChains.follow(service.target(), chain)
-                                    : Optional.of(Obstacle.in(chain)))
-                    .flatMap(Optional::stream)
-                    .findFirst();
+                                    ? serviceChains.check(rule, service.target(), chain)
+                                    : List.of(Obstacle.in(chain, rule.text()));
+                    found.addAll(forClusterIps(List.of(service.address()), behind));
+                }
+            }
+            return List.copyOf(found);
         }
         boolean isForClusterIp =
                 rule.target() instanceof Target.SetMark
                         || CLUSTER_IP.matcher(rule.comment()).matches();
-        return isForClusterIp ? serviceChains.check(rule, chain) : Optional.empty();
+        if (!isForClusterIp) {
+            return List.of();
+        }
+        return forClusterIps(
+                rule.addresses(Side.DESTINATION).orElseThrow(),
+                serviceChains.check(rule, rule.target(), chain));
+    }
+
+    /** An operator's rule in the chains of a service concerns that service alone. */
+    private static List<Obstacle> forClusterIps(List<AddressSpan> ips, List<Obstacle> obstacles) {
+        return obstacles.stream()
+                .map(one ->
+                        one.kind() == Obstacle.Kind.OTHER
+                                ? one.within(Region.of(Side.DESTINATION, AddressSet.of(ips)))
+                                : one)
+                .toList();
     }
 
     /** There a pod's packet to a service with endpoints no longer has the service's address. */

@@ -12,17 +12,41 @@ sealed interface Match {
 
     record Address(Side side, boolean isNegated, List<AddressSpan> spans) implements Match {}
 
+    /** A test of the input or output interface. */
+    sealed interface Device extends Match {
+        Side side();
+
+        /** An absent interface has an empty name and the index 0. */
+        boolean holdsFor(String name, int index);
+    }
+
     /**
      * @param isPrefix whether the name is followed by a wildcard
      */
-    record Device(Side side, boolean isNegated, String name, boolean isPrefix) implements Match {
-        boolean holdsFor(String device) {
+    record DeviceName(Side side, boolean isNegated, String name, boolean isPrefix)
+            implements Device {
+        @Override
+        public boolean holdsFor(String device, int index) {
             return (isPrefix ? device.startsWith(name) : device.equals(name)) != isNegated;
         }
     }
 
-    /** A test of the packet mark. */
-    record Mark(boolean holdsIfUnmarked) implements Match {}
+    record DeviceIndex(Side side, boolean isNegated, int index) implements Device {
+        @Override
+        public boolean holdsFor(String name, int device) {
+            return (device == index) != isNegated;
+        }
+    }
+
+    record DeviceSet(Side side, boolean isNegated, List<Device> members) implements Device {
+        @Override
+        public boolean holdsFor(String name, int index) {
+            return members.stream().anyMatch(one -> one.holdsFor(name, index)) != isNegated;
+        }
+    }
+
+    /** Compares the masked packet mark with a value. */
+    record Mark(boolean isNegated, int value, int mask) implements Match {}
 
     /** Conditions whose operands do not matter. */
     enum Kind implements Match {
@@ -31,13 +55,19 @@ sealed interface Match {
         LOCAL_SOURCE,
         LOCAL_DESTINATION,
 
+        /** Holds only for a packet from a socket of this network namespace. */
+        LOCAL_SOCKET,
+
+        /** Holds only in the other IP family. */
+        OTHER_FAMILY,
+
         /** Conntrack's state is INVALID. */
         INVALID,
 
         /** The connection's destination was translated. */
         TRANSLATED,
 
-        /** A test of conntrack's addresses or ports, which show a translated ClusterIP. */
+        /** Any other test of conntrack's entry that may show a translated ClusterIP. */
         CONNECTION_TUPLE,
 
         /** Source and destination address are the same. */
@@ -45,7 +75,9 @@ sealed interface Match {
 
         RANDOM,
 
-        /** The source is in a set, or is looked up in or added to a list of recent clients. */
+        /**
+         * The source is in a dynamic set, or is looked up in or added to a list of recent clients.
+         */
         AFFINITY,
 
         /** An nfacct counter, which matches every packet. */

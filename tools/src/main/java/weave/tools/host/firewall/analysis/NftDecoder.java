@@ -8,6 +8,7 @@ import static weave.linux.netlink.NetfilterConstants.NFTA_CMP_DATA;
 import static weave.linux.netlink.NetfilterConstants.NFTA_CMP_OP;
 import static weave.linux.netlink.NetfilterConstants.NFTA_CMP_SREG;
 import static weave.linux.netlink.NetfilterConstants.NFTA_CT_DREG;
+import static weave.linux.netlink.NetfilterConstants.NFTA_CT_SREG;
 import static weave.linux.netlink.NetfilterConstants.NFTA_FIB_DREG;
 import static weave.linux.netlink.NetfilterConstants.NFTA_IMMEDIATE_DATA;
 import static weave.linux.netlink.NetfilterConstants.NFTA_IMMEDIATE_DREG;
@@ -16,6 +17,7 @@ import static weave.linux.netlink.NetfilterConstants.NFTA_LOOKUP_FLAGS;
 import static weave.linux.netlink.NetfilterConstants.NFTA_LOOKUP_SREG;
 import static weave.linux.netlink.NetfilterConstants.NFTA_META_DREG;
 import static weave.linux.netlink.NetfilterConstants.NFTA_META_KEY;
+import static weave.linux.netlink.NetfilterConstants.NFTA_META_SREG;
 import static weave.linux.netlink.NetfilterConstants.NFTA_NAT_TYPE;
 import static weave.linux.netlink.NetfilterConstants.NFTA_NG_DREG;
 import static weave.linux.netlink.NetfilterConstants.NFTA_PAYLOAD_DREG;
@@ -23,30 +25,46 @@ import static weave.linux.netlink.NetfilterConstants.NFT_CMP_EQ;
 import static weave.linux.netlink.NetfilterConstants.NFT_CMP_NEQ;
 import static weave.linux.netlink.NetfilterConstants.NFT_LOOKUP_F_INV;
 import static weave.linux.netlink.NetfilterConstants.NFT_META_MARK;
+import static weave.linux.netlink.NetfilterConstants.NFT_META_SKGID;
+import static weave.linux.netlink.NetfilterConstants.NFT_META_SKUID;
 import static weave.linux.netlink.NetfilterConstants.NFT_NAT_DNAT;
 import static weave.linux.netlink.NetfilterConstants.NFT_REG32_00;
 import static weave.linux.netlink.NetfilterConstants.NFT_REG_VERDICT;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import weave.kernel.netfilter.NftElement;
 import weave.kernel.netfilter.NftExpression;
 import weave.kernel.netfilter.NftRule;
 import weave.tools.host.firewall.analysis.Match.Side;
 import weave.tools.host.firewall.analysis.NftOperand.Field;
 
 /**
- * Translates the instructions of one nftables rule to matches and a target, by tracking what the
+ * Translates the instructions of an nftables rule to matches and a target, by tracking what the
  * registers hold. Stops at the first instruction that has an effect or is unknown.
  */
 final class NftDecoder {
     private static final int WORDS_PER_REGISTER = 4;
+    private static final Set<String> TESTS = Set.of("cmp", "range", "lookup");
     private static final List<Field> PORT_KEY = List.of(Field.PROTOCOL, Field.DESTINATION_PORT);
     private static final List<Field> SERVICE_KEY =
             List.of(Field.DESTINATION, Field.PROTOCOL, Field.DESTINATION_PORT);
     private static final List<Field> ADDRESS_PAIR = List.of(Field.SOURCE, Field.DESTINATION);
+    private static final Set<Field> DEVICES =
+            Set.of(Field.INPUT_NAME, Field.OUTPUT_NAME, Field.INPUT_INDEX, Field.OUTPUT_INDEX);
+
+    /** A verdict map with one of these keys amounts to one rule per element. */
+    private static final Set<Field> BRANCHING =
+            Stream.concat(DEVICES.stream(), Stream.of(Field.SOURCE, Field.DESTINATION, Field.STATE))
+                    .collect(Collectors.toUnmodifiableSet());
 
     private final NftSets sets;
     private final List<Match> matches = new ArrayList<>();
@@ -56,21 +74,61 @@ final class NftDecoder {
 
     private Optional<AddressSpan> constantAddress = Optional.empty();
 
+    /** The elements of the rule's verdict map, if it branches; otherwise null. */
+    private List<Branch> branches;
+
+    private record Branch(List<Match> matches, Target target) {}
+
     private NftDecoder(NftSets sets) {
         this.sets = sets;
     }
 
-    static Rule decode(NftRule rule, NftSets sets) {
-        NftDecoder decoder = new NftDecoder(sets);
-        List<NftExpression> expressions = rule.expressions();
-        for (int i = 0; i < expressions.size(); i++) {
-            Optional<Target> target = decoder.run(expressions.get(i));
+    /**
+     * A rule is named by its position: its handle changes whenever its owner rewrites the chain.
+     */
+    static List<Rule> decode(List<NftRule> chain, NftSets sets) {
+        List<Rule> rules = new ArrayList<>();
+        for (int i = 0; i < chain.size(); i++) {
+            String comment = chain.get(i).comment();
+            String text = "rule " + (i + 1) + (comment.isEmpty() ? "" : " \"" + comment + '"');
+            rules.addAll(new NftDecoder(sets).decode(chain.get(i).expressions(), text));
+        }
+        return rules;
+    }
+
+    private List<Rule> decode(List<NftExpression> steps, String text) {
+        for (int i = 0; i < steps.size() && !matches.contains(Match.Kind.OTHER_FAMILY); i++) {
+            if (countsOnlyTheAction(steps, i)) {
+                continue;
+            }
+            Optional<Target> target = run(steps.get(i));
+            if (target.isPresent() && i == steps.size() - 1) {
+                return rules(target.get(), text);
+            }
             if (target.isPresent()) {
-                boolean isLast = i == expressions.size() - 1;
-                return new Rule(decoder.matches, isLast ? target.get() : Target.Kind.OTHER, "");
+                break;
             }
         }
-        return new Rule(decoder.matches, Target.Kind.OTHER, "");
+        return List.of(new Rule(matches, Target.Kind.OTHER, "", text));
+    }
+
+    /** Such a counter is what every rule of iptables has: it follows all tests. */
+    private static boolean countsOnlyTheAction(List<NftExpression> steps, int at) {
+        return steps.get(at).name().equals("counter")
+                && at < steps.size() - 1
+                && steps.stream().skip(at).noneMatch(step -> TESTS.contains(step.name()));
+    }
+
+    private List<Rule> rules(Target target, String text) {
+        if (branches == null || matches.contains(Match.Kind.AFFINITY)) {
+            return List.of(new Rule(matches, target, "", text));
+        }
+        List<Rule> rules = new ArrayList<>();
+        for (Branch branch : branches) {
+            List<Match> all = Stream.concat(matches.stream(), branch.matches.stream()).toList();
+            rules.add(new Rule(all, branch.target, "", text));
+        }
+        return rules;
     }
 
     /** Returns the instruction's effect; empty for a load or a test. */
@@ -79,13 +137,14 @@ final class NftDecoder {
             case "payload" ->
                     load(step.number(NFTA_PAYLOAD_DREG), NftOperand.ofPayload(step, sets));
             case "meta" -> meta(step);
-            case "ct" -> load(step.number(NFTA_CT_DREG), NftOperand.ofConntrack(step));
+            case "ct" -> conntrack(step);
             case "fib" -> load(step.number(NFTA_FIB_DREG), NftOperand.ofRoute(step));
             case "numgen" ->
                     load(step.number(NFTA_NG_DREG), NftOperand.of(Field.RANDOM, Integer.BYTES));
             case "bitwise" -> bitwise(step);
             case "immediate" -> immediate(step);
             case "cmp" -> compare(step);
+            case "range" -> unknownTest();
             case "lookup" -> lookup(step);
             case "reject" -> Optional.of(Target.Kind.DROP);
             case "masq" -> Optional.of(Target.Kind.SNAT);
@@ -109,10 +168,25 @@ final class NftDecoder {
     }
 
     private Optional<Target> meta(NftExpression step) {
-        int register = step.number(NFTA_META_DREG);
-        return register == NftExpression.ABSENT && step.number(NFTA_META_KEY) == NFT_META_MARK
-                ? Optional.of(new Target.SetMark(""))
-                : load(register, NftOperand.ofMeta(step));
+        int key = step.number(NFTA_META_KEY);
+        if (NftOperand.isStore(step) && key == NFT_META_MARK) {
+            boolean isCopy = operand(step.number(NFTA_META_SREG)).field() == Field.CONNECTION_MARK;
+            return Optional.of(isCopy ? Target.Kind.COPY_MARK : new Target.SetMark(""));
+        }
+        // Without a socket of this network namespace, the load ends the rule.
+        if (key == NFT_META_SKUID || key == NFT_META_SKGID) {
+            matches.add(Match.Kind.LOCAL_SOCKET);
+        }
+        return load(step.number(NFTA_META_DREG), NftOperand.ofMeta(step));
+    }
+
+    private Optional<Target> conntrack(NftExpression step) {
+        NftOperand key = NftOperand.ofConntrack(step);
+        boolean isCopy =
+                NftOperand.isStore(step)
+                        && key.field() == Field.CONNECTION_MARK
+                        && operand(step.number(NFTA_CT_SREG)).field() == Field.MARK;
+        return isCopy ? Optional.of(Target.Kind.COPY_MARK) : load(step.number(NFTA_CT_DREG), key);
     }
 
     private Optional<Target> bitwise(NftExpression step) {
@@ -136,22 +210,25 @@ final class NftDecoder {
 
     private Optional<Target> compare(NftExpression step) {
         int operator = step.number(NFTA_CMP_OP);
-        NftOperand operand = operand(step.number(NFTA_CMP_SREG));
-        if (operator == NFT_CMP_EQ || operator == NFT_CMP_NEQ) {
-            byte[] value = step.bytes(NFTA_CMP_DATA);
-            matches.addAll(operand.compare(operator == NFT_CMP_EQ, value, sets.addressLength()));
-        } else {
-            matches.add(unknownTest(List.of(operand.field())));
+        if (operator != NFT_CMP_EQ && operator != NFT_CMP_NEQ) {
+            return unknownTest();
         }
+        NftOperand operand = operand(step.number(NFTA_CMP_SREG));
+        byte[] value = step.bytes(NFTA_CMP_DATA);
+        matches.addAll(operand.compare(operator == NFT_CMP_EQ, value, sets.addressLength()));
+        registers.clear();
+        return Optional.empty();
+    }
+
+    private Optional<Target> unknownTest() {
+        matches.add(unknownMatch(registers.values()));
         registers.clear();
         return Optional.empty();
     }
 
     private Optional<Target> lookup(NftExpression step) {
-        List<Field> key =
-                registers.tailMap(word(step.number(NFTA_LOOKUP_SREG)), true).values().stream()
-                        .map(operand -> operand.isWhole() ? operand.field() : Field.OTHER)
-                        .toList();
+        List<NftOperand> key =
+                List.copyOf(registers.tailMap(word(step.number(NFTA_LOOKUP_SREG)), true).values());
         registers.clear();
         int result = step.number(NFTA_LOOKUP_DREG);
         if (result == NFT_REG_VERDICT) {
@@ -159,8 +236,8 @@ final class NftDecoder {
         }
         if (result != NftExpression.ABSENT) {
             // A map that has no entry for the key ends the rule; one for random numbers has all.
-            if (!key.equals(List.of(Field.RANDOM))) {
-                matches.add(unknownTest(key));
+            if (!fields(key).equals(List.of(Field.RANDOM))) {
+                matches.add(unknownMatch(key));
             }
             return load(result, NftOperand.UNKNOWN);
         }
@@ -169,35 +246,68 @@ final class NftDecoder {
         return Optional.empty();
     }
 
-    private Target verdictMap(List<Field> key, String map) {
-        if (key.equals(SERVICE_KEY)) {
+    private static List<Field> fields(List<NftOperand> key) {
+        return key.stream().map(one -> one.isWhole() ? one.field() : Field.OTHER).toList();
+    }
+
+    private Target verdictMap(List<NftOperand> key, String map) {
+        List<Field> fields = fields(key);
+        if (fields.equals(SERVICE_KEY)) {
             return sets.serviceMap(map);
         }
-        if (key.equals(List.of(Field.RANDOM))) {
-            return sets.randomMap(map);
+        if (fields.equals(List.of(Field.RANDOM))) {
+            return new Target.RandomMap(sets.verdicts(map));
         }
-        return key.equals(PORT_KEY) ? Target.Kind.PORT_MAP : Target.Kind.OTHER;
+        if (fields.size() == 1 && BRANCHING.contains(fields.getFirst())) {
+            branches = branchesOf(key.getFirst(), map).orElse(null);
+        }
+        return fields.equals(PORT_KEY) ? Target.Kind.PORT_MAP : Target.Kind.OTHER;
     }
 
-    private Match membership(List<Field> key, String set, boolean isNegated) {
-        boolean isSource = key.equals(List.of(Field.SOURCE));
-        if (isSource && !isNegated) {
-            return Match.Kind.AFFINITY;
-        }
-        if (isSource || key.equals(List.of(Field.DESTINATION))) {
+    private Optional<List<Branch>> branchesOf(NftOperand key, String set) {
+        Function<NftElement, Branch> toBranch =
+                one ->
+                        new Branch(
+                                key.compare(true, one.key(), sets.addressLength()),
+                                NftSets.verdict(one));
+        return sets.keys(set).map(elements -> elements.stream().map(toBranch).toList());
+    }
+
+    private Match membership(List<NftOperand> key, String set, boolean isNegated) {
+        List<Field> fields = fields(key);
+        boolean isSource = fields.equals(List.of(Field.SOURCE));
+        if (isSource || fields.equals(List.of(Field.DESTINATION))) {
             Side side = isSource ? Side.SOURCE : Side.DESTINATION;
+            boolean isWhole = key.getFirst().mask().length == sets.addressLength();
             return sets.addresses(set)
+                    .filter(_ -> isWhole)
                     .<Match>map(spans -> new Match.Address(side, isNegated, spans))
-                    .orElse(Match.Kind.OTHER);
+                    .orElse(isSource && !isNegated ? Match.Kind.AFFINITY : Match.Kind.OTHER);
         }
-        boolean isPair = key.size() >= 2 && key.subList(0, 2).equals(ADDRESS_PAIR);
+        if (fields.size() == 1 && DEVICES.contains(fields.getFirst())) {
+            return devices(branchesOf(key.getFirst(), set).orElse(List.of()), isNegated);
+        }
+        boolean isPair = fields.size() >= 2 && fields.subList(0, 2).equals(ADDRESS_PAIR);
         return isPair && !isNegated && sets.hasOnlyHairpins(set)
                 ? Match.Kind.HAIRPIN
-                : unknownTest(key);
+                : unknownMatch(key);
     }
 
-    private static Match unknownTest(List<Field> fields) {
-        return fields.contains(Field.CONNECTION_TUPLE)
+    private static Match devices(List<Branch> elements, boolean isNegated) {
+        List<Match.Device> members = new ArrayList<>();
+        for (Branch element : elements) {
+            if (!(element.matches.getFirst() instanceof Match.Device device)) {
+                return Match.Kind.OTHER;
+            }
+            members.add(device);
+        }
+        return members.isEmpty()
+                ? Match.Kind.OTHER
+                : new Match.DeviceSet(members.getFirst().side(), isNegated, members);
+    }
+
+    private static Match unknownMatch(Collection<NftOperand> operands) {
+        return operands.stream().anyMatch(NftOperand::showsTranslation)
                 ? Match.Kind.CONNECTION_TUPLE
                 : Match.Kind.OTHER;
     }

@@ -1,20 +1,28 @@
 package weave.tools.host.firewall.analysis;
 
+import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV4;
+import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV6;
 import static weave.linux.netlink.NetfilterConstants.NFTA_CT_KEY;
+import static weave.linux.netlink.NetfilterConstants.NFTA_CT_SREG;
 import static weave.linux.netlink.NetfilterConstants.NFTA_FIB_FLAGS;
 import static weave.linux.netlink.NetfilterConstants.NFTA_FIB_F_DADDR;
 import static weave.linux.netlink.NetfilterConstants.NFTA_FIB_F_SADDR;
 import static weave.linux.netlink.NetfilterConstants.NFTA_FIB_RESULT;
 import static weave.linux.netlink.NetfilterConstants.NFTA_META_KEY;
+import static weave.linux.netlink.NetfilterConstants.NFTA_META_SREG;
 import static weave.linux.netlink.NetfilterConstants.NFTA_PAYLOAD_BASE;
 import static weave.linux.netlink.NetfilterConstants.NFTA_PAYLOAD_LEN;
 import static weave.linux.netlink.NetfilterConstants.NFTA_PAYLOAD_OFFSET;
+import static weave.linux.netlink.NetfilterConstants.NFT_CT_MARK;
 import static weave.linux.netlink.NetfilterConstants.NFT_CT_STATE;
 import static weave.linux.netlink.NetfilterConstants.NFT_CT_STATUS;
 import static weave.linux.netlink.NetfilterConstants.NFT_FIB_RESULT_ADDRTYPE;
+import static weave.linux.netlink.NetfilterConstants.NFT_META_IIF;
 import static weave.linux.netlink.NetfilterConstants.NFT_META_IIFNAME;
 import static weave.linux.netlink.NetfilterConstants.NFT_META_L4PROTO;
 import static weave.linux.netlink.NetfilterConstants.NFT_META_MARK;
+import static weave.linux.netlink.NetfilterConstants.NFT_META_NFPROTO;
+import static weave.linux.netlink.NetfilterConstants.NFT_META_OIF;
 import static weave.linux.netlink.NetfilterConstants.NFT_META_OIFNAME;
 import static weave.linux.netlink.NetfilterConstants.NFT_PAYLOAD_NETWORK_HEADER;
 import static weave.linux.netlink.NetfilterConstants.NFT_PAYLOAD_TRANSPORT_HEADER;
@@ -25,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalInt;
 import weave.kernel.netfilter.NftExpression;
 import weave.tools.host.firewall.analysis.Match.Side;
 
@@ -57,7 +66,11 @@ record NftOperand(Field field, byte[] mask) {
         DESTINATION_PORT,
         INPUT_NAME,
         OUTPUT_NAME,
+        INPUT_INDEX,
+        OUTPUT_INDEX,
+        FAMILY,
         MARK,
+        CONNECTION_MARK,
         STATE,
         STATUS,
         CONNECTION_TUPLE,
@@ -99,6 +112,9 @@ record NftOperand(Field field, byte[] mask) {
         return switch (load.number(NFTA_META_KEY)) {
             case NFT_META_L4PROTO -> of(Field.PROTOCOL, 1);
             case NFT_META_MARK -> of(Field.MARK, Integer.BYTES);
+            case NFT_META_NFPROTO -> of(Field.FAMILY, 1);
+            case NFT_META_IIF -> of(Field.INPUT_INDEX, Integer.BYTES);
+            case NFT_META_OIF -> of(Field.OUTPUT_INDEX, Integer.BYTES);
             case NFT_META_IIFNAME -> of(Field.INPUT_NAME, NAME_BYTES);
             case NFT_META_OIFNAME -> of(Field.OUTPUT_NAME, NAME_BYTES);
             default -> UNKNOWN;
@@ -110,9 +126,16 @@ record NftOperand(Field field, byte[] mask) {
                 switch (load.number(NFTA_CT_KEY)) {
                     case NFT_CT_STATE -> Field.STATE;
                     case NFT_CT_STATUS -> Field.STATUS;
+                    case NFT_CT_MARK -> Field.CONNECTION_MARK;
                     default -> Field.CONNECTION_TUPLE;
                 };
         return of(field, Integer.BYTES);
+    }
+
+    /** Whether a {@code meta} or {@code ct} instruction writes its key instead of loading it. */
+    static boolean isStore(NftExpression step) {
+        int source = step.name().equals("ct") ? NFTA_CT_SREG : NFTA_META_SREG;
+        return step.number(source) != NftExpression.ABSENT;
     }
 
     static NftOperand ofRoute(NftExpression load) {
@@ -129,9 +152,13 @@ record NftOperand(Field field, byte[] mask) {
     /** The result of a {@code bitwise} expression; known only if that is a plain mask. */
     NftOperand masked(byte[] and, byte[] xor) {
         if (!isWhole() || and.length != mask.length || !isZero(xor)) {
-            return field == Field.CONNECTION_TUPLE ? this : UNKNOWN;
+            return showsTranslation() ? of(Field.CONNECTION_TUPLE, Integer.BYTES) : UNKNOWN;
         }
         return new NftOperand(field, and);
+    }
+
+    boolean showsTranslation() {
+        return field == Field.CONNECTION_TUPLE || field == Field.STATUS;
     }
 
     boolean isWhole() {
@@ -140,6 +167,10 @@ record NftOperand(Field field, byte[] mask) {
 
     /** The conditions that a comparison with a constant amounts to. */
     List<Match> compare(boolean isEqual, byte[] value, int addressLength) {
+        if (field == Field.FAMILY && isWhole() && value.length == 1) {
+            int family = addressLength == Integer.BYTES ? NFPROTO_IPV4 : NFPROTO_IPV6;
+            return (value[0] == family) == isEqual ? List.of() : List.of(Match.Kind.OTHER_FAMILY);
+        }
         if (field == Field.BOTH_ADDRESSES && isEqual && isWhole() && value.length == mask.length) {
             NftOperand half = of(field, addressLength);
             byte[] source = Arrays.copyOf(value, addressLength);
@@ -154,16 +185,21 @@ record NftOperand(Field field, byte[] mask) {
                     case DESTINATION -> address(Side.DESTINATION, isEqual, value, addressLength);
                     case INPUT_NAME -> device(Side.SOURCE, isEqual, value);
                     case OUTPUT_NAME -> device(Side.DESTINATION, isEqual, value);
-                    case MARK -> new Match.Mark(isZero(value) == isEqual);
+                    case INPUT_INDEX -> index(Side.SOURCE, isEqual, value);
+                    case OUTPUT_INDEX -> index(Side.DESTINATION, isEqual, value);
+                    case MARK -> mark(isEqual, value);
                     case PROTOCOL -> kind(isEqual, Match.Kind.PROTOCOL);
                     case DESTINATION_PORT -> kind(isEqual, Match.Kind.DESTINATION_PORT);
                     case SOURCE_TYPE -> kind(isLocal(isEqual, value), Match.Kind.LOCAL_SOURCE);
                     case DESTINATION_TYPE ->
                             kind(isLocal(isEqual, value), Match.Kind.LOCAL_DESTINATION);
-                    case STATE -> kind(tests(INVALID_STATE, isEqual, value), Match.Kind.INVALID);
-                    case STATUS -> kind(tests(DNAT_STATUS, isEqual, value), Match.Kind.TRANSLATED);
+                    case STATE -> kind(isInvalid(isEqual, value), Match.Kind.INVALID);
+                    case STATUS ->
+                            tests(DNAT_STATUS, isEqual, value)
+                                    ? Match.Kind.TRANSLATED
+                                    : Match.Kind.CONNECTION_TUPLE;
                     case CONNECTION_TUPLE -> Match.Kind.CONNECTION_TUPLE;
-                    case BOTH_ADDRESSES, RANDOM, OTHER -> Match.Kind.OTHER;
+                    case BOTH_ADDRESSES, FAMILY, CONNECTION_MARK, RANDOM, OTHER -> Match.Kind.OTHER;
                 });
     }
 
@@ -175,22 +211,45 @@ record NftOperand(Field field, byte[] mask) {
                 || !prefixMask.first().equals(AddressSpan.of(fullMask).first())) {
             return Match.Kind.OTHER;
         }
-        AddressSpan span = AddressSpan.of(Arrays.copyOf(value, addressLength), length);
-        return new Match.Address(side, !isEqual, List.of(span));
+        byte[] address = Arrays.copyOf(value, addressLength);
+        AddressSpan span = AddressSpan.of(address, length);
+        // A value with bits outside the mask equals no address.
+        return span.first().equals(AddressSpan.of(address).first())
+                ? new Match.Address(side, !isEqual, List.of(span))
+                : Match.Kind.OTHER;
+    }
+
+    private Match index(Side side, boolean isEqual, byte[] value) {
+        OptionalInt index = number(value);
+        return isWhole() && index.isPresent()
+                ? new Match.DeviceIndex(side, !isEqual, index.getAsInt())
+                : Match.Kind.OTHER;
+    }
+
+    private Match mark(boolean isEqual, byte[] value) {
+        OptionalInt bits = number(value);
+        return bits.isPresent()
+                ? new Match.Mark(!isEqual, bits.getAsInt(), number(mask).orElseThrow())
+                : Match.Kind.OTHER;
     }
 
     /** A name without its terminating zero is a prefix. */
     private Match device(Side side, boolean isEqual, byte[] value) {
-        if (!isWhole()) {
+        if (!isWhole() || value.length == 0) {
             return Match.Kind.OTHER;
         }
         String name = new String(value, StandardCharsets.UTF_8);
         int end = name.indexOf('\0');
-        return new Match.Device(side, !isEqual, end < 0 ? name : name.substring(0, end), end < 0);
+        return new Match.DeviceName(
+                side, !isEqual, end < 0 ? name : name.substring(0, end), end < 0);
     }
 
     private boolean isLocal(boolean isEqual, byte[] value) {
         return isEqual && isWhole() && is(value, LOCAL_ROUTE);
+    }
+
+    private boolean isInvalid(boolean isEqual, byte[] value) {
+        return tests(INVALID_STATE, isEqual, value) || (isEqual && is(value, INVALID_STATE));
     }
 
     /** Whether the comparison holds exactly if one flag is set. */
@@ -203,8 +262,14 @@ record NftOperand(Field field, byte[] mask) {
     }
 
     private static boolean is(byte[] value, int number) {
+        return number(value).equals(OptionalInt.of(number));
+    }
+
+    /** Empty unless the value has 32 bits. */
+    static OptionalInt number(byte[] value) {
         return value.length == Integer.BYTES
-                && ByteBuffer.wrap(value).order(ByteOrder.nativeOrder()).getInt() == number;
+                ? OptionalInt.of(ByteBuffer.wrap(value).order(ByteOrder.nativeOrder()).getInt())
+                : OptionalInt.empty();
     }
 
     private static boolean isZero(byte[] value) {

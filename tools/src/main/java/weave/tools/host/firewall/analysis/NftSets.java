@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import weave.kernel.netfilter.NftData;
 import weave.kernel.netfilter.NftElement;
+import weave.kernel.netfilter.NftSetKind;
 
 /** Interprets the sets and verdict maps of one nftables table. */
 final class NftSets {
@@ -24,11 +26,16 @@ final class NftSets {
     private static final int IPV6_BYTES = 16;
 
     private final Function<String, List<NftElement>> source;
+    private final Function<String, NftSetKind> kinds;
     private final int addressLength;
     private final Map<String, Optional<List<AddressSpan>>> addressSets = new HashMap<>();
 
-    NftSets(Function<String, List<NftElement>> source, boolean isIpv6) {
+    NftSets(
+            Function<String, List<NftElement>> source,
+            Function<String, NftSetKind> kinds,
+            boolean isIpv6) {
         this.source = source;
+        this.kinds = kinds;
         addressLength = isIpv6 ? IPV6_BYTES : IPV4_BYTES;
     }
 
@@ -41,16 +48,32 @@ final class NftSets {
         return addressLength == IPV6_BYTES;
     }
 
-    /** Empty if the keys are not addresses. */
+    /** Empty if the keys are not addresses, or may change without a notification. */
     Optional<List<AddressSpan>> addresses(String set) {
-        return addressSets.computeIfAbsent(set, name -> spans(source.apply(name)));
+        return addressSets.computeIfAbsent(set, this::spans);
     }
 
-    private Optional<List<AddressSpan>> spans(List<NftElement> elements) {
+    /** The elements in the order of their keys; empty unless each is one lasting key. */
+    Optional<List<NftElement>> keys(String set) {
+        if (kinds.apply(set) != NftSetKind.KEYS) {
+            return Optional.empty();
+        }
+        List<NftElement> elements = new ArrayList<>(source.apply(set));
+        elements.sort(Comparator.comparing(NftElement::key, Arrays::compareUnsigned));
+        boolean hasCatchAll = !elements.isEmpty() && elements.getFirst().key().length == 0;
+        return hasCatchAll ? Optional.empty() : Optional.of(elements);
+    }
+
+    private Optional<List<AddressSpan>> spans(String set) {
+        NftSetKind kind = kinds.apply(set);
+        if (kind == NftSetKind.DYNAMIC) {
+            return Optional.empty();
+        }
+        List<NftElement> elements = source.apply(set);
         if (elements.stream().anyMatch(one -> one.key().length != addressLength || one.isRange())) {
             return Optional.empty();
         }
-        if (elements.stream().noneMatch(NftElement::isIntervalEnd)) {
+        if (kind == NftSetKind.KEYS) {
             return Optional.of(elements.stream().map(one -> AddressSpan.of(one.key())).toList());
         }
         // Where one interval ends and the next begins, the end comes first.
@@ -79,32 +102,37 @@ final class NftSets {
     /** Whether every key begins with the same address twice. */
     boolean hasOnlyHairpins(String set) {
         int length = addressLength;
-        return source.apply(set).stream()
-                .allMatch(one ->
-                        !one.isRange()
-                                && one.key().length >= 2 * length
+        Predicate<NftElement> isHairpin =
+                one ->
+                        one.key().length >= 2 * length
                                 && Arrays.equals(
-                                        one.key(), 0, length, one.key(), length, 2 * length));
+                                        one.key(), 0, length, one.key(), length, 2 * length);
+        return keys(set).filter(all -> all.stream().allMatch(isHairpin)).isPresent();
     }
 
     /** For a verdict map whose keys begin with an address. */
     Target serviceMap(String map) {
+        Optional<List<NftElement>> elements = keys(map);
+        if (elements.isEmpty()) {
+            return Target.Kind.OTHER;
+        }
         List<Target.Service> services = new ArrayList<>();
-        for (NftElement element : source.apply(map)) {
-            if (element.isRange() || element.key().length < addressLength) {
-                return Target.Kind.OTHER;
-            }
+        for (NftElement element : elements.get()) {
             AddressSpan address = AddressSpan.of(Arrays.copyOf(element.key(), addressLength));
             services.add(new Target.Service(address, verdict(element)));
         }
         return new Target.ServiceMap(services);
     }
 
-    Target randomMap(String map) {
-        return new Target.RandomMap(source.apply(map).stream().map(NftSets::verdict).toList());
+    /** What a verdict map may do, in the order of its keys. */
+    List<Target> verdicts(String map) {
+        return source.apply(map).stream()
+                .sorted(Comparator.comparing(NftElement::key, Arrays::compareUnsigned))
+                .map(NftSets::verdict)
+                .toList();
     }
 
-    private static Target verdict(NftElement element) {
+    static Target verdict(NftElement element) {
         return element.data().map(NftSets::verdict).orElse(Target.Kind.OTHER);
     }
 

@@ -10,10 +10,16 @@ import weave.tools.host.firewall.analysis.Match.Side;
  *
  * @param matches in the order in which the kernel evaluates them
  * @param comment of an iptables rule; otherwise empty
+ * @param text identifies the rule for the operator
  */
-record Rule(List<Match> matches, Target target, String comment) {
+record Rule(List<Match> matches, Target target, String comment, String text) {
     boolean has(Match.Kind kind) {
         return matches.contains(kind);
+    }
+
+    /** Whether the rule can tell a connection that conntrack has translated from any other. */
+    boolean testsTranslation() {
+        return has(Match.Kind.TRANSLATED) || has(Match.Kind.CONNECTION_TUPLE);
     }
 
     /** The addresses that the source or destination must be among. */

@@ -1,38 +1,87 @@
 package weave.tools.host.firewall.analysis;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import weave.kernel.netfilter.NftablesReader;
 
 /** The chains of one table, each read and parsed when it is first needed. */
 public final class RuleTable {
+    private final boolean isIpv6;
     private final Function<String, List<Rule>> source;
+    private final Function<String, MarkSetters> markSetters;
     private final Map<String, List<Rule>> cache = new HashMap<>();
     private final Map<String, Target> soleTargets = new HashMap<>();
+    private final Map<String, Boolean> natTests = new HashMap<>();
 
-    RuleTable(Function<String, List<Rule>> source) {
+    private RuleTable(
+            boolean isIpv6,
+            Function<String, List<Rule>> source,
+            Function<String, MarkSetters> markSetters) {
+        this.isIpv6 = isIpv6;
         this.source = source;
+        this.markSetters = markSetters;
     }
 
     /**
      * @param chains the rules of each chain as {@code iptables-save} prints them, without {@code -A
      *     CHAIN}
      */
-    public static RuleTable ofIptables(Map<String, List<String>> chains) {
-        return new RuleTable(chain ->
-                chains.getOrDefault(chain, List.of()).stream()
-                        .map(rule -> IptablesParser.parse(rule, chains.keySet()))
-                        .toList());
+    public static RuleTable ofIptables(Map<String, List<String>> chains, boolean isIpv6) {
+        return new RuleTable(
+                isIpv6,
+                chain ->
+                        chains.getOrDefault(chain, List.of()).stream()
+                                .map(rule -> IptablesParser.parse(rule, chains.keySet()))
+                                .toList(),
+                chain -> MarkSetters.ofIptables(chains.getOrDefault(chain, List.of())));
     }
 
     /** The reader must stay open while the table is in use. */
     public static RuleTable ofNftables(NftablesReader reader, boolean isIpv6) {
-        NftSets sets = new NftSets(reader::elements, isIpv6);
-        return new RuleTable(chain ->
-                reader.rules(chain).stream().map(rule -> NftDecoder.decode(rule, sets)).toList());
+        NftSets sets = new NftSets(reader::elements, reader::kind, isIpv6);
+        return new RuleTable(
+                isIpv6,
+                chain -> NftDecoder.decode(reader.rules(chain), sets),
+                chain -> MarkSetters.ofNftables(reader.rules(chain), sets));
+    }
+
+    boolean isIpv6() {
+        return isIpv6;
+    }
+
+    /** The bits of a mark that any rule in a chain, or in those that it leads to, may set. */
+    public int marksSetFrom(String entry) {
+        int bits = 0;
+        Set<String> seen = new HashSet<>(Set.of(entry));
+        Deque<String> waiting = new ArrayDeque<>(seen);
+        while (!waiting.isEmpty()) {
+            MarkSetters setters = markSetters.apply(waiting.remove());
+            bits |= setters.bits();
+            setters.jumps().stream().filter(seen::add).forEach(waiting::add);
+        }
+        return bits;
+    }
+
+    /** Whether a rule jumps to any that {@link Rule#testsTranslation}, directly or not. */
+    boolean leadsToNatTest(Rule rule) {
+        if (!(rule.target() instanceof Target.Jump(String chain, _))) {
+            return false;
+        }
+        // The placeholder ends a loop.
+        if (natTests.putIfAbsent(chain, true) == null) {
+            boolean tests =
+                    rules(chain).stream()
+                            .anyMatch(one -> one.testsTranslation() || leadsToNatTest(one));
+            natTests.put(chain, tests);
+        }
+        return natTests.get(chain);
     }
 
     List<Rule> rules(String chain) {

@@ -1,7 +1,9 @@
 package weave.tools.host.firewall.analysis;
 
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import weave.tools.host.firewall.analysis.Match.Side;
@@ -16,7 +18,7 @@ final class ServiceChains {
 
     private final HostFacts host;
     private final RuleTable table;
-    private final Set<String> verified = new HashSet<>();
+    private final Map<String, List<Obstacle>> verified = new HashMap<>();
 
     ServiceChains(HostFacts host, RuleTable table) {
         this.host = host;
@@ -24,93 +26,93 @@ final class ServiceChains {
     }
 
     /**
-     * @param rule whose condition is a ClusterIP
-     * @param chain that holds it
+     * @param rule that leads to the target
+     * @param target what the rule does with packets for a ClusterIP
+     * @param chain that holds the rule
      */
-    Optional<Obstacle> check(Rule rule, String chain) {
-        return isMarking(rule) ? checkMarking(rule, chain) : follow(rule.target(), chain);
+    List<Obstacle> check(Rule rule, Target target, String chain) {
+        return isMarking(rule) ? checkMarking(rule, chain) : follow(rule, target, chain, 1);
     }
 
-    /** Checks the chain of a service, to which {@code from} jumps. */
-    Optional<Obstacle> follow(Target target, String from) {
-        return follow(target, from, 1);
-    }
-
-    private Optional<Obstacle> follow(Target target, String from, int depth) {
+    private List<Obstacle> follow(Rule rule, Target target, String from, int depth) {
         if (!(target instanceof Target.Jump(String chain, _)) || depth > DEPTH_MAX) {
-            return Optional.of(Obstacle.in(from));
+            return List.of(Obstacle.in(from, rule.text()));
         }
-        if (verified.contains(chain)) {
-            return Optional.empty();
+        if (verified.containsKey(chain)) {
+            return verified.get(chain);
         }
         List<Rule> rules = table.uncachedRules(chain);
+        Set<Obstacle> found = new LinkedHashSet<>();
         for (int i = 0; i < rules.size(); i++) {
-            Optional<Obstacle> obstacle =
+            found.addAll(
                     i == rules.size() - 1
                             ? checkLast(rules.get(i), chain, depth)
-                            : checkEarlier(rules.get(i), rules.getLast(), chain, depth);
-            if (obstacle.isPresent()) {
-                return obstacle;
-            }
+                            : checkEarlier(rules.get(i), rules.getLast(), chain, depth));
         }
-        verified.add(chain);
-        return Optional.empty();
+        List<Obstacle> obstacles = List.copyOf(found);
+        verified.put(chain, obstacles);
+        return obstacles;
     }
 
     /** The last rule, and no other, takes every packet. */
-    private Optional<Obstacle> checkLast(Rule rule, String chain, int depth) {
+    private List<Obstacle> checkLast(Rule rule, String chain, int depth) {
         if (rule.target() instanceof Target.Dnat
                 && hasOnly(rule, Match.Kind.PROTOCOL, Match.Kind.AFFINITY)) {
-            return Optional.empty();
+            return List.of();
         }
         if (!rule.matches().isEmpty()) {
-            return Optional.of(Obstacle.in(chain));
+            return List.of(Obstacle.in(chain, rule.text()));
         }
         List<Target> endpoints =
                 rule.target() instanceof Target.RandomMap map
                         ? map.targets()
                         : List.of(rule.target());
         return endpoints.stream()
-                .map(endpoint -> follow(endpoint, chain, depth + 1))
-                .flatMap(Optional::stream)
-                .findFirst();
+                .flatMap(endpoint -> follow(rule, endpoint, chain, depth + 1).stream())
+                .toList();
     }
 
-    private Optional<Obstacle> checkEarlier(Rule rule, Rule last, String chain, int depth) {
+    private List<Obstacle> checkEarlier(Rule rule, Rule last, String chain, int depth) {
         if (rule.matches().isEmpty() && rule.target() == Target.Kind.REMEMBER_SOURCE) {
-            return Optional.empty();
+            return List.of();
         }
         if (!rule.matches().isEmpty() && hasOnly(rule, Match.Kind.RANDOM, Match.Kind.AFFINITY)) {
-            return follow(rule.target(), chain, depth + 1);
+            return follow(rule, rule.target(), chain, depth + 1);
         }
         if (!isMarking(rule)) {
-            return Optional.of(Obstacle.in(chain));
+            return List.of(Obstacle.in(chain, rule.text()));
         }
         boolean isHairpin =
                 last.target() instanceof Target.Dnat(Optional<AddressSpan> endpoint)
                         && endpoint.isPresent()
                         && endpoint.equals(rule.address(Side.SOURCE));
-        return isHairpin ? Optional.empty() : checkMarking(rule, chain);
+        return isHairpin ? List.of() : checkMarking(rule, chain);
     }
 
-    /** kube-proxy marks for SNAT what does not come from pods, as far as it can identify them. */
-    private Optional<Obstacle> checkMarking(Rule rule, String chain) {
-        if (rule.matches().stream().anyMatch(this::excludesPods)) {
-            return Optional.empty();
+    /**
+     * kube-proxy marks for SNAT what does not come from pods, as far as it can identify them. The
+     * obstacle for other clients is the same for all services, so that it outlasts each of them.
+     */
+    private List<Obstacle> checkMarking(Rule rule, String chain) {
+        if (rule.matches().stream().anyMatch(this::excludesBridge)) {
+            return List.of();
         }
-        return Optional.of(new Obstacle(chain, rule.addresses(Side.DESTINATION).isPresent()));
+        Optional<List<AddressSpan>> pods =
+                rule.excludedAddresses(Side.SOURCE)
+                        .filter(spans -> spans.stream().anyMatch(host::coversPods));
+        if (pods.isPresent()) {
+            Region others = Region.of(Side.SOURCE, AddressSet.of(pods.get()).complement());
+            return List.of(new Obstacle("", "", Obstacle.Kind.STANDARD, others));
+        }
+        boolean isKubeProxys = rule.addresses(Side.DESTINATION).isPresent();
+        Obstacle.Kind kind = isKubeProxys ? Obstacle.Kind.MASQUERADE : Obstacle.Kind.OTHER;
+        return List.of(new Obstacle(chain, rule.text(), kind, Region.ALL));
     }
 
-    private boolean excludesPods(Match match) {
-        return switch (match) {
-            case Match.Device device ->
-                    device.side() == Side.SOURCE && !device.holdsFor(host.bridge());
-            case Match.Address address ->
-                    address.side() == Side.SOURCE
-                            && address.isNegated()
-                            && address.spans().stream().anyMatch(host::coversPods);
-            default -> false;
-        };
+    private boolean excludesBridge(Match match) {
+        return match instanceof Match.Device device
+                && device.side() == Side.SOURCE
+                && !host.holdsForBridge(device);
     }
 
     private boolean isMarking(Rule rule) {

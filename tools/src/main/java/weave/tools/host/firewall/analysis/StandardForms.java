@@ -8,10 +8,7 @@ import java.util.Set;
 import weave.core.fastdp.EspKernel;
 import weave.tools.host.firewall.analysis.Match.Side;
 
-/**
- * Recognises the rules of Docker, portmap and weaved, and kube-proxy's for invalid packets, that
- * {@link PacketMatcher} cannot dismiss because only their addresses keep containers out of them.
- */
+/** Recognises the rules of Docker, portmap and weaved, and kube-proxy's for invalid packets. */
 record StandardForms(HostFacts host, RuleTable table, EntryChain entry) {
     private static final String ESP_MARK = "0x%1$x/0x%1$x".formatted(EspKernel.MARK);
     private static final Set<String> ESP_CHAINS = Set.of("WEAVE-IPSEC-OUT", "mark-out");
@@ -20,10 +17,17 @@ record StandardForms(HostFacts host, RuleTable table, EntryChain entry) {
                     List.of(AddressSpan.parse("224.0.0.0/4").orElseThrow()),
                     List.of(AddressSpan.parse("ff00::/8").orElseThrow()));
 
-    boolean isStandardOnBridge(Rule rule) {
+    /** Whether the rule leaves all connections between two containers alone. */
+    static boolean isHarmlessOnBridge(Rule rule) {
+        return (rule.target() == Target.Kind.DROP && dropsInvalid(rule))
+                || (rule.target() == Target.Kind.SNAT && isHairpin(rule));
+    }
+
+    /** Whether the rule is one of these programs' for addresses outside the overlay. */
+    boolean isStandard(Rule rule) {
         return switch (rule.target()) {
-            case Target.Kind.DROP -> dropsInvalid(rule) || protectsDockerContainer(rule);
-            case Target.Kind.SNAT -> isHairpin(rule) || masqueradesDockerNetwork(rule);
+            case Target.Kind.DROP -> protectsDockerContainer(rule);
+            case Target.Kind.SNAT -> masqueradesDockerNetwork(rule);
             case Target.Dnat _ -> isHostPort(rule);
             default -> false;
         };
@@ -70,10 +74,10 @@ record StandardForms(HostFacts host, RuleTable table, EntryChain entry) {
     private boolean excludesOtherBridge(Rule rule, Side side) {
         return rule.matches().stream()
                 .anyMatch(match ->
-                        match instanceof Match.Device device
+                        match instanceof Match.DeviceName device
                                 && device.side() == side
                                 && device.isNegated()
-                                && device.holdsFor(host.bridge())
+                                && host.holdsForBridge(device)
                                 && host.isBridge().test(device.name()));
     }
 

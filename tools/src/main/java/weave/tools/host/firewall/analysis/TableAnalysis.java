@@ -3,14 +3,19 @@ package weave.tools.host.firewall.analysis;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_PRE_ROUTING;
 
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntSupplier;
+import weave.tools.host.firewall.analysis.PacketMatcher.Evaluation;
 import weave.tools.host.firewall.analysis.PacketMatcher.Outcome;
 
 /**
- * Follows a kind of traffic through the chains of one table, and finds the first rule that would do
- * more to it than accept it, return or jump. Each chain is evaluated once per entry chain.
+ * Follows a kind of traffic through the chains of one table, and finds the rules that would do more
+ * to it than accept it, return or jump, each with the addresses that it and the jumps to it
+ * require. Each chain is evaluated once per entry chain.
  *
  * <p>Rules after an ACCEPT count too: programs insert theirs at the top in any order.
  */
@@ -18,36 +23,53 @@ public final class TableAnalysis {
     /** Deeper than nftables allows, and than any standard rules go. */
     private static final int DEPTH_MAX = 32;
 
+    /** A chain whose obstacles have more address intervals counts as applying to all. */
+    private static final int COMPLEXITY_MAX = 8192;
+
     private final HostFacts host;
     private final RuleTable table;
+    private final IntSupplier arrivingMarks;
     private final KubeProxyForms kubeProxy;
 
     /**
      * @param entries all of the table's
+     * @param arrivingMarks the bits that may be set in a frame's mark before any rule sees it
      */
-    public TableAnalysis(HostFacts host, RuleTable table, List<EntryChain> entries) {
+    public TableAnalysis(
+            HostFacts host, RuleTable table, List<EntryChain> entries, IntSupplier arrivingMarks) {
         this.host = host;
         this.table = table;
+        this.arrivingMarks = arrivingMarks;
         kubeProxy = new KubeProxyForms(host, table, entries);
     }
 
-    /** Empty if the traffic may bypass the chain. */
-    public Optional<Obstacle> obstacle(EntryChain entry, Traffic traffic) {
+    /** In the order of the rules. One that is unconditional is the only one. */
+    public List<Obstacle> obstacles(EntryChain entry, Traffic traffic) {
         Result result = new Walk(entry, traffic).visit(entry.name(), 0);
-        return result.obstacle.isEmpty() && entry.drops() && !result.acceptsAll
-                ? Optional.of(Obstacle.in(entry.name()))
-                : result.obstacle;
+        boolean isDecided = result.obstacles.stream().anyMatch(Obstacle::isUnconditional);
+        return entry.drops() && !result.acceptsAll && !isDecided
+                ? List.of(Obstacle.in(entry.name(), "its policy is to drop"))
+                : result.obstacles;
     }
 
     /**
-     * @param acceptsAll whether every packet that enters the chain is accepted in it
+     * @param acceptsAll whether every packet that meets no obstacle is accepted in the chain
      */
-    private record Result(Optional<Obstacle> obstacle, boolean acceptsAll) {
-        static final Result PASSES = new Result(Optional.empty(), false);
-        static final Result ACCEPTS = new Result(Optional.empty(), true);
+    private record Result(List<Obstacle> obstacles, boolean acceptsAll) {
+        static final Result PASSES = new Result(List.of(), false);
+        static final Result ACCEPTS = new Result(List.of(), true);
 
-        static Result obstacleIn(String chain) {
-            return new Result(Optional.of(Obstacle.in(chain)), false);
+        static Result of(Obstacle obstacle) {
+            return new Result(List.of(obstacle), false);
+        }
+
+        Result within(Region region) {
+            return new Result(
+                    obstacles.stream()
+                            .map(obstacle -> obstacle.within(region))
+                            .filter(obstacle -> !obstacle.region().isEmpty())
+                            .toList(),
+                    acceptsAll);
         }
     }
 
@@ -61,14 +83,14 @@ public final class TableAnalysis {
         Walk(EntryChain entry, Traffic traffic) {
             this.entry = entry;
             this.traffic = traffic;
-            matcher = new PacketMatcher(traffic, entry.hook(), host.bridge());
+            matcher = new PacketMatcher(traffic, entry.hook(), host, table, arrivingMarks);
             forms = new StandardForms(host, table, entry);
         }
 
         Result visit(String chain, int depth) {
             // The placeholder ends a loop.
-            Result known = visited.putIfAbsent(chain, Result.obstacleIn(chain));
-            if (known != null || depth > DEPTH_MAX) {
+            Result tooDeep = Result.of(Obstacle.in(chain, "jumps are nested too deeply"));
+            if (visited.putIfAbsent(chain, tooDeep) != null || depth > DEPTH_MAX) {
                 return visited.get(chain);
             }
             Result result = evaluate(chain, depth);
@@ -77,60 +99,82 @@ public final class TableAnalysis {
         }
 
         private Result evaluate(String chain, int depth) {
+            Set<Obstacle> found = new LinkedHashSet<>();
+            int complexity = 0;
             boolean acceptsAll = false;
             boolean mayHaveLeft = false;
             Optional<List<AddressSpan>> exposed = Optional.empty();
             for (Rule rule : table.rules(chain)) {
-                Outcome outcome = matcher.evaluate(rule);
-                if (isHarmless(chain, rule, outcome)
-                        || StandardForms.masqueradesAtBorder(rule, exposed)) {
+                Evaluation evaluation = matcher.evaluate(rule);
+                if (evaluation.outcome() == Outcome.NEVER || isHarmless(chain, rule)) {
                     continue;
                 }
-                Result result = apply(rule, outcome, chain, depth);
-                if (result.obstacle.isPresent()) {
-                    return result;
+                boolean isBorder = StandardForms.masqueradesAtBorder(rule, exposed);
+                Result result = apply(rule, evaluation, isBorder, chain, depth);
+                for (Obstacle obstacle : result.obstacles) {
+                    if (obstacle.isUnconditional()) {
+                        return Result.of(obstacle);
+                    }
+                    complexity += found.add(obstacle) ? obstacle.region().complexity() : 0;
+                    if (complexity > COMPLEXITY_MAX) {
+                        return Result.of(Obstacle.in(chain, "they name too many addresses"));
+                    }
                 }
-                acceptsAll |= result.acceptsAll && outcome == Outcome.ALWAYS && !mayHaveLeft;
-                if (leavesChain(rule.target()) && outcome == Outcome.ALWAYS) {
+                boolean isCertain = evaluation.outcome() == Outcome.ALWAYS;
+                acceptsAll |= result.acceptsAll && isCertain && !mayHaveLeft;
+                if (leavesChain(rule.target()) && isCertain) {
                     break;
                 }
-                mayHaveLeft |= leavesChain(rule.target());
-                exposed = StandardForms.exposedSubnet(rule);
+                mayHaveLeft |= leavesChain(rule.target()) && !evaluation.isForHost();
+                exposed = isBorder ? exposed : StandardForms.exposedSubnet(rule);
             }
-            return acceptsAll ? Result.ACCEPTS : Result.PASSES;
+            return new Result(List.copyOf(found), acceptsAll);
         }
 
-        /**
-         * VXLAN inherits the mark of the frame inside, so only the standard drop rules are trusted
-         * not to match it.
-         */
-        private boolean isHarmless(String chain, Rule rule, Outcome outcome) {
-            if (traffic != Traffic.VXLAN) {
-                return outcome == Outcome.NEVER || forms.isStandardOnBridge(rule);
+        private boolean isHarmless(String chain, Rule rule) {
+            if (traffic == Traffic.VXLAN) {
+                return forms.guardsEncryption(chain, rule);
             }
-            boolean refuses =
-                    rule.target() == Target.Kind.DROP || rule.target() == Target.Kind.PORT_MAP;
-            return (refuses && outcome == Outcome.NEVER) || forms.guardsEncryption(chain, rule);
+            // Both marks are 0 unless another rule applies, or the frame has inherited one.
+            boolean copiesZero =
+                    rule.target() == Target.Kind.COPY_MARK
+                            && !rule.has(Match.Kind.AFFINITY)
+                            && !rule.has(Match.Kind.COUNTER)
+                            && arrivingMarks.getAsInt() == 0;
+            return copiesZero || StandardForms.isHarmlessOnBridge(rule);
         }
 
-        private Result apply(Rule rule, Outcome outcome, String chain, int depth) {
-            if (outcome == Outcome.SIDE_EFFECT) {
-                return Result.obstacleIn(chain);
+        private Result apply(
+                Rule rule, Evaluation evaluation, boolean isBorder, String chain, int depth) {
+            Region region = evaluation.region();
+            boolean isStandard = isBorder || evaluation.isForHost() || forms.isStandard(rule);
+            if (isStandard && traffic != Traffic.VXLAN) {
+                return Result.of(new Obstacle(chain, rule.text(), Obstacle.Kind.STANDARD, region));
+            }
+            if (evaluation.outcome() == Outcome.SIDE_EFFECT) {
+                return Result.of(Obstacle.in(chain, rule.text())).within(region);
             }
             if (kubeProxy.isServiceRule(rule, entry)) {
                 return traffic == Traffic.SERVICES
-                        ? new Result(kubeProxy.translationObstacle(rule, entry, chain), false)
+                        ? new Result(kubeProxy.translationObstacles(rule, entry, chain), false)
                         : Result.PASSES;
             }
+            Result result = follow(rule, chain, depth);
+            // A condition on the backend would also hold the connections that go to it directly.
+            return rule.has(Match.Kind.TRANSLATED) ? result : result.within(region);
+        }
+
+        private Result follow(Rule rule, String chain, int depth) {
+            Result obstacle = Result.of(Obstacle.in(chain, rule.text()));
             boolean endsEarly = leavesChain(rule.target()) || rule.target() == Target.Kind.ACCEPT;
             if (!mayEndEarly() && endsEarly) {
-                return Result.obstacleIn(chain);
+                return obstacle;
             }
             return switch (rule.target()) {
                 case Target.Jump jump -> visit(jump.chain(), depth + 1);
                 case Target.Kind.ACCEPT -> Result.ACCEPTS;
                 case Target.Kind.RETURN -> Result.PASSES;
-                default -> Result.obstacleIn(chain);
+                default -> obstacle;
             };
         }
 

@@ -45,6 +45,9 @@ sealed interface Target {
         /** Adds the packet's source to a set. */
         REMEMBER_SOURCE,
 
+        /** Copies bits between the packet's mark and the connection's. */
+        COPY_MARK,
+
         /** Anything else: a rule that logs, queues or only counts, or was not understood. */
         OTHER
     }

@@ -1,6 +1,6 @@
 package weave.tools.host.firewall.analysis;
 
-/** The packets for which rules are evaluated. None of them has a packet mark. */
+/** The packets for which rules are evaluated. */
 public enum Traffic {
     /** TCP or UDP between two containers, in by the bridge and out by it. */
     CONTAINERS,

@@ -13,6 +13,7 @@ import weave.kernel.netfilter.NftData;
 import weave.kernel.netfilter.NftElement;
 import weave.kernel.netfilter.NftExpression;
 import weave.kernel.netfilter.NftRule;
+import weave.kernel.netfilter.NftSetKind;
 
 class NftDecoderTest {
     private static final List<String> NAMES =
@@ -29,7 +30,9 @@ class NftDecoderTest {
                     "cmp",
                     "lookup",
                     "nat",
+                    "counter",
                     "log");
+    private static final List<NftSetKind> KINDS = List.of(NftSetKind.values());
     private static final int[] NUMBERS = {0, 1, 1, 1, 1, 1, 2, 3, 4, 6, 8, 12, 16, 24, -3};
     private static final int[] LENGTHS = {0, 1, 2, 4, 4, 8, 12, 16, 32};
 
@@ -39,9 +42,13 @@ class NftDecoderTest {
     void shouldNotThrowWhenInstructionsAreRandom() {
         for (int i = 0; i < 50_000; i++) {
             NftSets sets =
-                    new NftSets(_ -> Stream.generate(this::element).limit(2).toList(), i % 2 == 0);
+                    new NftSets(
+                            _ -> Stream.generate(this::element).limit(2).toList(),
+                            _ -> KINDS.get(random.nextInt(KINDS.size())),
+                            i % 2 == 0);
             NftRule rule = new NftRule(Stream.generate(this::expression).limit(4).toList());
-            assertNotNull(NftDecoder.decode(rule, sets).target());
+            NftDecoder.decode(List.of(rule), sets).forEach(one -> assertNotNull(one.target()));
+            assertNotNull(MarkSetters.ofNftables(List.of(rule), sets));
         }
     }
 
