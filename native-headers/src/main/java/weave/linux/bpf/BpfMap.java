@@ -14,6 +14,7 @@ import static weave.linux.bpf.BpfConstants.BPF_MAP_UPDATE_ELEM;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.function.BiConsumer;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.linux.call.BpfCall;
@@ -173,6 +174,17 @@ public final class BpfMap implements AutoCloseable {
      */
     public int entries(MemorySegment keys, MemorySegment values) {
         return batches.entries(keys, values);
+    }
+
+    /**
+     * Visits the elements in batches, so that memory does not grow with the map. Elements that
+     * others change meanwhile may be missing or come twice.
+     *
+     * @param visitor gets copies of a key and its value in native memory, valid during the call; it
+     *     may look up and update elements
+     */
+    public void forEach(BiConsumer<MemorySegment, MemorySegment> visitor) {
+        new MapBatches(this).forEach(visitor);
     }
 
     /**

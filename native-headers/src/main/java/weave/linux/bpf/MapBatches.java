@@ -7,6 +7,7 @@ import static weave.linux.bpf.BpfConstants.BPF_MAP_UPDATE_BATCH;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.function.BiConsumer;
 import weave.linux.Errno;
 
 /**
@@ -19,6 +20,8 @@ final class MapBatches {
      * name for it.
      */
     private static final int ENOTSUPP = 524;
+
+    private static final int VISITED_AT_ONCE = 2048;
 
     private final BpfMap map;
     private final MemorySegment attributes = Arena.ofAuto().allocate(MapBatchAttr.LAYOUT);
@@ -105,6 +108,46 @@ final class MapBatches {
             MapBatchAttr.in_batch(attributes, 0, position.address());
         }
         return done;
+    }
+
+    void forEach(BiConsumer<MemorySegment, MemorySegment> visitor) {
+        long keyLength = map.keyLength();
+        long valueLength = map.valueLength();
+        int batch = Math.min(VISITED_AT_ONCE, map.description().entriesMax());
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment keys = arena.allocate(batch * keyLength, Long.BYTES);
+            MemorySegment values = arena.allocate(batch * valueLength, Long.BYTES);
+            MapBatchAttr.in_batch(attributes, 0, 0);
+            MapBatchAttr.out_batch(attributes, 0, position.address());
+            int result;
+            do {
+                result = run(BPF_MAP_LOOKUP_BATCH, keys.address(), values.address(), batch);
+                if (isUnsupported(result)) {
+                    forEachOneByOne(
+                            keys.asSlice(0, keyLength), values.asSlice(0, valueLength), visitor);
+                    return;
+                }
+                map.check("list", result == -Errno.ENOENT ? 0 : result);
+                for (int i = 0; i < MapBatchAttr.count(attributes, 0); i++) {
+                    visitor.accept(
+                            keys.asSlice(i * keyLength, keyLength),
+                            values.asSlice(i * valueLength, valueLength));
+                }
+                MapBatchAttr.in_batch(attributes, 0, position.address());
+            } while (result != -Errno.ENOENT);
+        }
+    }
+
+    private void forEachOneByOne(
+            MemorySegment key,
+            MemorySegment value,
+            BiConsumer<MemorySegment, MemorySegment> visitor) {
+        int most = map.description().entriesMax();
+        for (int i = 0; i < most && map.nextKey(i == 0 ? null : key, key); i++) {
+            if (map.lookup(key, value)) {
+                visitor.accept(key, value);
+            }
+        }
     }
 
     private int entriesOneByOne(MemorySegment keys, MemorySegment values, int count) {

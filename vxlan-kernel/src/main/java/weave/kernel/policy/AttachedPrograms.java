@@ -31,7 +31,7 @@ public final class AttachedPrograms implements AutoCloseable {
     /** The last program whose maps were read, and the result; most ports have the same. */
     private int inspectedId;
 
-    private boolean isInspectedCurrent;
+    private Guard inspected = Guard.NONE;
 
     /** The programs that a port has. */
     public enum Guard {
@@ -41,7 +41,10 @@ public final class AttachedPrograms implements AutoCloseable {
         POLICY_ONLY,
 
         /** Programs that follow it. */
-        TRACKING
+        TRACKING,
+
+        /** Programs that also hold connections on the bridge by their addresses. */
+        BY_ADDRESS
     }
 
     /** Which programs a port has. The one for frames to the container is attached last. */
@@ -54,7 +57,7 @@ public final class AttachedPrograms implements AutoCloseable {
             return Guard.NONE;
         }
         try (BpfProgram found = program.get()) {
-            return followsHandover(found) ? Guard.TRACKING : Guard.POLICY_ONLY;
+            return inspect(found);
         }
     }
 
@@ -75,7 +78,7 @@ public final class AttachedPrograms implements AutoCloseable {
             return false;
         }
         try (BpfProgram found = program.get()) {
-            boolean isUsable = followsHandover(found);
+            boolean isUsable = inspect(found) != Guard.POLICY_ONLY;
             if (isUsable && link.index() != bridge.index()) {
                 programs.attach(link, PortPrograms.FROM_HOST, found);
             }
@@ -95,19 +98,22 @@ public final class AttachedPrograms implements AutoCloseable {
         }
     }
 
-    private boolean followsHandover(BpfProgram program) {
+    private Guard inspect(BpfProgram program) {
         int id = program.description().id();
         if (id != inspectedId) {
-            List<Integer> maps = program.description().mapIds();
-            isInspectedCurrent = !maps.stream().allMatch(AttachedPrograms::isOfFirstRelease);
+            List<String> maps =
+                    program.description().mapIds().stream().map(AttachedPrograms::name).toList();
+            Guard tracking =
+                    maps.contains(Table.RULE_ROLES.mapName()) ? Guard.BY_ADDRESS : Guard.TRACKING;
+            inspected = FIRST_RELEASE_MAPS.containsAll(maps) ? Guard.POLICY_ONLY : tracking;
             inspectedId = id;
         }
-        return isInspectedCurrent;
+        return inspected;
     }
 
-    private static boolean isOfFirstRelease(int mapId) {
+    private static String name(int mapId) {
         try (BpfMap map = BpfMap.ofId(mapId)) {
-            return FIRST_RELEASE_MAPS.contains(map.description().name());
+            return map.description().name();
         }
     }
 

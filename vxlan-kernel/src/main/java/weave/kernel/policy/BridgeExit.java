@@ -12,6 +12,7 @@ import static weave.linux.bpf.Register.R9;
 
 import weave.kernel.policy.PolicyLayouts.Untranslated;
 import weave.linux.bpf.BpfAssembler;
+import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
 import weave.linux.bpf.SkBuff;
@@ -32,8 +33,8 @@ final class BridgeExit {
     /** Tags differ from the values of {@link PortHandover} in this bit. */
     private static final int TAG_BIT = 0x8000;
 
-    /** A factor that keeps the slot's bits and fills the upper ones, which choose queues. */
-    private static final int HASH_SPREAD = 0x1E37 * ConnectionAllocator.SLOTS + 1;
+    /** Fills the bits of the hash above the slot's, which choose queues. */
+    private static final int HASH_SPREAD = 0x1E37;
 
     private final Pipeline pipeline;
     private final BpfAssembler asm;
@@ -49,7 +50,21 @@ final class BridgeExit {
 
     /** A tag survives veth pairs, so hosts that share a kernel must not share its value. */
     static int tagValue(EndpointMaps maps) {
-        return TAG_BIT | (maps.of(Table.CONNECTIONS).description().id() & (TAG_BIT - 1));
+        return tagValue(maps.of(Table.CONNECTIONS));
+    }
+
+    private static int tagValue(BpfMap table) {
+        return TAG_BIT | (table.description().id() & (TAG_BIT - 1));
+    }
+
+    /** While the table is resized, a tag of the previous one cannot be evaluated. */
+    static void dropPreviousTag(Pipeline pipeline, Location tag) {
+        if (pipeline.hasPolicy && pipeline.hook != ProgramHook.FROM_CONTAINER) {
+            pipeline.maps
+                    .previousTable()
+                    .ifPresent(
+                            table -> pipeline.jumpIf(tag, EQUAL, tagValue(table), pipeline.drop));
+        }
     }
 
     /**
@@ -67,7 +82,7 @@ final class BridgeExit {
                 .label(needed)
                 .mov(R1, R6)
                 .load(R2, Connection.SLOT.at(R9))
-                .mul32(R2, HASH_SPREAD)
+                .mul32(R2, HASH_SPREAD * pipeline.maps.tableSize() + 1)
                 .call(BPF_FUNC_set_hash);
         pipeline.setContext(SkBuff.TC_INDEX_OFFSET, tagValue(pipeline.maps));
         pipeline.asm.label(done);
@@ -103,7 +118,6 @@ final class BridgeExit {
                 origin.get(ConnectionKey.OTHER_ADDRESS), pipeline.destination(), isFinal);
         pipeline.jumpIfDifferent(
                 origin.get(ConnectionKey.OTHER_PORT), pipeline.destinationPort(), isFinal);
-        pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.TRANSLATED, done);
         PolicyCheck.findFrontend(pipeline, pipeline.destination(), done);
         pipeline.jumpIf(Untranslated.IS_FINAL_AT_BRIDGE.at(R0), EQUAL, 0, done);
         asm.label(isFinal);
@@ -116,7 +130,7 @@ final class BridgeExit {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location slot = pipeline.stack.allocate(Integer.BYTES);
             asm.load(R1, ProgramWriter.context(SkBuff.HASH_OFFSET))
-                    .and(R1, ConnectionAllocator.SLOTS - 1)
+                    .and(R1, pipeline.maps.tableSize() - 1)
                     .store(slot, R1);
             pipeline.lookUp(Table.SLOTS, slot, unknown);
         }
@@ -174,37 +188,18 @@ final class BridgeExit {
         asm.jump(done).label(translated);
         pipeline.setBits(Connection.FLAGS.at(R9), Connection.BRIDGED);
         pipeline.setBits(pipeline.flags, Connection.BRIDGED);
+        outliveConntrack();
         // Replies to a masqueraded source are addressed to the host, and cross the bridge anyway.
         pipeline.jumpIfDifferent(origin.get(ConnectionKey.OWN_ADDRESS), pipeline.source(), done);
-        claimReplies(done);
+        NatReservation.reserve(pipeline, origin);
         asm.label(done);
     }
 
-    /**
-     * Makes sure that the real destination's replies return to the bridge, and are not taken for
-     * those of a direct connection. For TCP the absence of an entry does that; UDP needs one.
-     */
-    private void claimReplies(Label done) {
-        Label udp = new Label("claim UDP replies");
-        Label stale = new Label("earlier connection");
-        pipeline.copy(origin.get(ConnectionKey.OTHER_ADDRESS), pipeline.destination());
-        pipeline.copy(origin.get(ConnectionKey.OTHER_PORT), pipeline.destinationPort());
-        pipeline.copy(origin.get(ConnectionKey.OWN_PORT), pipeline.sourcePort());
-        pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.UDP, udp);
-        pipeline.jumpIf(pipeline.opens, EQUAL, 0, done);
-        pipeline.findLive(origin, done);
-        Connection.jumpIfClosed(asm, stale);
-        Connection.jumpIfHalfOpen(asm, stale);
-        pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.BRIDGED, stale);
-        // Conntrack does not know the open direct connection with these ports, which must survive.
-        asm.jump(pipeline.drop).label(stale).store(Connection.EXPIRES.at(R9), 0).jump(done);
-        asm.label(udp);
-        // A local destination replies over the bridge, because its own entry says so.
-        if (pipeline.isOutbound) {
-            try (StackAllocator.Scope _ = pipeline.stack.scope()) {
-                Location draft = ConnectionTracker.draft(pipeline, Connection.DATAGRAM_TIMEOUT);
-                ConnectionAllocator.store(pipeline, origin, draft, done);
-            }
-        }
+    /** The port has given a first datagram the timeout of a flow that bypasses the bridge. */
+    private void outliveConntrack() {
+        Label done = new Label("timeout extended");
+        pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, done);
+        pipeline.expireIn(Connection.LAYOUT.at(R9), Connection.DATAGRAM_TIMEOUT);
+        asm.label(done);
     }
 }

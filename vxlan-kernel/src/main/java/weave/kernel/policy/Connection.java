@@ -2,15 +2,20 @@ package weave.kernel.policy;
 
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
+import static weave.linux.bpf.Condition.NOT_EQUAL;
+import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R9;
 
 import java.lang.foreign.MemorySegment;
+import java.util.List;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Field;
 import weave.linux.bpf.Label;
+import weave.linux.bpf.Location;
+import weave.linux.bpf.Register;
 import weave.linux.bpf.Struct;
 
 /** An entry of the connection table. */
@@ -35,7 +40,10 @@ final class Connection {
     /** The entry's index in the slot array; see {@link ConnectionAllocator}. */
     static final Field SLOT = LAYOUT.u32();
 
-    /** The sequence number of the SYN, by which an alias recognises a retransmission. */
+    /**
+     * The sequence number of the SYN, by which an alias recognises a retransmission. For UDP, the
+     * tick of the first packet.
+     */
     static final Field SEQUENCE = LAYOUT.u32();
 
     /** The initiator that the entry is charged to. */
@@ -48,8 +56,8 @@ final class Connection {
     static final Field FLAGS = LAYOUT.u8();
 
     /**
-     * The TCP flags ACK, FIN and RST that the container has sent. Each direction has a byte of its
-     * own, because different CPUs write them.
+     * The TCP flags ACK, FIN and RST that the container has sent, or {@link #DATAGRAM} and {@link
+     * #STREAM}. Each direction has a byte of its own, because different CPUs write them.
      */
     static final Field SENT = LAYOUT.u8();
 
@@ -64,6 +72,12 @@ final class Connection {
 
     /** The interval in which the connection was counted. */
     static final Field FLOW_INTERVAL = new Field(FLOW_STATE.offset() + 1, Byte.BYTES);
+
+    /** The tick of the last packet; 0 in an entry that a release without this field has made. */
+    static final Field LAST_SEEN = new Field(FLOW_STATE.offset() + Short.BYTES, Integer.BYTES);
+
+    /** What an alias or a reservation shares with its connection. */
+    static final List<Field> STATE = List.of(EXPIRES, LAST_SEEN, SENT, RECEIVED);
 
     /** Values of {@link #OPENER}; {@link LegacyFlows} has the same. */
     static final int OPENED_BY_OTHER = 0;
@@ -85,18 +99,41 @@ final class Connection {
     /** A flag: the verdict assumes that netfilter translates a frontend; implies BRIDGED. */
     static final int PROVISIONAL = 8;
 
+    /**
+     * A flag: netfilter's NAT uses the entry's key; see {@link NatReservation}. Implies BRIDGED.
+     */
+    static final int RESERVED = 16;
+
+    /** A flag: a netfilter rule may apply, whatever path the packets take. Implies BRIDGED. */
+    static final int HELD = 32;
+
     static final int FIN = 0x01;
     static final int RST = 0x04;
     static final int ACK = 0x10;
 
-    /** For established TCP and for SCTP: longer than the two hours of TCP's keepalive timer. */
-    static final int ESTABLISHED_TIMEOUT = Clock.ticks(8000);
+    /** A state: a packet of another protocol than TCP has passed. */
+    static final int DATAGRAM = 0x40;
+
+    /** A state: the flow has gone on after its first exchange, and counts as established. */
+    static final int STREAM = 0x80;
+
+    /** After this time an exchange is no longer in progress. Conntrack takes 2 s too. */
+    static final int IDLE_TICKS = 2;
+
+    /** For established TCP: as long as kube-proxy has conntrack keep it. */
+    static final int ESTABLISHED_TIMEOUT = Clock.ticks(86_400);
+
+    /** For half-closed TCP and for SCTP: longer than the two hours of TCP's keepalive timer. */
+    static final int KEEPALIVE_TIMEOUT = Clock.ticks(8000);
 
     /** For half-open and closed TCP: as long as conntrack's SYN_SENT and TIME_WAIT. */
     static final int TRANSIENT_TIMEOUT = Clock.ticks(120);
 
-    /** For other protocols: longer than conntrack keeps a UDP flow, whose replies need NAT. */
+    /** For streams and bridged flows: longer than conntrack keeps UDP, whose replies need NAT. */
     static final int DATAGRAM_TIMEOUT = Clock.ticks(200);
+
+    /** For other UDP: longer than the 30 s for which conntrack keeps a single exchange. */
+    static final int EXCHANGE_TIMEOUT = Clock.ticks(40);
 
     private Connection() {}
 
@@ -114,6 +151,51 @@ final class Connection {
         asm.load(R1, SENT.at(R9)).load(R2, RECEIVED.at(R9));
         asm.mov(R3, R1).or(R3, R2).jumpIf(R3, ANY_BIT_OF, RST, closed);
         asm.and(R1, R2).jumpIf(R1, ANY_BIT_OF, FIN, closed);
+    }
+
+    /** Whether an open entry may not be evicted. */
+    static boolean isEstablished(MemorySegment entry) {
+        long sent = SENT.get(entry);
+        long received = RECEIVED.get(entry);
+        return (sent & received & ACK) != 0 || ((sent | received) & STREAM) != 0;
+    }
+
+    /** The same for the entry in R9. Changes R1 to R3. */
+    static void jumpIfEstablished(BpfAssembler asm, Label established) {
+        asm.load(R1, SENT.at(R9)).load(R2, RECEIVED.at(R9));
+        asm.mov(R3, R1).or(R3, R2).and(R3, STREAM);
+        asm.and(R1, R2).and(R1, ACK).or(R1, R3).jumpIf(R1, NOT_EQUAL, 0, established);
+    }
+
+    /** Jumps if both ends of the entry in R9 have sent a datagram. Changes R1 and R2. */
+    static void jumpIfAnswered(BpfAssembler asm, Label answered) {
+        asm.load(R1, SENT.at(R9)).load(R2, RECEIVED.at(R9));
+        asm.and(R1, R2).jumpIf(R1, ANY_BIT_OF, DATAGRAM, answered);
+    }
+
+    /** The result is signed: another CPU may have seen a later tick. Changes R2. */
+    static void loadIdleTicks(Pipeline pipeline, Register ticks) {
+        pipeline.asm.load(ticks, pipeline.now).load(R2, LAST_SEEN.at(R9)).sub32(ticks, R2);
+    }
+
+    /** Tests whether the translation of an entry leads to the addresses and ports of a key. */
+    static void jumpUnlessItNames(Pipeline pipeline, Register entry, Location key, Label other) {
+        Location translation = TRANSLATION.at(entry);
+        pipeline.jumpIfDifferent(
+                translation.get(Translation.OTHER_ADDRESS),
+                key.get(ConnectionKey.OTHER_ADDRESS),
+                other);
+        pipeline.jumpIfDifferent(
+                translation.get(Translation.PORTS), key.get(ConnectionKey.PORTS), other);
+    }
+
+    /**
+     * Copies the {@link #STATE} of the connection in R9 to its second entry in R0, unless that now
+     * belongs to another connection.
+     */
+    static void mirrorState(Pipeline pipeline, Label foreign) {
+        jumpUnlessItNames(pipeline, R0, pipeline.key, foreign);
+        STATE.forEach(field -> pipeline.copy(field.at(R0), field.at(R9)));
     }
 
     /** Jumps unless both ends of the entry in R9 have sent an ACK. Changes R1 and R2. */

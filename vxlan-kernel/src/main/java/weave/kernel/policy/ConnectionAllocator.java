@@ -4,13 +4,18 @@ import static weave.linux.bpf.BpfConstants.BPF_NOEXIST;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_prandom_u32;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_delete_elem;
 import static weave.linux.bpf.Condition.EQUAL;
+import static weave.linux.bpf.Condition.GREATER_OR_EQUAL;
 import static weave.linux.bpf.Condition.LESS;
+import static weave.linux.bpf.Condition.LESS_OR_EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Condition.SIGNED_GREATER;
+import static weave.linux.bpf.Condition.SIGNED_GREATER_OR_EQUAL;
 import static weave.linux.bpf.Condition.SIGNED_LESS;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
+import static weave.linux.bpf.Register.R3;
+import static weave.linux.bpf.Register.R4;
 import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
@@ -26,27 +31,40 @@ import weave.linux.bpf.StackAllocator;
  *
  * <p>Each entry owns one element of a slot array, which holds its key. To add an entry, the program
  * samples random slots. It takes the first that is unused, or whose entry has expired or is closed.
- * If all sampled entries are live, it evicts the one whose initiator holds most entries, provided
- * that this is at least as many as its own initiator holds, and more than {@link #GUARANTEED}. A
- * flood therefore replaces only its own entries.
+ * Otherwise it evicts, in this order:
+ *
+ * <ol>
+ *   <li>the oldest UDP exchange that was answered and that netfilter does not follow, or any entry
+ *       that is not established and that conntrack would have forgotten;
+ *   <li>a connection that has closed within this tick, and may still await its last ACK;
+ *   <li>an idle entry that is not established, of the initiator with most entries, if that has at
+ *       least as many as the new entry's.
+ * </ol>
+ *
+ * <p>An established connection is never evicted, so admission keeps the table fair: an initiator
+ * with n entries may not use the last n / 2 slots. The heaviest is thus refused first, and later
+ * samples concentrate on the end of an initiator's slots, where the heavier ones have left room.
  *
  * <p>No lock is needed: the CPU whose deletion of an entry succeeds owns that entry's slot.
  */
 final class ConnectionAllocator {
-    static final int SLOTS = 1 << 18;
-
     /** One half is for local initiators by port, the other for remote ones by address. */
     static final int ACCOUNTS = 1 << 16;
 
-    /** An initiator with no more entries than this never loses a live one. */
-    static final int GUARANTEED = 1024;
-
-    /** With 75 % of the slots live, one insertion in 10,000 finds no free one. */
     private static final int SAMPLES = 32;
+
+    /** After this many samples, a finished exchange is evicted instead of searching further. */
+    private static final int SAMPLES_FOR_EXCHANGE = 8;
+
+    /** The sampled range halves after every four samples. */
+    private static final int SAMPLES_PER_RANGE_BITS = 2;
 
     private static final int REMOTE_ACCOUNTS = ACCOUNTS / 2;
 
-    private static final int NO_SLOT = -1;
+    /** Scores of victims. Below them, an entry's score is the load of its initiator. */
+    private static final int JUST_CLOSED = 1 << 28;
+
+    private static final int FINISHED = 1 << 29;
 
     private final Pipeline pipeline;
     private final BpfAssembler asm;
@@ -54,10 +72,14 @@ final class ConnectionAllocator {
     private final Location draft;
     private final Location slot;
     private final Location account;
+
+    /** How many slots the new entry's initiator may use. */
+    private final Location limit;
+
     private final Location victim;
 
-    /** How many entries the victim's initiator holds. */
-    private final Location victimLoad;
+    /** The least score that the next victim needs. */
+    private final Location score;
 
     private ConnectionAllocator(Pipeline pipeline, Location key, Location draft) {
         this.pipeline = pipeline;
@@ -66,8 +88,9 @@ final class ConnectionAllocator {
         this.draft = draft;
         this.slot = draft.get(Connection.SLOT);
         this.account = pipeline.stack.allocate(Integer.BYTES);
+        this.limit = pipeline.stack.allocate(Integer.BYTES);
         this.victim = pipeline.stack.allocate(Integer.BYTES);
-        this.victimLoad = pipeline.stack.allocate(Integer.BYTES);
+        this.score = pipeline.stack.allocate(Integer.BYTES);
     }
 
     /**
@@ -110,7 +133,7 @@ final class ConnectionAllocator {
         asm.mov(R9, R0).label(stored);
     }
 
-    /** Charging the initiator keeps a flood at a container from evicting that one's connections. */
+    /** Charging the initiator keeps a flood at a container from crowding out that container. */
     private void chooseAccount() {
         Label chosen = new Label("account chosen");
         asm.load(R2, key.get(ConnectionKey.IFINDEX)).and(R2, REMOTE_ACCOUNTS - 1);
@@ -140,18 +163,23 @@ final class ConnectionAllocator {
     private void claimSlot(Label noRoom) {
         Label sample = new Label("sample");
         Label next = new Label("next sample");
+        Label searched = new Label("search ended");
         Label evict = new Label("evict");
         Label claimed = new Label("slot claimed");
         startSearch(noRoom);
-        asm.mov(R8, 0).label(sample).call(BPF_FUNC_get_prandom_u32).and(R0, SLOTS - 1);
-        asm.store(slot, R0);
+        asm.mov(R8, 0).label(sample);
+        pickSlot();
         findOwner(claimed, next);
         pipeline.jumpIfExpired(evict);
         weigh(evict, next);
-        asm.label(next).add(R8, 1).jumpIf(R8, LESS, SAMPLES, sample);
-        pipeline.jumpIf(victim, EQUAL, NO_SLOT, noRoom);
+        asm.label(next).add(R8, 1).jumpIf(R8, LESS, SAMPLES_FOR_EXCHANGE, sample);
+        pipeline.jumpIf(score, GREATER_OR_EQUAL, FINISHED + Connection.IDLE_TICKS, searched);
+        asm.jumpIf(R8, LESS, SAMPLES, sample).label(searched);
         pipeline.copy(slot, victim);
         findOwner(claimed, noRoom);
+        Connection.jumpIfClosed(asm, evict);
+        Connection.jumpIfEstablished(asm, noRoom);
+        recordEviction();
         asm.label(evict);
         pipeline.copy(victim.slice(0, Short.BYTES), Connection.ACCOUNT.at(R9));
         asm.loadMap(R1, pipeline.maps.of(Table.CONNECTIONS))
@@ -162,11 +190,39 @@ final class ConnectionAllocator {
         asm.label(claimed);
     }
 
+    /** The first victim is a slot that does not exist. Races can leave a load out of range. */
     private void startSearch(Label noRoom) {
-        Label heavy = new Label("own account exceeds the guarantee");
+        int slots = pipeline.maps.tableSize();
+        Label inRange = new Label("load is in range");
         findAccount(draft.get(Connection.ACCOUNT), noRoom);
-        pipeline.jumpIf(Scalar.VALUE.at(R0), SIGNED_GREATER, GUARANTEED, heavy);
-        asm.mov(R1, GUARANTEED + 1).label(heavy).store(victimLoad, R1).store(victim, NO_SLOT);
+        asm.load(R1, Scalar.VALUE.at(R0))
+                .jumpIf32(R1, LESS_OR_EQUAL, slots, inRange)
+                .shiftRightSigned32(R1, Integer.SIZE - 1)
+                .xor32(R1, -1)
+                .and32(R1, slots)
+                .label(inRange)
+                .store(score, R1)
+                .shiftRight32(R1, 1)
+                .mov(R2, slots)
+                .sub32(R2, R1)
+                .store(limit, R2)
+                .store(victim, slots);
+        pipeline.mergeStates(score);
+        pipeline.mergeStates(limit);
+        pipeline.mergeStates(victim);
+    }
+
+    private void pickSlot() {
+        asm.call(BPF_FUNC_get_prandom_u32)
+                .load(R1, limit)
+                .mov(R2, R8)
+                .shiftRight(R2, SAMPLES_PER_RANGE_BITS)
+                .mov(R3, R1)
+                .shiftRight(R3, R2)
+                .mod32(R0, R3)
+                .sub32(R1, R0)
+                .sub32(R1, 1)
+                .store(slot, R1);
     }
 
     /** R7 then points to the draft's slot, and R9 to the entry that owns it. */
@@ -179,24 +235,52 @@ final class ConnectionAllocator {
         pipeline.jumpIfDifferent(Connection.SLOT.at(R9), slot, busy);
     }
 
-    /** An entry that has closed within this tick may still await its last ACK, so it is second. */
+    /** Makes the live entry in R9 the victim if its score, in R4, is high enough. */
     private void weigh(Label evict, Label next) {
         Label closed = new Label("closed");
-        Label better = new Label("better victim");
+        Label finished = new Label("finished exchange");
+        Label scored = new Label("scored");
+        Connection.loadIdleTicks(pipeline, R4);
         Connection.jumpIfClosed(asm, closed);
+        Connection.jumpIfEstablished(asm, next);
+        jumpIfFinished(finished);
+        asm.jumpIf32(R4, SIGNED_LESS, Connection.IDLE_TICKS, next);
         findAccount(Connection.ACCOUNT.at(R9), next);
-        asm.load(R1, Scalar.VALUE.at(R0))
-                .load(R2, victimLoad)
-                .jumpIf32(R1, SIGNED_LESS, R2, next)
-                .jump(better)
+        asm.load(R4, Scalar.VALUE.at(R0))
+                .jump(scored)
                 .label(closed)
-                .load(R1, pipeline.now)
-                .add32(R1, Connection.TRANSIENT_TIMEOUT)
-                .load(R2, Connection.EXPIRES.at(R9))
-                .jumpIf32(R2, LESS, R1, evict)
-                .mov(R1, Integer.MAX_VALUE)
-                .label(better)
-                .store(victimLoad, R1);
+                .jumpIf32(R4, SIGNED_GREATER, 0, evict)
+                .mov(R4, JUST_CLOSED)
+                .jump(scored)
+                .label(finished)
+                .add32(R4, FINISHED)
+                .label(scored)
+                .load(R1, score)
+                .jumpIf32(R4, SIGNED_LESS, R1, next)
+                .store(score, R4);
         pipeline.copy(victim, slot);
+    }
+
+    /** R4 is how long the entry in R9 has been idle. */
+    private void jumpIfFinished(Label finished) {
+        Label followed = new Label("netfilter may follow it");
+        asm.jumpIf32(R4, SIGNED_GREATER_OR_EQUAL, Connection.EXCHANGE_TIMEOUT, finished);
+        pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.BRIDGED, followed);
+        Connection.jumpIfAnswered(asm, finished);
+        asm.label(followed);
+    }
+
+    private void recordEviction() {
+        Label finished = new Label("evict a finished exchange");
+        Label done = new Label("eviction recorded");
+        Connection.loadIdleTicks(pipeline, R4);
+        jumpIfFinished(finished);
+        Overflow.count(pipeline, Overflow.EVICTED_PENDING);
+        pipeline.jumpIf(ConnectionKey.PROTOCOL.at(R7), NOT_EQUAL, PacketParser.UDP, done);
+        pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.BRIDGED, done);
+        Overflow.markEvicted(pipeline, ConnectionKey.IFINDEX.at(R7));
+        asm.jump(done).label(finished);
+        Overflow.count(pipeline, Overflow.EVICTED_FINISHED);
+        asm.label(done);
     }
 }

@@ -4,12 +4,9 @@ import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
-import static weave.linux.bpf.Register.R7;
-import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 
 import java.util.List;
-import weave.kernel.policy.PolicyLayouts.Subject;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Field;
 import weave.linux.bpf.Label;
@@ -64,7 +61,8 @@ final class ConnectionTracker {
     private void findOutbound() {
         Label alias = new Label("try an alias");
         pipeline.findLive(pipeline.key, alias);
-        pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.TRANSLATED, alias);
+        pipeline.jumpIfSet(
+                Connection.FLAGS.at(R9), Connection.TRANSLATED | Connection.RESERVED, alias);
         reopenIfEchoRequest();
         pipeline.jumpIf(pipeline.opens, EQUAL, 0, known);
         asm.jump(fresh).label(alias);
@@ -127,7 +125,10 @@ final class ConnectionTracker {
         pipeline.jumpIfDifferent(Connection.OPENER.at(R9), pipeline.opener, fresh);
         pipeline.jumpIfDifferent(Connection.PEER.at(R9), pipeline.peer, fresh);
         Label bridged = new Label("request crossed the bridge");
-        asm.mov(R2, Connection.BRIDGED);
+        Label free = new Label("request may take either path");
+        pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.HELD, free);
+        pipeline.returnIfPossible();
+        asm.jump(known).label(free).mov(R2, Connection.BRIDGED);
         pipeline.jumpIf(pipeline.isDirect, EQUAL, 0, bridged);
         asm.mov(R2, 0).label(bridged).store(Connection.FLAGS.at(R9), R2).jump(known);
     }
@@ -140,6 +141,7 @@ final class ConnectionTracker {
         asm.jump(current).label(outdated);
         PolicyCheck.evaluate(pipeline, PolicyCheck.Query.ofEntry(pipeline), denied);
         pipeline.copy(Connection.GENERATION.at(R9), pipeline.generation());
+        RuleCheck.holdOpenIfAffected(pipeline);
         asm.jump(current).label(denied);
         // Without a SYN the flow starts anew: its other end may be allowed to open it, or
         // netfilter may have chosen another backend since.
@@ -154,11 +156,13 @@ final class ConnectionTracker {
         Label denied = new Label("new connection denied");
         asm.label(fresh);
         LegacyFlows.adopt(pipeline, allowed);
+        RuleCheck.holdIfUnwatched(pipeline);
+        Overflow.holdIfMarked(pipeline);
+        pipeline.mergeStates();
         if (pipeline.isOutbound) {
-            ServiceTranslator.chooseBackend(pipeline);
-            asm.label(chosen);
-            pipeline.mergeStates();
-            ServiceTranslator.avoidCollision(pipeline);
+            chooseDestination();
+        } else {
+            returnIfHeld();
         }
         PolicyCheck.evaluate(
                 pipeline,
@@ -176,6 +180,27 @@ final class ConnectionTracker {
         asm.label(denied);
         FlowCounter.countDenied(pipeline);
         asm.jump(pipeline.deny);
+    }
+
+    private void chooseDestination() {
+        Label checked = new Label("rules checked");
+        ServiceTranslator.chooseBackend(pipeline, checked);
+        asm.label(chosen);
+        pipeline.mergeStates();
+        RuleCheck.holdIfAffected(pipeline);
+        asm.label(checked);
+        pipeline.mergeStates();
+        SourcePorts.avoidCollision(pipeline);
+    }
+
+    /** Precedes policy, which must see a reply after netfilter has translated it. */
+    private void returnIfHeld() {
+        Label free = new Label("no rule applies");
+        RuleCheck.holdIfAffected(pipeline);
+        pipeline.jumpIfClear(pipeline.flags, Connection.HELD, free);
+        pipeline.returnIfPossible();
+        asm.label(free);
+        pipeline.mergeStates();
     }
 
     /** Conntrack must see both directions of a connection or neither. */
@@ -205,7 +230,6 @@ final class ConnectionTracker {
     private void markIfProvisional() {
         if (pipeline.isOutbound && pipeline.hasPolicy) {
             Label done = new Label("verdict is final");
-            pipeline.jumpIfSet(pipeline.flags, Connection.TRANSLATED, done);
             // The side is set only if the container is isolated.
             pipeline.jumpIf(pipeline.side, EQUAL, PolicyCheck.UNKNOWN_SUBJECT, done);
             PolicyCheck.findFrontend(pipeline, pipeline.peer, done);
@@ -218,19 +242,15 @@ final class ConnectionTracker {
         Label noRoom = new Label("connection table is full");
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location draft = draft(pipeline, Connection.TRANSIENT_TIMEOUT);
+            ConnectionState.begin(pipeline, draft);
             if (pipeline.isOutbound) {
-                ServiceTranslator.storeAlias(pipeline, draft);
+                ServiceTranslator.storeAlias(pipeline, draft, noRoom);
             }
             FlowCounter.prepare(pipeline, draft);
             ConnectionAllocator.store(pipeline, pipeline.key, draft, noRoom);
         }
         asm.jump(current).label(noRoom);
-        FlowAllocator.countLost(pipeline);
-        // An untracked connection works only where no stage needs its entry.
-        pipeline.jumpIfSet(pipeline.flags, Connection.TRANSLATED, pipeline.drop);
-        PolicyCheck.requireOpen(pipeline, Subject.INGRESS, Subject.EGRESS);
-        pipeline.returnIfPossible();
-        asm.jump(pipeline.accept);
+        Overflow.leaveToNetfilter(pipeline);
     }
 
     /** Allocates a new entry on the stack, filled from the pipeline. */
@@ -243,6 +263,7 @@ final class ConnectionTracker {
         pipeline.copy(draft.get(Connection.SERVER_PORT), pipeline.serverPort);
         pipeline.copy(draft.get(Connection.OPENER), pipeline.opener);
         pipeline.copy(draft.get(Connection.FLAGS), pipeline.flags);
+        pipeline.copy(draft.get(Connection.LAST_SEEN), pipeline.now);
         pipeline.expireIn(draft, timeout);
         for (Field field :
                 List.of(
@@ -256,52 +277,14 @@ final class ConnectionTracker {
         return draft;
     }
 
-    /**
-     * Updates the TCP state and the expiry. It writes only on a change, as the CPUs of both
-     * directions read the entry. R8 is the timeout.
-     */
     private void refresh() {
-        Label unchanged = new Label("entry unchanged");
-        Label sameState = new Label("state unchanged");
-        Location state = (pipeline.isOutbound ? Connection.SENT : Connection.RECEIVED).at(R9);
-        // A reset that the receiver has ignored is undone by the next packet of its alleged sender.
-        asm.label(current)
-                .load(R1, state)
-                .load(R2, pipeline.stateFlags)
-                .mov(R7, R1)
-                .and(R1, ~Connection.RST)
-                .or(R1, R2)
-                .xor(R7, R1)
-                .jumpIf(R7, EQUAL, 0, sameState)
-                .store(state, R1)
-                .label(sameState);
-        findTimeout();
-        asm.load(R1, pipeline.now)
-                .add32(R8, R1)
-                .load(R1, Connection.EXPIRES.at(R9))
-                .xor(R1, R8)
-                .or(R1, R7)
-                .jumpIf(R1, EQUAL, 0, unchanged)
-                .store(Connection.EXPIRES.at(R9), R8);
-        ServiceTranslator.refreshAlias(pipeline);
-        asm.label(unchanged);
+        asm.label(current);
+        ConnectionState.update(pipeline);
         if (!pipeline.isOutbound) {
             inheritBridged();
             pipeline.copy(pipeline.target, Connection.TRANSLATION.at(R9));
         }
         pipeline.copy(pipeline.flags, Connection.FLAGS.at(R9));
-    }
-
-    private void findTimeout() {
-        Label found = new Label("timeout found");
-        asm.mov(R8, Connection.ESTABLISHED_TIMEOUT);
-        pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.SCTP, found);
-        asm.mov(R8, Connection.DATAGRAM_TIMEOUT)
-                .jumpIf32(R1, NOT_EQUAL, PacketParser.TCP, found)
-                .mov(R8, Connection.TRANSIENT_TIMEOUT);
-        Connection.jumpIfClosed(asm, found);
-        Connection.jumpIfHalfOpen(asm, found);
-        asm.mov(R8, Connection.ESTABLISHED_TIMEOUT).label(found);
     }
 
     /** BridgeExit has seen that netfilter translated this packet, so replies must return there. */

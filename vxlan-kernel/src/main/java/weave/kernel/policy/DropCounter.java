@@ -87,7 +87,7 @@ final class DropCounter {
 
     static List<Drop> read(BpfMap map) {
         List<Drop> drops = new ArrayList<>();
-        MapEntries.forEach(map, (key, value) -> drops.add(drop(key, value)));
+        map.forEach((key, value) -> drops.add(drop(key, value)));
         return drops;
     }
 

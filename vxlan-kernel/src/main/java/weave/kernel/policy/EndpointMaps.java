@@ -23,6 +23,7 @@ final class EndpointMaps implements AutoCloseable {
 
     private final Map<Table, BpfMap> maps = new EnumMap<>(Table.class);
     private int inheritedGeneration;
+    private Optional<BpfMap> previousTable = Optional.empty();
 
     private EndpointMaps() {}
 
@@ -30,15 +31,15 @@ final class EndpointMaps implements AutoCloseable {
      * Adopts a predecessor's connections and unread flow counts, and creates the other maps empty.
      *
      * @param predecessor the ids of the maps that a predecessor's program uses
+     * @param tableSize of the connection table; see {@link #previousTable}
      * @throws weave.linux.LinuxException if the kernel refuses
      */
-    static EndpointMaps open(List<Integer> predecessor, boolean hasPolicy, boolean countsFlows) {
+    static EndpointMaps open(
+            List<Integer> predecessor, boolean hasPolicy, boolean countsFlows, int tableSize) {
         EndpointMaps opened = new EndpointMaps();
         try {
             predecessor.forEach(id -> opened.adopt(BpfMap.ofId(id)));
-            if (!opened.maps.keySet().containsAll(CONNECTION_TABLE)) {
-                CONNECTION_TABLE.forEach(opened::discard);
-            }
+            opened.openConnectionTable(tableSize);
             if (opened.has(Table.FLOWS)
                     && (!hasPolicy || !LegacyFlows.hasLive(opened.of(Table.FLOWS)))) {
                 opened.discard(Table.FLOWS);
@@ -54,6 +55,19 @@ final class EndpointMaps implements AutoCloseable {
         }
     }
 
+    /** A table keeps its size if a smaller one would have no room for its connections. */
+    private void openConnectionTable(int size) {
+        if (maps.keySet().containsAll(CONNECTION_TABLE)) {
+            if (tableSize() == size || !TableMigration.fits(of(Table.CONNECTIONS), size)) {
+                return;
+            }
+            previousTable = Optional.of(maps.remove(Table.CONNECTIONS));
+        }
+        CONNECTION_TABLE.forEach(this::discard);
+        maps.put(Table.CONNECTIONS, Table.CONNECTIONS.create(size));
+        maps.put(Table.SLOTS, Table.SLOTS.create(size));
+    }
+
     private void openFlowTable(boolean hasPolicy, boolean countsFlows) {
         if (!countsFlows) {
             FLOW_TABLE.forEach(this::discard);
@@ -66,7 +80,7 @@ final class EndpointMaps implements AutoCloseable {
     }
 
     private void adopt(BpfMap map) {
-        Set<Table> adoptable = EnumSet.of(Table.FLOWS);
+        Set<Table> adoptable = EnumSet.of(Table.FLOWS, Table.OVERFLOWS);
         adoptable.addAll(CONNECTION_TABLE);
         adoptable.addAll(FLOW_TABLE);
         for (Table table : adoptable) {
@@ -90,6 +104,21 @@ final class EndpointMaps implements AutoCloseable {
         return inheritedGeneration;
     }
 
+    /** The number of entries of the connection table; a power of two. */
+    int tableSize() {
+        return of(Table.CONNECTIONS).description().entriesMax();
+    }
+
+    /** A predecessor's connection table of another size, until its connections are copied. */
+    Optional<BpfMap> previousTable() {
+        return previousTable;
+    }
+
+    void releasePreviousTable() {
+        previousTable.ifPresent(BpfMap::close);
+        previousTable = Optional.empty();
+    }
+
     boolean has(Table table) {
         return maps.containsKey(table);
     }
@@ -100,6 +129,7 @@ final class EndpointMaps implements AutoCloseable {
 
     @Override
     public void close() {
+        releasePreviousTable();
         maps.values().forEach(BpfMap::close);
     }
 }

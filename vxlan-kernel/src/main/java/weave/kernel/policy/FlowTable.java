@@ -82,15 +82,12 @@ final class FlowTable {
     private List<FlowSample> takeAllBut(byte interval) {
         List<FlowSample> samples = new ArrayList<>();
         List<MemorySegment> taken = new ArrayList<>();
-        MapEntries.forEach(
-                counts,
-                (key, value) -> {
-                    if ((byte) CountKey.INTERVAL.get(key) != interval) {
-                        samples.add(sample(key, value));
-                        taken.add(
-                                MemorySegment.ofArray(new byte[counts.keyLength()]).copyFrom(key));
-                    }
-                });
+        counts.forEach((key, value) -> {
+            if ((byte) CountKey.INTERVAL.get(key) != interval) {
+                samples.add(sample(key, value));
+                taken.add(MemorySegment.ofArray(new byte[counts.keyLength()]).copyFrom(key));
+            }
+        });
         MapEntries.remove(counts, taken, MemorySegment::copyFrom);
         samples.removeIf(sample -> sample.totals().equals(NOTHING));
         return samples;

@@ -9,8 +9,9 @@ import weave.core.policy.Protocol;
  * always cross the bridge, where kube-proxy's rules apply. That includes SCTP, and clients that are
  * among the backends, whose source kube-proxy has to translate as well.
  *
- * @param backends chosen with equal probability. A translated UDP flow chooses again when its
- *     backend is no longer listed; a TCP connection keeps its backend
+ * @param backends chosen with equal probability
+ * @param draining endpoints that get no new connections but still serve. A translated UDP flow
+ *     chooses again when its backend is in neither list; a TCP connection keeps its backend
  * @param isTranslated whether new connections are translated; never without backends
  */
 public record Frontend(
@@ -18,7 +19,23 @@ public record Frontend(
         Protocol protocol,
         int port,
         List<Backend> backends,
+        List<Backend> draining,
         boolean isTranslated) {
+    /** A frontend without draining endpoints. */
+    public Frontend(
+            AddressPrefix address,
+            Protocol protocol,
+            int port,
+            List<Backend> backends,
+            boolean isTranslated) {
+        this(address, protocol, port, backends, List.of(), isTranslated);
+    }
+
+    /** The same, with new connections left to kube-proxy. */
+    public Frontend untranslated() {
+        return new Frontend(address, protocol, port, backends, draining, false);
+    }
+
     /**
      * A backend on the overlay.
      *

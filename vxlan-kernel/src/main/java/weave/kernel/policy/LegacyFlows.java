@@ -38,9 +38,9 @@ final class LegacyFlows {
     private LegacyFlows() {}
 
     static boolean hasLive(BpfMap flows) {
-        int oldest = Clock.now() - Connection.ESTABLISHED_TIMEOUT;
+        int oldest = Clock.now() - Connection.KEEPALIVE_TIMEOUT;
         IntSummaryStatistics seen = new IntSummaryStatistics();
-        MapEntries.forEach(flows, (_, value) -> seen.accept((int) SEEN.get(value)));
+        flows.forEach((_, value) -> seen.accept((int) SEEN.get(value)));
         return seen.getMax() >= oldest;
     }
 
@@ -83,7 +83,7 @@ final class LegacyFlows {
 
     private static void jumpIfExpired(Pipeline pipeline, Label expired) {
         Label timeoutFound = new Label("legacy timeout");
-        pipeline.asm.mov(R3, Connection.ESTABLISHED_TIMEOUT);
+        pipeline.asm.mov(R3, Connection.KEEPALIVE_TIMEOUT);
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, timeoutFound);
         pipeline.asm
                 .jumpIf32(R1, EQUAL, PacketParser.SCTP, timeoutFound)

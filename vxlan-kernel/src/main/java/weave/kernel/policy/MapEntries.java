@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Collection;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import weave.linux.bpf.BpfMap;
 
@@ -49,23 +48,6 @@ final class MapEntries {
             offset += length;
         }
         return memory;
-    }
-
-    /** Visits each key and value of a snapshot; the memory is valid only during the call. */
-    static void forEach(BpfMap map, BiConsumer<MemorySegment, MemorySegment> visitor) {
-        long capacity = map.description().entriesMax();
-        long keyLength = map.keyLength();
-        long valueLength = map.valueLength();
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment keys = arena.allocate(capacity * keyLength, Long.BYTES);
-            MemorySegment values = arena.allocate(capacity * valueLength, Long.BYTES);
-            int count = map.entries(keys, values);
-            for (int i = 0; i < count; i++) {
-                visitor.accept(
-                        keys.asSlice(i * keyLength, keyLength),
-                        values.asSlice(i * valueLength, valueLength));
-            }
-        }
     }
 
     /** A copy of an array's first value. */

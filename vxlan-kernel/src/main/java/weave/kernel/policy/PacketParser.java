@@ -63,6 +63,8 @@ final class PacketParser {
     private static final int SYN = 0x02;
     private static final int SCTP_CHUNK_TYPE_OFFSET = 12;
     private static final int SCTP_INIT = 1;
+    private static final int SCTP_ABORT = 6;
+    private static final int SCTP_SHUTDOWN_COMPLETE = 14;
     private static final int ECHO_ID_OFFSET = 4;
     private static final int ECHO_REPLY = 0;
     private static final int ECHO_REQUEST = 8;
@@ -219,6 +221,7 @@ final class PacketParser {
         Label ipv6 = new Label("protocols of IPv6");
         Label icmp = new Label("ICMP");
         Label opens = new Label("opens");
+        Label ends = new Label("association ends");
         Label ports = new Label("ports");
         Label tracked = new Label("tracked");
         asm.load(R8, pipeline.protocol())
@@ -235,7 +238,12 @@ final class PacketParser {
         asm.label(sctp);
         load(SCTP_CHUNK_TYPE_OFFSET + 1, done);
         pipeline.jumpIf(header.slice(SCTP_CHUNK_TYPE_OFFSET, Byte.BYTES), EQUAL, SCTP_INIT, opens);
-        asm.jump(ports).label(udp);
+        asm.jumpIf32(R1, EQUAL, SCTP_ABORT, ends)
+                .jumpIf32(R1, NOT_EQUAL, SCTP_SHUTDOWN_COMPLETE, ports)
+                .label(ends)
+                .store(pipeline.stateFlags, Connection.RST)
+                .jump(ports)
+                .label(udp);
         load(Integer.BYTES, done);
         asm.jump(ports).label(tcp);
         load(Tcp.FLAGS_OFFSET + 1, done);

@@ -89,6 +89,9 @@ final class Pipeline extends ProgramWriter {
     /** 1 if the parser has read an IP header. */
     final Location hasAddresses = stack.allocate(Byte.BYTES);
 
+    /** 1 if the source port must change before kube-proxy sees it; see {@link SourcePorts}. */
+    final Location isPortTaken = stack.allocate(Byte.BYTES);
+
     /** The type of an ICMP or IGMP message. */
     final Location icmpType = stack.allocate(Byte.BYTES);
 

@@ -147,14 +147,19 @@ final class PolicyCheck {
         }
     }
 
+    /** Jumps if the container is isolated in this field of its {@link Subject}, or unknown. */
+    static void jumpIfIsolated(Pipeline pipeline, Field side, Label isolated) {
+        if (pipeline.hasPolicy) {
+            findSubject(pipeline, pipeline.wire.get(ConnectionKey.IFINDEX), isolated);
+            pipeline.copy(pipeline.side, side.at(R0));
+            pipeline.jumpIf(pipeline.side, NOT_EQUAL, PolicyTables.OPEN, isolated);
+        }
+    }
+
     /** Denies the packet if the container is isolated in any of these {@link Subject} fields. */
     static void requireOpen(Pipeline pipeline, Field... sides) {
-        if (pipeline.hasPolicy) {
-            findSubject(pipeline, pipeline.wire.get(ConnectionKey.IFINDEX), pipeline.deny);
-            for (Field side : sides) {
-                pipeline.copy(pipeline.side, side.at(R0));
-                pipeline.jumpIf(pipeline.side, NOT_EQUAL, PolicyTables.OPEN, pipeline.deny);
-            }
+        for (Field side : sides) {
+            jumpIfIsolated(pipeline, side, pipeline.deny);
         }
     }
 }

@@ -2,12 +2,13 @@ package weave.kernel.policy;
 
 import static weave.linux.bpf.BpfConstants.BPF_PROG_TYPE_SCHED_CLS;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import weave.core.policy.AddressPrefix;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
 import weave.kernel.link.Link;
@@ -27,6 +28,10 @@ import weave.linux.bpf.BpfProgram;
  * LinuxException} if the kernel refuses.
  */
 public final class PolicyEnforcer implements AutoCloseable {
+    /** The default number of entries of the connection table; the only one of earlier releases. */
+    public static final int TABLE_SIZE = 1 << 18;
+
+    private final String bridge;
     private final EndpointMaps maps;
     private final ContextOffsets offsets;
     private final HostIdentity host;
@@ -34,6 +39,8 @@ public final class PolicyEnforcer implements AutoCloseable {
     private final Map<ProgramHook, BpfProgram> programs = new EnumMap<>(ProgramHook.class);
     private final SourceTable sources;
     private final ServiceTable services;
+    private final MacTable macs;
+    private final RuleTable rules;
     private final Optional<FlowTable> flows;
     private int generation;
     private Epoch epoch;
@@ -47,12 +54,16 @@ public final class PolicyEnforcer implements AutoCloseable {
         FLOWS
     }
 
-    private PolicyEnforcer(EndpointMaps maps, HostIdentity host, ContextOffsets offsets) {
+    private PolicyEnforcer(
+            String bridge, EndpointMaps maps, HostIdentity host, ContextOffsets offsets) {
+        this.bridge = bridge;
         this.maps = maps;
         this.host = host;
         this.offsets = offsets;
         this.sources = new SourceTable(maps);
         this.services = new ServiceTable(maps);
+        this.macs = new MacTable(maps);
+        this.rules = new RuleTable(maps);
         this.flows =
                 maps.has(Table.FLOW_COUNTS) ? Optional.of(new FlowTable(maps)) : Optional.empty();
         this.generation = maps.inheritedGeneration();
@@ -80,17 +91,29 @@ public final class PolicyEnforcer implements AutoCloseable {
 
     /** The same with a choice of the optional stages. */
     public static PolicyEnforcer open(String bridge, Set<Stage> stages) {
-        return open(bridge, stages, ContextOffsets.REAL);
+        return open(bridge, stages, TABLE_SIZE);
     }
 
-    static PolicyEnforcer open(String bridge, Set<Stage> stages, ContextOffsets offsets) {
+    /**
+     * The same with a choice of the connection table's size. A predecessor's table of another size
+     * is copied by {@link #takeOverConnections}, or kept if its connections would not fit.
+     *
+     * @param tableSize a power of two, at least 1,024
+     */
+    public static PolicyEnforcer open(String bridge, Set<Stage> stages, int tableSize) {
+        return open(bridge, stages, tableSize, ContextOffsets.REAL);
+    }
+
+    static PolicyEnforcer open(
+            String bridge, Set<Stage> stages, int tableSize, ContextOffsets offsets) {
         HostIdentity host = new HostIdentity();
         EndpointMaps maps =
                 EndpointMaps.open(
                         predecessorMaps(bridge),
                         stages.contains(Stage.POLICY),
-                        stages.contains(Stage.FLOWS));
-        PolicyEnforcer enforcer = new PolicyEnforcer(maps, host, offsets);
+                        stages.contains(Stage.FLOWS),
+                        tableSize);
+        PolicyEnforcer enforcer = new PolicyEnforcer(bridge, maps, host, offsets);
         try {
             enforcer.publishNextGeneration();
             int clock = Clock.findHelper();
@@ -126,6 +149,43 @@ public final class PolicyEnforcer implements AutoCloseable {
             }
             return List.of();
         }
+    }
+
+    /**
+     * Copies the connections of a predecessor whose table has another size, and replaces all its
+     * programs; otherwise does nothing. Call it once the policies and services are written, and
+     * before the first {@link #guard} or {@link #guardHost}.
+     */
+    public synchronized void takeOverConnections() {
+        Optional<BpfMap> previous = maps.previousTable();
+        if (previous.isPresent()) {
+            TableMigration.copy(previous.get(), maps);
+            replacePrograms();
+            TableMigration.copy(previous.get(), maps);
+            maps.releasePreviousTable();
+        }
+    }
+
+    /** Programs that read tags go first, so that no tag of this table goes unevaluated. */
+    private void replacePrograms() {
+        List<Link> all;
+        try (Links links = new Links()) {
+            all = ports(links, bridge);
+        }
+        List<Link> containers = new ArrayList<>();
+        for (Link link : all) {
+            if (attachments.has(link, PortPrograms.FROM_CONTAINER)) {
+                containers.add(link);
+                attachments.attach(link, PortPrograms.TO_CONTAINER, program(false));
+            } else if (attachments.has(link, PortPrograms.FROM_HOST)) {
+                guardHost(link);
+            }
+            if (link.name().equals(bridge)) {
+                describeHost(link);
+                guardInput(link);
+            }
+        }
+        containers.forEach(this::guard);
     }
 
     /** Guards a port from now on; a predecessor's programs there are replaced. */
@@ -213,6 +273,31 @@ public final class PolicyEnforcer implements AutoCloseable {
         services.renewLease(seconds);
     }
 
+    /** Sets the workloads' MAC addresses, which translated connections follow. */
+    public synchronized void workloadMacs(Map<AddressPrefix, Long> byAddress) {
+        macs.write(byAddress);
+    }
+
+    /**
+     * Sets the addresses whose connections must cross the bridge.
+     *
+     * @param includesOpen whether connections that already bypass it must move there
+     */
+    public synchronized void holdOnBridge(
+            Map<AddressPrefix, AddressRoles> addresses, boolean includesOpen) {
+        if (rules.write(addresses, includesOpen)) {
+            publishNextGeneration();
+        }
+    }
+
+    /**
+     * Limits how long new connections may bypass the bridge, because nobody watches the netfilter
+     * rules once this process has ended or hangs. Before the first call there is no limit.
+     */
+    public synchronized void leaseBypass(int seconds) {
+        rules.renewLease(seconds);
+    }
+
     /** The most recent kinds of blocked packets; empty without policy. */
     public synchronized List<Drop> drops() {
         return maps.has(Table.DROPS) ? DropCounter.read(maps.of(Table.DROPS)) : List.of();
@@ -231,22 +316,21 @@ public final class PolicyEnforcer implements AutoCloseable {
         return TrafficCounter.read(maps.of(Table.TRAFFIC));
     }
 
-    /** Reads the whole connection table, which can take 100 ms, without delaying other calls. */
+    /**
+     * Reads the whole connection table, which can take 100 ms, without delaying other calls. The
+     * entries of ports that no longer exist expire.
+     */
     public ConnectionCounts connections() {
-        int now = Clock.now();
-        IntSummaryStatistics open = new IntSummaryStatistics();
-        try (BpfMap table = BpfMap.ofId(maps.of(Table.CONNECTIONS).description().id())) {
-            MapEntries.forEach(
-                    table,
-                    (key, entry) -> {
-                        if (ConnectionKey.KIND.get(key) == ConnectionKey.CONNECTION
-                                && Connection.isOpen(entry, now)) {
-                            long flags = Connection.FLAGS.get(entry);
-                            open.accept((flags & Connection.TRANSLATED) != 0 ? 1 : 0);
-                        }
-                    });
-        }
-        return new ConnectionCounts((int) open.getCount(), (int) open.getSum());
+        return ConnectionCensus.take(maps.of(Table.CONNECTIONS).description().id());
+    }
+
+    /** The number of entries that the connection table has room for. */
+    public int tableSize() {
+        return maps.tableSize();
+    }
+
+    public synchronized TablePressure pressure() {
+        return Overflow.read(maps.of(Table.PRESSURE));
     }
 
     private static List<Link> ports(Links links, String bridge) {

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Protocol;
 import weave.kernel.policy.PolicyLayouts.Scalar;
@@ -52,8 +51,8 @@ final class ServiceTable {
     }
 
     /**
-     * Present for each backend of a list, and with port 0 for each backend's address. The value is
-     * the backend's index.
+     * Present for each backend and draining endpoint of a list, and with port 0 for each backend's
+     * address. The value is unused.
      */
     static final class MemberKey {
         static final Struct LAYOUT = new Struct();
@@ -128,7 +127,7 @@ final class ServiceTable {
                 maps.of(Table.MEMBERS),
                 members(changed.values()),
                 ServiceTable::memberKey,
-                (value, position) -> Scalar.VALUE.set(value, position.index()));
+                (_, _) -> {});
         MapEntries.put(
                 maps.of(Table.FRONTENDS),
                 changed.keySet(),
@@ -174,10 +173,14 @@ final class ServiceTable {
     }
 
     private static List<Position> members(Collection<Written> lists) {
-        return backends(lists).stream()
-                .flatMap(one ->
-                        Stream.of(one, new Position(one.list(), one.index(), one.backend(), 0)))
-                .toList();
+        List<Position> members = backends(lists);
+        for (Written list : lists) {
+            Frontend frontend = list.frontend();
+            frontend.backends().forEach(one -> members.add(new Position(list.list(), 0, one, 0)));
+            frontend.draining()
+                    .forEach(one -> members.add(new Position(list.list(), 0, one, one.port())));
+        }
+        return members;
     }
 
     private static void frontendKey(MemorySegment key, Name name) {

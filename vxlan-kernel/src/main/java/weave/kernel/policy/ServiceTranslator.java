@@ -2,9 +2,7 @@ package weave.kernel.policy;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_prandom_u32;
 import static weave.linux.bpf.Condition.EQUAL;
-import static weave.linux.bpf.Condition.LESS;
 import static weave.linux.bpf.Condition.LESS_OR_EQUAL;
-import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
@@ -13,14 +11,12 @@ import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 
-import java.util.List;
 import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.ServiceTable.BackendKey;
 import weave.kernel.policy.ServiceTable.Choices;
 import weave.kernel.policy.ServiceTable.FrontendKey;
 import weave.kernel.policy.ServiceTable.MemberKey;
 import weave.linux.bpf.BpfAssembler;
-import weave.linux.bpf.Field;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
 import weave.linux.bpf.StackAllocator;
@@ -32,12 +28,6 @@ import weave.linux.bpf.StackAllocator;
  * Translation} into the other.
  */
 final class ServiceTranslator {
-    /** How many random source ports are tried after a collision. */
-    private static final int PORT_ATTEMPTS = 8;
-
-    /** Replacement source ports are in the upper half of the range. */
-    private static final int HIGH_PORTS = network16(0x8000);
-
     /**
      * UDP flows keep their backends for this long after the lease: a restart must not move them.
      */
@@ -59,6 +49,7 @@ final class ServiceTranslator {
         asm.label(udp);
         requireListed(pipeline, none);
         asm.label(valid);
+        MacTable.refresh(pipeline);
         pipeline.copy(pipeline.target, Connection.TRANSLATION.at(R9));
         apply(pipeline);
     }
@@ -78,8 +69,8 @@ final class ServiceTranslator {
     }
 
     /**
-     * Tests whether the alias in R9 still names a backend of its service, and takes that backend's
-     * current MAC address. An alias that only changes the source port has no service.
+     * Tests whether the alias in R9 still names an endpoint that serves its service. An alias that
+     * only changes the source port has no service.
      */
     private static void requireListed(Pipeline pipeline, Label removed) {
         Location translation = Connection.TRANSLATION.at(R9);
@@ -92,16 +83,6 @@ final class ServiceTranslator {
         findFrontend(pipeline, removed);
         pipeline.asm.load(R3, translation.get(Translation.OTHER_PORT));
         findMember(pipeline, backend, removed);
-        pipeline.asm.load(R0, Scalar.VALUE.at(R0));
-        findBackend(pipeline, removed);
-        // The MAC is 0 while a restarted daemon has not learned it yet.
-        Location mac = Translation.MAC.at(R0);
-        pipeline.asm
-                .load(R1, mac.slice(0, Integer.BYTES))
-                .load(R2, mac.slice(Integer.BYTES, Short.BYTES))
-                .or(R1, R2)
-                .jumpIf(R1, EQUAL, 0, listed);
-        pipeline.copy(translation.get(Translation.MAC), mac);
         pipeline.asm.label(listed);
     }
 
@@ -119,7 +100,7 @@ final class ServiceTranslator {
     }
 
     /** R7 is then the id of the destination's backend list, and R8 the number of choices. */
-    private static void findFrontend(Pipeline pipeline, Label none) {
+    static void findFrontend(Pipeline pipeline, Label none) {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location key = pipeline.stack.allocate(FrontendKey.LAYOUT);
             pipeline.copy(key.get(FrontendKey.ADDRESS), pipeline.destination());
@@ -141,7 +122,7 @@ final class ServiceTranslator {
     }
 
     /** Looks up the index in R0 in the list in R7. */
-    private static void findBackend(Pipeline pipeline, Label absent) {
+    static void findBackend(Pipeline pipeline, Label absent) {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location key = pipeline.stack.allocate(BackendKey.LAYOUT);
             pipeline.asm.store(key.get(BackendKey.LIST), R7).store(key.get(BackendKey.INDEX), R0);
@@ -163,76 +144,44 @@ final class ServiceTranslator {
     /**
      * Translates a new connection to a frontend, or else keeps it on the bridge for kube-proxy.
      * Otherwise a container could send it to another node's kube-proxy, past the second evaluation.
+     * Continues unless it has translated the connection.
      */
-    static void chooseBackend(Pipeline pipeline) {
+    static void chooseBackend(Pipeline pipeline, Label translated) {
         BpfAssembler asm = pipeline.asm;
+        Label affected = new Label("a rule applies to the service");
         Label toKubeProxy = new Label("left to kube-proxy");
         Label starts = new Label("start of a connection");
         Label notBackend = new Label("client is no backend");
-        Label done = new Label("backend decided");
+        Label done = new Label("not translated");
         findFrontend(pipeline, done);
-        asm.jumpIf(R8, EQUAL, 0, toKubeProxy);
-        requireLease(pipeline, 0, toKubeProxy);
+        pipeline.setBits(pipeline.flags, Connection.BRIDGED);
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.UDP, starts);
-        pipeline.jumpIf(pipeline.opens, EQUAL, 0, toKubeProxy);
-        asm.label(starts).mov(R3, 0);
+        pipeline.jumpIf(pipeline.opens, EQUAL, 0, done);
+        asm.label(starts).jumpIf(R8, EQUAL, 0, toKubeProxy);
+        pipeline.jumpIfSet(pipeline.flags, Connection.HELD, toKubeProxy);
+        requireLease(pipeline, 0, toKubeProxy);
+        asm.mov(R3, 0);
         findMember(pipeline, pipeline.source(), notBackend);
         asm.jump(toKubeProxy).label(notBackend).call(BPF_FUNC_get_prandom_u32).mod32(R0, R8);
         findBackend(pipeline, toKubeProxy);
-        pipeline.copy(pipeline.target, Translation.LAYOUT.at(R0));
+        asm.mov(R9, R0).mov(R8, R7);
+        RuleCheck.jumpIfServiceAffected(pipeline, Translation.OTHER_ADDRESS.at(R9), affected);
+        pipeline.copy(pipeline.target, Translation.LAYOUT.at(R9));
         pipeline.copy(pipeline.target.get(Translation.OWN_PORT), pipeline.sourcePort());
+        asm.load(R1, pipeline.flags).and(R1, ~Connection.BRIDGED).store(pipeline.flags, R1);
         apply(pipeline);
-        asm.jump(done).label(toKubeProxy);
-        pipeline.setBits(pipeline.flags, Connection.BRIDGED);
+        asm.jump(translated).label(affected).mov(R7, R8).label(toKubeProxy);
+        SourcePorts.checkBackends(pipeline);
         asm.label(done);
     }
 
     /** Tests whether the entry in R9 translates back to the packet's own addresses. */
     static void jumpUnlessOwnEntry(Pipeline pipeline, Label foreign) {
-        Location back = Connection.TRANSLATION.at(R9);
         pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.TRANSLATED, foreign);
-        pipeline.jumpIfDifferent(
-                back.get(Translation.OTHER_ADDRESS), pipeline.destination(), foreign);
-        pipeline.jumpIfDifferent(
-                back.get(Translation.PORTS), pipeline.wire.get(ConnectionKey.PORTS), foreign);
+        Connection.jumpUnlessItNames(pipeline, R9, pipeline.wire, foreign);
     }
 
-    /**
-     * Changes the source port if another open connection has the same key. A container may use one
-     * source port for two services that share a backend, or for a service and its backend.
-     */
-    static void avoidCollision(Pipeline pipeline) {
-        BpfAssembler asm = pipeline.asm;
-        Label attempt = new Label("try a source port");
-        Label translated = new Label("translated already");
-        Label collision = new Label("collision");
-        Label free = new Label("key is free");
-        asm.mov(R8, 0).label(attempt);
-        pipeline.findLive(pipeline.key, free);
-        Connection.jumpIfClosed(asm, free);
-        pipeline.jumpIfSet(pipeline.flags, Connection.TRANSLATED, translated);
-        pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.TRANSLATED, free);
-        keepDestination(pipeline);
-        asm.label(translated);
-        jumpUnlessOwnEntry(pipeline, collision);
-        asm.jump(free).label(collision).call(BPF_FUNC_get_prandom_u32).or(R0, HIGH_PORTS);
-        asm.store(pipeline.target.get(Translation.OWN_PORT), R0)
-                .store(pipeline.key.get(ConnectionKey.OWN_PORT), R0)
-                .add(R8, 1)
-                .jumpIf(R8, LESS, PORT_ATTEMPTS, attempt)
-                .jump(pipeline.drop)
-                .label(free);
-    }
-
-    /** Makes a direct connection a translated one whose target is its own destination. */
-    private static void keepDestination(Pipeline pipeline) {
-        pipeline.asm.mov(R2, 0);
-        pipeline.loadBytes(pipeline.target.get(Translation.MAC), pipeline.drop);
-        translateToWire(pipeline, pipeline.target);
-        pipeline.setBits(pipeline.flags, Connection.TRANSLATED);
-    }
-
-    private static void translateToWire(Pipeline pipeline, Location translation) {
+    static void translateToWire(Pipeline pipeline, Location translation) {
         pipeline.copy(translation.get(Translation.OTHER_ADDRESS), pipeline.destination());
         pipeline.copy(translation.get(Translation.PORTS), pipeline.wire.get(ConnectionKey.PORTS));
     }
@@ -241,16 +190,33 @@ final class ServiceTranslator {
      * Stores the alias of a translated connection, and turns the draft's translation around. An
      * earlier untranslated connection with the same ports would hide the alias, so it expires.
      */
-    static void storeAlias(Pipeline pipeline, Location draft) {
+    static void storeAlias(Pipeline pipeline, Location draft, Label noRoom) {
         Label done = new Label("alias stored");
         pipeline.jumpIfClear(pipeline.flags, Connection.TRANSLATED, done);
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
-            ConnectionAllocator.store(pipeline, aliasKey(pipeline), draft, pipeline.drop);
+            ConnectionAllocator.store(pipeline, aliasKey(pipeline), draft, noRoom);
         }
         translateToWire(pipeline, draft.get(Connection.TRANSLATION));
         pipeline.lookUp(Table.CONNECTIONS, pipeline.wire, done);
-        pipeline.jumpIfSet(Connection.FLAGS.at(R0), Connection.TRANSLATED, done);
+        pipeline.jumpIfSet(
+                Connection.FLAGS.at(R0), Connection.TRANSLATED | Connection.RESERVED, done);
         pipeline.asm.store(Connection.EXPIRES.at(R0), 0).label(done);
+    }
+
+    /**
+     * Undoes the translation of a connection that got no entry, and expires its alias.
+     *
+     * @param required where to go if only the source port changes, which netfilter would not do
+     */
+    static void withdraw(Pipeline pipeline, Label required) {
+        Label expired = new Label("no alias left");
+        Label ofService = new Label("kube-proxy can translate it");
+        Label done = new Label("translation withdrawn");
+        pipeline.jumpIfClear(pipeline.flags, Connection.TRANSLATED, done);
+        findAlias(pipeline, expired);
+        pipeline.asm.store(Connection.EXPIRES.at(R9), 0).label(expired);
+        pipeline.jumpIfDifferent(pipeline.peer, pipeline.destination(), ofService);
+        pipeline.asm.jump(required).label(ofService).store(pipeline.flags, 0).label(done);
     }
 
     /** Gives the alias of the connection in R9 the same state and expiry, if it has one. */
@@ -266,16 +232,7 @@ final class ServiceTranslator {
             pipeline.lookUp(Table.CONNECTIONS, key, done);
         }
         // The container may have reused the ports for a connection to another backend.
-        Location forth = Connection.TRANSLATION.at(R0);
-        pipeline.jumpIfDifferent(
-                forth.get(Translation.OTHER_ADDRESS),
-                pipeline.key.get(ConnectionKey.OTHER_ADDRESS),
-                done);
-        pipeline.jumpIfDifferent(
-                forth.get(Translation.PORTS), pipeline.key.get(ConnectionKey.PORTS), done);
-        for (Field field : List.of(Connection.EXPIRES, Connection.SENT, Connection.RECEIVED)) {
-            pipeline.copy(field.at(R0), field.at(R9));
-        }
+        Connection.mirrorState(pipeline, done);
         pipeline.asm.label(done);
     }
 }

@@ -84,7 +84,7 @@ final class SourceTable {
         changed.forEach(address -> owners.put(address, wanted.get(address)));
     }
 
-    private static void ownerKey(MemorySegment key, AddressPrefix address) {
+    static void ownerKey(MemorySegment key, AddressPrefix address) {
         OwnerKey.PREFIX_BITS.set(key, AddressPrefix.LENGTH_MAX);
         Addresses.setAddress(OwnerKey.ADDRESS, key, address);
     }

@@ -24,8 +24,8 @@ import weave.linux.bpf.Struct;
 enum Table {
     STATE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, State.LAYOUT, 1),
     CONNECTIONS(
-            BPF_MAP_TYPE_HASH, ConnectionKey.LAYOUT, Connection.LAYOUT, ConnectionAllocator.SLOTS),
-    SLOTS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, ConnectionKey.LAYOUT, ConnectionAllocator.SLOTS),
+            BPF_MAP_TYPE_HASH, ConnectionKey.LAYOUT, Connection.LAYOUT, PolicyEnforcer.TABLE_SIZE),
+    SLOTS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, ConnectionKey.LAYOUT, PolicyEnforcer.TABLE_SIZE),
     ACCOUNTS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, ConnectionAllocator.ACCOUNTS),
     FRONTENDS(
             BPF_MAP_TYPE_HASH,
@@ -35,6 +35,11 @@ enum Table {
     BACKENDS(BPF_MAP_TYPE_HASH, ServiceTable.BackendKey.LAYOUT, Translation.LAYOUT, 1 << 18),
     MEMBERS(BPF_MAP_TYPE_HASH, ServiceTable.MemberKey.LAYOUT, Scalar.LAYOUT, 1 << 19),
     LEASE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
+    MACS(BPF_MAP_TYPE_LPM_TRIE, SourceTable.OwnerKey.LAYOUT, MacTable.LAYOUT, 1 << 20),
+    OVERFLOWS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Overflow.Marks.LAYOUT, Overflow.PORTS),
+    PRESSURE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Overflow.LAYOUT, 1),
+    RULE_STATE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, RuleTable.RuleState.LAYOUT, 1),
+    RULE_ROLES(BPF_MAP_TYPE_LPM_TRIE, GroupKey.LAYOUT, RuleTable.Roles.LAYOUT, 1 << 20),
     HOST(BPF_MAP_TYPE_LPM_TRIE, HostIdentity.Sender.LAYOUT, Scalar.LAYOUT, 1 << 18),
     TRAFFIC(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, TrafficCounter.LAYOUT, 1),
 
@@ -80,17 +85,21 @@ enum Table {
     }
 
     BpfMap create() {
-        boolean grows = type == BPF_MAP_TYPE_HASH || type == BPF_MAP_TYPE_LPM_TRIE;
-        return BpfMap.create(
-                mapName(), type, keyLength, valueLength, entries, grows ? BPF_F_NO_PREALLOC : 0);
+        return create(entries);
     }
 
-    /** Whether a map in the kernel is this one, with today's layout. */
+    BpfMap create(int size) {
+        boolean grows = type == BPF_MAP_TYPE_HASH || type == BPF_MAP_TYPE_LPM_TRIE;
+        return BpfMap.create(
+                mapName(), type, keyLength, valueLength, size, grows ? BPF_F_NO_PREALLOC : 0);
+    }
+
+    /** Whether a map in the kernel is this one. The connection table may have any size. */
     boolean matches(BpfMapDescription map) {
         return map.name().equals(mapName())
                 && map.type() == type
                 && map.keySize() == keyLength
                 && map.valueSize() == valueLength
-                && map.entriesMax() == entries;
+                && (map.entriesMax() == entries || this == CONNECTIONS || this == SLOTS);
     }
 }

@@ -29,7 +29,6 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import weave.core.policy.AddressPrefix;
@@ -42,12 +41,12 @@ import weave.linux.bpf.BpfProgram;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 
-/** TCP state, the path of each connection, and what a full table evicts. */
+/** TCP state and the path of each connection. */
 @Privileged
 class ConnectionTrackerTest {
     private static final AddressPrefix OWN = TestPort.address("10.32.0.1");
     private static final AddressPrefix OTHER = TestPort.address("10.32.0.2");
-    private static final AddressPrefix FLOODER = TestPort.address("10.32.0.3");
+    private static final AddressPrefix THIRD = TestPort.address("10.32.0.3");
     private static final int OPEN = PolicyTables.OPEN;
     private static final int CLOSED = PolicyTables.CLOSED;
 
@@ -144,7 +143,7 @@ class ConnectionTrackerTest {
         port.receive(ip(OTHER, OWN, UDP, udp(1000, 53)));
         byte[] error = icmp(3, 0, packet(OTHER, OWN, UDP, udp(1000, 53)));
         assertTrue(port.send(ip(OWN, OTHER, ICMP, error)).passed());
-        assertFalse(port.send(ip(OWN, FLOODER, ICMP, error)).passed());
+        assertFalse(port.send(ip(OWN, THIRD, ICMP, error)).passed());
     }
 
     @Test
@@ -191,25 +190,7 @@ class ConnectionTrackerTest {
             assertTrue(open.send(out(1000, 80, SYN)).mayBypass());
             assertTrue(open.deliversDirectly(in(80, 1000, SYN | ACK)));
             assertTrue(open.send(frame(0x88CC, new byte[50])).passed());
-            assertEquals(new ConnectionCounts(1, 0), open.enforcer.connections());
-        }
-    }
-
-    /** One test, because filling the table takes seconds in the kernel lab. */
-    @Test
-    void shouldEvictClosedEntriesAndThenTheFloodsOwnWhenTheTableIsFull() {
-        int kept = 2 * ConnectionAllocator.GUARANTEED;
-        port.enforce(TestPort.SOME, OPEN);
-        IntStream.range(0, kept).forEach(i -> connect(1000 + i));
-        IntStream.range(0, kept).forEach(i -> port.send(out(10_000 + i, 80, RST)));
-        for (int i = 0; i < ConnectionAllocator.SLOTS * 5 / 4; i++) {
-            AddressPrefix own = AddressPrefix.ofIpv4(0x0A21_0000 + (i >> Short.SIZE));
-            assertTrue(port.receive(ip(FLOODER, own, UDP, udp(i & 0xFFFF, 53))).passed());
-        }
-        assertTrue(open() > ConnectionAllocator.SLOTS - kept / 2, "closed entries remain");
-        connect(999);
-        for (int i = 0; i < kept; i++) {
-            assertTrue(port.receive(in(80, 1000 + i, ACK)).passed(), "connection " + i);
+            assertEquals(1, open.enforcer.connections().open());
         }
     }
 

@@ -3,6 +3,7 @@ package weave.kernel.policy;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.kernel.policy.Packets.ACK;
 import static weave.kernel.policy.Packets.ICMP;
@@ -139,7 +140,8 @@ class ServiceTranslatorTest {
             assertTrue(received.passed());
             assertArrayEquals(reply(protocol, service, SERVICE_PORT, 1000), received.frame());
         }
-        assertEquals(new ConnectionCounts(1, 1), port.enforcer.connections());
+        assertEquals(1, port.enforcer.connections().open());
+        assertEquals(1, port.enforcer.connections().translated());
     }
 
     @Test
@@ -172,6 +174,57 @@ class ServiceTranslatorTest {
         assertEquals(first.address(), destination(call(TCP, 1000, ACK)));
         assertEquals(second.address(), destination(call(UDP, 1000, 0)));
         assertEquals(second.address(), destination(call(TCP, 1000, SYN)));
+    }
+
+    @Test
+    void shouldKeepUdpWithItsBackendWhenThatDrains() {
+        serve(true, first);
+        call(UDP, 1000, 0);
+
+        port.enforcer.services(
+                List.of(
+                        new Frontend(
+                                service,
+                                Protocol.UDP,
+                                SERVICE_PORT,
+                                List.of(second),
+                                List.of(first),
+                                true)));
+
+        assertEquals(first.address(), destination(call(UDP, 1000, 0)));
+        assertEquals(second.address(), destination(call(UDP, 1001, 0)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {TCP, UDP})
+    void shouldFollowTheBackendsAddressWhenAnotherMacHasIt(int protocol) {
+        serve(true, first);
+        call(protocol, 1000, SYN);
+        Frontend.Backend reborn = new Frontend.Backend(first.address(), 80, 0x0200_0000_7777L);
+
+        port.enforcer.workloadMacs(Map.of(reborn.address(), reborn.mac()));
+        port.age(1);
+
+        assertArrayEquals(
+                addressedTo(reborn, request(protocol, 1000, first.address(), 80, ACK)),
+                call(protocol, 1000, ACK).frame());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {TCP, UDP})
+    void shouldChangeTheSourcePortWhenKubeProxyMayChooseABackendThatHasIt(int protocol) {
+        serve(false, second, first);
+        port.send(request(protocol, 1000, first.address(), 80, SYN));
+
+        TestPort.Result sent = call(protocol, 1000, SYN);
+
+        assertEquals(service, destination(sent));
+        assertNotEquals(1000, sourcePort(sent));
+        assertFalse(sent.mayBypass());
+        assertArrayEquals(
+                reply(protocol, service, SERVICE_PORT, 1000),
+                port.receive(reply(protocol, service, SERVICE_PORT, sourcePort(sent))).frame());
+        assertEquals(1001, sourcePort(call(protocol, 1001, SYN)));
     }
 
     @ParameterizedTest

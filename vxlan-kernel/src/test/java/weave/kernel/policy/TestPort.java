@@ -14,7 +14,9 @@ import weave.core.policy.PolicyTables.Row;
 import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.PortSet;
 import weave.core.policy.Protocol;
+import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
+import weave.linux.bpf.Field;
 import weave.linux.bpf.SkBuff;
 
 /** Runs the endpoint programs on frames as they do at a port. Test runs use interface 1. */
@@ -104,6 +106,24 @@ final class TestPort implements AutoCloseable {
         int verdict = run(enforcer.pastPort(), frame, INDEX + 1, INDEX + 1).verdict();
         assertEquals(REDIRECTED, verdict);
         return enforcer.traffic().directBytes() > bytes;
+    }
+
+    /** Makes all entries of the connection table older. */
+    void age(int seconds) {
+        BpfMap table = enforcer.maps().of(Table.CONNECTIONS);
+        int ticks = Clock.ticks(seconds);
+        table.forEach((key, entry) -> {
+            for (Field time : List.of(Connection.EXPIRES, Connection.LAST_SEEN)) {
+                time.set(entry, time.get(entry) - ticks);
+            }
+            if (Connection.EXPIRES.get(entry) > Integer.MAX_VALUE) {
+                Connection.EXPIRES.set(entry, 0);
+            }
+            if (ConnectionKey.PROTOCOL.get(key) == Packets.UDP) {
+                Connection.SEQUENCE.set(entry, Connection.SEQUENCE.get(entry) - ticks);
+            }
+            table.update(key, entry);
+        });
     }
 
     private Result run(BpfProgram program, byte[] frame, int arrivedBy, int bridgeEntry) {

@@ -19,10 +19,15 @@ final class TestRuns {
     private TestRuns() {}
 
     static PolicyEnforcer open() {
-        return PolicyEnforcer.open("lo", Set.of(PolicyEnforcer.Stage.values()), OFFSETS);
+        return open(PolicyEnforcer.TABLE_SIZE);
+    }
+
+    static PolicyEnforcer open(int tableSize) {
+        return PolicyEnforcer.open("lo", Set.of(PolicyEnforcer.Stage.values()), tableSize, OFFSETS);
     }
 
     static PolicyEnforcer openWithoutPolicy() {
-        return PolicyEnforcer.open("lo", Set.of(PolicyEnforcer.Stage.FLOWS), OFFSETS);
+        return PolicyEnforcer.open(
+                "lo", Set.of(PolicyEnforcer.Stage.FLOWS), PolicyEnforcer.TABLE_SIZE, OFFSETS);
     }
 }
