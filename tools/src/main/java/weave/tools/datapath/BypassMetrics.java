@@ -1,5 +1,6 @@
 package weave.tools.datapath;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import weave.kernel.policy.PathTraffic;
@@ -42,8 +43,9 @@ public final class BypassMetrics implements MetricGroup {
 
     @Override
     public void collect(Samples samples) {
-        BypassMode current = mode.get();
-        for (BypassMode each : BypassMode.values()) {
+        BypassMode now = mode.get();
+        BypassMode current = now.isPerConnection() ? BypassMode.PER_CONNECTION : now;
+        for (BypassMode each : List.of(BypassMode.OFF, BypassMode.ALL, BypassMode.PER_CONNECTION)) {
             samples.add(MODE, each == current ? 1 : 0, each.name().toLowerCase(Locale.ROOT));
         }
         PathTraffic bytes = traffic.get();

@@ -1,6 +1,9 @@
 package weave.tools.datapath;
 
+import static weave.core.control.ForwardingSnapshot.NONE;
+
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import weave.kernel.vxlan.BypassMode;
 import weave.tools.host.firewall.FilterVerdict;
 
@@ -11,6 +14,7 @@ public final class BypassState {
 
     private final AtomicReference<FilterVerdict> verdict;
     private volatile Runnable listener = () -> {};
+    private Consumer<FilterVerdict> addressWriter = _ -> {};
 
     BypassState(FilterVerdict first) {
         verdict = new AtomicReference<>(first);
@@ -20,7 +24,8 @@ public final class BypassState {
         return switch (verdict.rules()) {
             case NONE -> BypassMode.ALL;
             case STANDARD -> BypassMode.PER_CONNECTION;
-            case BY_ADDRESS, FOREIGN -> BypassMode.OFF;
+            case BY_ADDRESS -> BypassMode.BY_ADDRESS;
+            case FOREIGN -> BypassMode.OFF;
         };
     }
 
@@ -33,10 +38,20 @@ public final class BypassState {
         return verdict.get().translationObstacle();
     }
 
-    void set(FilterVerdict next) {
+    /**
+     * @throws weave.linux.LinuxException if the kernel refuses the verdict's addresses
+     */
+    synchronized void set(FilterVerdict next) {
+        addressWriter.accept(next);
         if (!verdict.getAndSet(next).equals(next)) {
             listener.run();
         }
+    }
+
+    /** Sets who writes each verdict's addresses to the kernel, before the verdict takes effect. */
+    synchronized void writeAddressesBy(Consumer<FilterVerdict> writer) {
+        addressWriter = writer;
+        writer.accept(verdict.get());
     }
 
     /** Sets the one listener, which must not block. */

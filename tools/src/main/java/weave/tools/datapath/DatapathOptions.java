@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 import weave.core.conductor.EspTunnels;
+import weave.kernel.policy.PolicyEnforcer;
 import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.Durations;
 import weave.tools.daemon.config.Environment;
@@ -23,6 +24,8 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
     private static final int NAME_LENGTH_MAX = 15;
     private static final Duration ESP_REKEY_DEFAULT = Duration.ofHours(1);
     private static final Duration ESP_REKEY_MAX = Duration.ofHours(24);
+    private static final int TABLE_SIZE_MIN = 1 << 10;
+    private static final int TABLE_SIZE_MAX = 1 << 23;
     private static final Pattern NAME = Pattern.compile("[^/:\\s]+");
     private static final Map<String, Choice> CHOICES =
             Map.of(
@@ -125,6 +128,15 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
                     "Rekey interval for IPsec ESP on the encrypted fast datapath, 10s to 24h. [1h]")
     String espRekey;
 
+    @Option(
+            names = "--connection-table-size",
+            paramLabel = "<entries>",
+            description =
+                    "Entries of the connection table that policy, service translation, flows and"
+                            + " the bypass share: a power of two from 1024 to 8388608. Each takes"
+                            + " up to 250 bytes of kernel memory. [262144]")
+    String connectionTableSize;
+
     @Override
     public DatapathSettings settings(NodeConfig node, Environment environment) {
         Choice choice = choice(datapath);
@@ -153,6 +165,7 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
                 directRouting,
                 !isFastdpOff,
                 espRekey(espRekey),
+                tableSize(connectionTableSize),
                 xdp);
     }
 
@@ -262,6 +275,20 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
                                 && time.compareTo(ESP_REKEY_MAX) <= 0)
                 .orElseThrow(() ->
                         Arguments.wrong("--esp-rekey", given, "a time like 30m, from 10s to 24h"));
+    }
+
+    private static int tableSize(String given) {
+        if (Arguments.isEmpty(given)) {
+            return PolicyEnforcer.TABLE_SIZE;
+        }
+        int size = given.matches("[0-9]{1,9}") ? Integer.parseInt(given) : 0;
+        if (size < TABLE_SIZE_MIN || size > TABLE_SIZE_MAX || Integer.bitCount(size) != 1) {
+            throw Arguments.wrong(
+                    "--connection-table-size",
+                    given,
+                    "a power of two from 1024 to 8388608, like 1048576");
+        }
+        return size;
     }
 
     private static Choice choice(String given) {

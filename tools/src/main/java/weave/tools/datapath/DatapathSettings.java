@@ -14,6 +14,7 @@ import weave.tools.datapath.uplink.UplinkSettings;
  * @param directRouting whether packets to on-link neighbours may go without encapsulation
  * @param fastdp whether user space may carry VXLAN where no kernel does
  * @param espRekey how old the keys get by which the kernel encrypts
+ * @param connectionTableSize in entries
  * @param uplink by which user space may go past the kernel; empty if it may not
  */
 public record DatapathSettings(
@@ -24,6 +25,7 @@ public record DatapathSettings(
         boolean directRouting,
         boolean fastdp,
         Duration espRekey,
+        int connectionTableSize,
         Optional<UplinkSettings> uplink) {
     /** What carries frames besides sleeve. */
     public enum Choice {

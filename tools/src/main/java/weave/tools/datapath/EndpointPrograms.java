@@ -5,9 +5,11 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import weave.core.policy.AddressPrefix;
 import weave.kernel.link.Link;
 import weave.kernel.policy.ConnectionCounts;
 import weave.kernel.policy.FlowBatch;
@@ -15,7 +17,8 @@ import weave.kernel.policy.Frontend;
 import weave.kernel.policy.PathTraffic;
 import weave.kernel.policy.PolicyEnforcer;
 import weave.kernel.policy.PolicyEnforcer.Stage;
-import weave.kernel.vxlan.BypassMode;
+import weave.kernel.policy.TablePressure;
+import weave.kernel.vxlan.BridgeBypass;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 
@@ -29,9 +32,6 @@ import weave.linux.LinuxException;
  * refuses.
  */
 final class EndpointPrograms implements AutoCloseable {
-    /** After this time without a renewal, new connections are left to kube-proxy. */
-    private static final int LEASE_SECONDS = 4;
-
     private static final Logger LOG = System.getLogger("weaved");
 
     /** The interval of the check whether policy has taken over from a predecessor. */
@@ -46,6 +46,8 @@ final class EndpointPrograms implements AutoCloseable {
     private final String bridge;
     private final NodeBypass bypass;
     private final Duration linger;
+    private final int tableSize;
+    private final HeldAddresses held = new HeldAddresses();
 
     /** {@code null} while the programs are not in use. */
     private volatile PolicyEnforcer enforcer;
@@ -56,6 +58,8 @@ final class EndpointPrograms implements AutoCloseable {
     private volatile BooleanSupplier isEnforcing;
 
     private List<Frontend> frontends = List.of();
+
+    private Map<AddressPrefix, Long> macs = Map.of();
 
     /** Whether the enforcer's frontends may be translated; empty if they are out of date. */
     private Optional<Boolean> writtenAsTranslated = Optional.empty();
@@ -74,10 +78,12 @@ final class EndpointPrograms implements AutoCloseable {
     /** When the programs may next be removed, by {@link System#nanoTime}; empty while needed. */
     private Optional<Long> removalNanos = Optional.of(System.nanoTime());
 
-    EndpointPrograms(String bridge, NodeBypass bypass, int timeScale) {
-        this.bridge = bridge;
+    EndpointPrograms(DatapathConfig config, NodeBypass bypass) {
+        this.bridge = config.bridge();
         this.bypass = bypass;
-        linger = LINGER.dividedBy(timeScale);
+        linger = LINGER.dividedBy(config.node().timeScale());
+        tableSize = config.datapath().connectionTableSize();
+        bypass.state().writeAddressesBy(held::set);
     }
 
     synchronized PolicyEnforcer openWithPolicy(BooleanSupplier hasPolicies) {
@@ -98,7 +104,7 @@ final class EndpointPrograms implements AutoCloseable {
         if (countsFlows) {
             try {
                 PolicyEnforcer counting =
-                        PolicyEnforcer.open(bridge, EnumSet.of(Stage.FLOWS, required));
+                        PolicyEnforcer.open(bridge, EnumSet.of(Stage.FLOWS, required), tableSize);
                 flowObstacle = Optional.empty();
                 return counting;
             } catch (LinuxException refused) {
@@ -111,7 +117,7 @@ final class EndpointPrograms implements AutoCloseable {
                 flowObstacle = Optional.of(reason);
             }
         }
-        return PolicyEnforcer.open(bridge, Set.of(required));
+        return PolicyEnforcer.open(bridge, Set.of(required), tableSize);
     }
 
     Optional<String> flowObstacle() {
@@ -126,6 +132,22 @@ final class EndpointPrograms implements AutoCloseable {
     }
 
     private void use(PolicyEnforcer opened) {
+        try {
+            opened.leaseBypass(BridgeBypass.LEASE_SECONDS);
+            opened.workloadMacs(macs);
+            held.writeTo(Optional.of(opened));
+        } catch (LinuxException refused) {
+            opened.close();
+            throw refused;
+        }
+        if (opened.tableSize() != tableSize) {
+            LOG.log(
+                    Level.WARNING,
+                    "the connection table keeps its "
+                            + opened.tableSize()
+                            + " entries, because its connections would fill more than half of"
+                            + " --connection-table-size; restart when there are fewer");
+        }
         enforcer = opened;
         guard = new BridgeGuard(opened);
         writtenAsTranslated = Optional.empty();
@@ -141,32 +163,33 @@ final class EndpointPrograms implements AutoCloseable {
         writeFrontends();
     }
 
-    /** Lets the programs use the services for a further {@link #LEASE_SECONDS}. */
-    synchronized void renewLease() {
-        if (enforcer != null && !frontends.isEmpty()) {
-            enforcer.leaseServices(LEASE_SECONDS);
+    synchronized void workloadMacs(Map<AddressPrefix, Long> byAddress) {
+        macs = byAddress;
+        if (enforcer != null) {
+            enforcer.workloadMacs(macs);
+        }
+    }
+
+    /** Lets new connections bypass the bridge and use the services for some more seconds. */
+    synchronized void renewLeases() {
+        if (enforcer != null) {
+            enforcer.leaseBypass(BridgeBypass.LEASE_SECONDS);
+            if (!frontends.isEmpty()) {
+                enforcer.leaseServices(BridgeBypass.LEASE_SECONDS);
+            }
         }
     }
 
     private void writeFrontends() {
         boolean mayTranslate = bypass.state().translationObstacle().isEmpty();
         if (enforcer != null && !writtenAsTranslated.equals(Optional.of(mayTranslate))) {
-            renewLease();
+            renewLeases();
             enforcer.services(
                     mayTranslate
                             ? frontends
-                            : frontends.stream().map(EndpointPrograms::untranslated).toList());
+                            : frontends.stream().map(Frontend::untranslated).toList());
             writtenAsTranslated = Optional.of(mayTranslate);
         }
-    }
-
-    private static Frontend untranslated(Frontend frontend) {
-        return new Frontend(
-                frontend.address(),
-                frontend.protocol(),
-                frontend.port(),
-                frontend.backends(),
-                false);
     }
 
     /** Guards a port that is about to join the bridge, if the programs run without policy. */
@@ -187,6 +210,7 @@ final class EndpointPrograms implements AutoCloseable {
     /** Replaces a predecessor's programs on the bridge, once the policies are written. */
     synchronized void takeOverBridge() {
         if (enforcer != null) {
+            enforcer.takeOverConnections();
             guard.guardExits(BridgeGuard.linksOf(bridge), false);
         }
     }
@@ -200,7 +224,7 @@ final class EndpointPrograms implements AutoCloseable {
     synchronized boolean followsLinks() {
         return enforcer != null
                 || flowObstacle.isEmpty()
-                || bypass.state().mode() == BypassMode.PER_CONNECTION;
+                || bypass.state().mode().isPerConnection();
     }
 
     /**
@@ -252,6 +276,7 @@ final class EndpointPrograms implements AutoCloseable {
             return Optional.empty();
         }
         writeFrontends();
+        enforcer.takeOverConnections();
         guard.guardExits(links, false);
         if (guard.guardContainers(links)) {
             bypass.guardsChanged();
@@ -296,7 +321,7 @@ final class EndpointPrograms implements AutoCloseable {
                 state.translationObstacle().isEmpty()
                         && frontends.stream().anyMatch(Frontend::isTranslated);
         return translates
-                || state.mode() == BypassMode.PER_CONNECTION
+                || state.mode().isPerConnection()
                         && links.stream().anyMatch(BridgeGuard::leadsToContainer);
     }
 
@@ -336,6 +361,10 @@ final class EndpointPrograms implements AutoCloseable {
         return Optional.ofNullable(enforcer).map(PolicyEnforcer::traffic);
     }
 
+    synchronized Optional<TablePressure> pressure() {
+        return Optional.ofNullable(enforcer).map(PolicyEnforcer::pressure);
+    }
+
     /** Takes no lock, so that reading the table delays no change of services. */
     Optional<ConnectionCounts> connections() {
         return Optional.ofNullable(enforcer).map(PolicyEnforcer::connections);
@@ -343,6 +372,7 @@ final class EndpointPrograms implements AutoCloseable {
 
     private void closeEnforcer() {
         if (enforcer != null) {
+            held.writeTo(Optional.empty());
             enforcer.close();
             enforcer = null;
         }
@@ -352,6 +382,11 @@ final class EndpointPrograms implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        closeEnforcer();
+        try {
+            // A successor gets the whole lease for its start.
+            renewLeases();
+        } finally {
+            closeEnforcer();
+        }
     }
 }

@@ -4,6 +4,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import weave.core.policy.AddressPrefix;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.policy.ConnectionCounts;
@@ -21,8 +23,10 @@ import weave.kernel.policy.FlowBatch;
 import weave.kernel.policy.Frontend;
 import weave.kernel.policy.PathTraffic;
 import weave.kernel.policy.PolicyEnforcer;
+import weave.kernel.vxlan.BridgeBypass;
 import weave.linux.LinuxException;
 import weave.tools.daemon.Service;
+import weave.tools.daemon.findings.Finding;
 import weave.tools.host.SwitchPorts;
 import weave.tools.support.metrics.MetricGroup;
 
@@ -45,7 +49,7 @@ public final class EndpointService implements Service {
     private final EndpointPrograms programs;
     private final List<Runnable> translationListeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
-    private final AtomicBoolean isLeasing = new AtomicBoolean();
+    private final ConnectionTableMonitor table;
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(
                     1,
@@ -59,11 +63,15 @@ public final class EndpointService implements Service {
     // Guarded by this.
     private LinkWatch linkWatch;
     private Future<?> timer;
+    private Future<?> upkeep;
     private boolean isClosed;
 
-    EndpointService(String bridge, NodeBypass bypass, int timeScale) {
+    EndpointService(DatapathConfig config, NodeBypass bypass) {
         this.bypass = bypass;
-        programs = new EndpointPrograms(bridge, bypass, timeScale);
+        programs = new EndpointPrograms(config, bypass);
+        table =
+                new ConnectionTableMonitor(
+                        config.node().timeScale(), System::nanoTime, EndpointService::portName);
         thread.setKeepAliveTime(THREAD_IDLE_SECONDS, TimeUnit.SECONDS);
         thread.allowCoreThreadTimeOut(true);
         thread.setRemoveOnCancelPolicy(true);
@@ -101,9 +109,6 @@ public final class EndpointService implements Service {
      * @throws LinuxException if the kernel refuses
      */
     public void services(List<Frontend> frontends) {
-        if (isLeasing.compareAndSet(false, true)) {
-            var _ = thread.scheduleWithFixedDelay(this::renewLease, 1, 1, TimeUnit.SECONDS);
-        }
         try {
             programs.services(frontends);
         } finally {
@@ -113,12 +118,41 @@ public final class EndpointService implements Service {
         }
     }
 
-    private void renewLease() {
+    /**
+     * Sets the MAC addresses that translated connections follow. May block.
+     *
+     * @throws LinuxException if the kernel refuses
+     */
+    public void workloadMacs(Map<AddressPrefix, Long> macs) {
+        programs.workloadMacs(macs);
+    }
+
+    /** Renews the leases and reads the table's counters, while the programs are in use. */
+    private void scheduleUpkeep() {
+        if (programs.areInUse() && upkeep == null) {
+            upkeep =
+                    thread.scheduleWithFixedDelay(
+                            this::upkeep, 0, BridgeBypass.RENEWAL_SECONDS, TimeUnit.SECONDS);
+        } else if (!programs.areInUse() && upkeep != null) {
+            upkeep.cancel(false);
+            upkeep = null;
+            table.clear();
+        }
+    }
+
+    private void upkeep() {
         try {
-            programs.renewLease();
-        } catch (LinuxException refused) {
-            // kube-proxy serves until a renewal succeeds.
-            LOG.log(Level.DEBUG, "cannot renew the service table: {0}", refused.getMessage());
+            programs.renewLeases();
+            programs.pressure().ifPresent(now -> table.update(now, programs::connections));
+        } catch (RuntimeException failure) {
+            // Netfilter takes new connections until a renewal succeeds.
+            LOG.log(Level.DEBUG, "cannot update the endpoint programs: {0}", failure.toString());
+        }
+    }
+
+    private static String portName(int index) {
+        try (Links links = new Links()) {
+            return links.byIndex(index).map(Link::name).orElse(Integer.toString(index));
         }
     }
 
@@ -156,7 +190,14 @@ public final class EndpointService implements Service {
 
     /** Reads the whole connection table; empty while the programs are not in use. */
     public Optional<ConnectionCounts> connections() {
-        return programs.connections();
+        Optional<ConnectionCounts> counts = programs.connections();
+        counts.ifPresent(table::counted);
+        return counts;
+    }
+
+    /** The connection table's occupancy in one line; empty while the programs are not in use. */
+    Optional<String> tableStatus() {
+        return table.status();
     }
 
     /** The traffic on each path; zero while the programs are not in use. For the control loop. */
@@ -245,7 +286,11 @@ public final class EndpointService implements Service {
         if (isClosed) {
             return;
         }
-        repeatAfter(programs.reconcile());
+        try {
+            repeatAfter(programs.reconcile());
+        } finally {
+            scheduleUpkeep();
+        }
         trouble = Optional.empty();
         if (!programs.followsLinks()) {
             stopLinkWatch();
@@ -280,7 +325,14 @@ public final class EndpointService implements Service {
 
     @Override
     public List<MetricGroup> metrics() {
-        return List.of(new BypassMetrics(() -> bypass.state().mode(), this::traffic));
+        return List.of(
+                new BypassMetrics(() -> bypass.state().mode(), this::traffic),
+                new ConnectionTableMetrics(table::reading));
+    }
+
+    @Override
+    public List<Finding> findings() {
+        return table.findings();
     }
 
     /** The programs stay in the kernel. */

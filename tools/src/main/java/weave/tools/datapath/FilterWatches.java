@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.util.Optional;
 import weave.kernel.vxlan.BridgeBypass;
 import weave.kernel.vxlan.VxlanDatapath;
+import weave.linux.LinuxException;
 import weave.tools.host.firewall.BridgeFilters;
 import weave.tools.host.firewall.FilterThread;
 import weave.tools.host.firewall.FilterVerdict;
@@ -58,15 +59,25 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
         if (!first.reason().isEmpty()) {
             log(first);
         }
-        bypass.bypass(BypassState.modeFor(first));
-        state.set(first);
+        apply(bypass, state, first);
         return bridge;
     }
 
     private static void heedBridge(BridgeBypass bypass, BypassState state, FilterVerdict verdict) {
         log(verdict);
-        bypass.bypass(BypassState.modeFor(verdict));
-        state.set(verdict);
+        apply(bypass, state, verdict);
+    }
+
+    /** Nothing bypasses the bridge while the endpoint programs lack the verdict's addresses. */
+    private static void apply(BridgeBypass bypass, BypassState state, FilterVerdict verdict) {
+        try {
+            state.set(verdict);
+        } catch (LinuxException refused) {
+            state.set(FilterVerdict.foreign(refused.getMessage()));
+            throw refused;
+        } finally {
+            bypass.bypass(state.mode());
+        }
     }
 
     private static void log(FilterVerdict verdict) {
@@ -74,7 +85,8 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
                 Level.INFO,
                 switch (BypassState.modeFor(verdict)) {
                     case ALL -> "bridge bypass is on: no filter rules apply";
-                    case PER_CONNECTION -> "bridge bypass is per connection: " + verdict.reason();
+                    case PER_CONNECTION, BY_ADDRESS ->
+                            "bridge bypass is per connection: " + verdict.reason();
                     case OFF -> ON_BRIDGE + verdict.reason();
                 });
     }

@@ -122,8 +122,7 @@ public record NodeDatapath(
             SwitchPorts ports,
             String port,
             NodeBypass bypass) {
-        EndpointService endpoints =
-                new EndpointService(config.bridge(), bypass, config.node().timeScale());
+        EndpointService endpoints = new EndpointService(config, bypass);
         return new NodeDatapath(kernel, type, endpoints.tracking(ports), port, bypass, endpoints);
     }
 
@@ -284,6 +283,7 @@ public record NodeDatapath(
         Map<String, String> ways = new LinkedHashMap<>(bypass.paths());
         if (!ways.isEmpty()) {
             shares(endpoints.traffic()).ifPresent(text -> ways.put("Traffic", text));
+            endpoints.tableStatus().ifPresent(text -> ways.put("Table", text));
         }
         return ways;
     }

@@ -120,7 +120,8 @@ record WatchedBypass(
                 CONTAINERS,
                 switch (BypassState.modeFor(verdict)) {
                     case ALL -> "past the bridge: no filter rules apply";
-                    case PER_CONNECTION -> "past the bridge per connection: " + verdict.reason();
+                    case PER_CONNECTION, BY_ADDRESS ->
+                            "past the bridge per connection: " + verdict.reason();
                     case OFF -> "over the bridge: " + verdict.reason();
                 });
         if (programs.filter(VxlanDatapath.class::isInstance).isPresent()) {

@@ -4,10 +4,12 @@ import static weave.tools.kubernetes.OverlayBindings.UNKNOWN_MAC;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Protocol;
 import weave.core.policy.Service.State;
@@ -18,8 +20,8 @@ import weave.tools.kubernetes.ClusterService.Target;
  * Derives the frontends for the endpoint programs from the cluster's services. It keeps each
  * service's result, and computes it again only when the service or the node's conditions change.
  *
- * <p>A ClusterIP that is not translated still lists its backends, because a translated UDP flow
- * ends when its backend is no longer listed. Not thread-safe.
+ * <p>A ClusterIP that is not translated still lists its endpoints, because a translated UDP flow
+ * ends when its backend no longer serves. Not thread-safe.
  */
 final class FrontendTable {
     private Map<String, Entry> entries = Map.of();
@@ -51,9 +53,11 @@ final class FrontendTable {
     /**
      * The backends of a ClusterIP and port that the programs are able to translate.
      *
+     * @param draining the other endpoints that serve, with which kube-proxy leaves UDP flows
      * @param isExact false if the targets are a superset of kube-proxy's
      */
-    private record Selection(Key key, List<Target> targets, boolean isExact) {}
+    private record Selection(
+            Key key, List<Target> targets, List<Target> draining, boolean isExact) {}
 
     /**
      * One service's result.
@@ -142,12 +146,14 @@ final class FrontendTable {
 
     private static Selection select(
             Key key, List<Target> all, boolean isLocal, Optional<BackendSelector> node) {
+        List<Target> serving = BackendSelector.where(all, one -> one.state() != State.UNREADY);
         if (node.isEmpty() && BackendSelector.dependsOnNode(all, isLocal)) {
-            return new Selection(
-                    key, BackendSelector.where(all, one -> one.state() != State.UNREADY), false);
+            return new Selection(key, serving, List.of(), false);
         }
-        BackendSelector selector = node.orElse(new BackendSelector("", ""));
-        return new Selection(key, selector.select(all, isLocal), true);
+        List<Target> selected = node.orElse(new BackendSelector("", "")).select(all, isLocal);
+        Set<Target> chosen = new HashSet<>(key.protocol() == Protocol.UDP ? selected : serving);
+        List<Target> draining = serving.stream().filter(one -> !chosen.contains(one)).toList();
+        return new Selection(key, selected, draining, true);
     }
 
     private static List<Frontend> resolve(
@@ -164,14 +170,13 @@ final class FrontendTable {
         List<Frontend> frontends = new ArrayList<>(selections.size());
         for (Selection selection : selections) {
             Optional<Frontend> before = Optional.ofNullable(earlier.get(selection.key()));
-            Frontend after = frontend(selection, isEligible, before, now);
+            Frontend after = frontend(selection, isEligible, now);
             frontends.add(before.filter(after::equals).orElse(after));
         }
         return frontends;
     }
 
-    private static Frontend frontend(
-            Selection selection, boolean isEligible, Optional<Frontend> before, Conditions now) {
+    private static Frontend frontend(Selection selection, boolean isEligible, Conditions now) {
         List<Frontend.Backend> backends = new ArrayList<>(selection.targets().size());
         boolean areMacsKnown = true;
         for (Target target : selection.targets()) {
@@ -179,9 +184,12 @@ final class FrontendTable {
             areMacsKnown &= mac != UNKNOWN_MAC;
             backends.add(new Frontend.Backend(target.endpoint().address(), target.port(), mac));
         }
-        if (!areMacsKnown) {
-            before.ifPresent(frontend -> keepLastMacs(backends, frontend));
-        }
+        List<Frontend.Backend> draining =
+                selection.draining().stream()
+                        .map(one ->
+                                new Frontend.Backend(
+                                        one.endpoint().address(), one.port(), UNKNOWN_MAC))
+                        .toList();
         Key key = selection.key();
         boolean isTranslated =
                 isEligible
@@ -190,23 +198,12 @@ final class FrontendTable {
                         && !backends.isEmpty()
                         && !now.addresses().all().contains(key.address());
         return new Frontend(
-                key.address(), key.protocol(), key.port(), List.copyOf(backends), isTranslated);
-    }
-
-    /**
-     * A host's bindings vanish while its daemon restarts. Running flows continue with the last
-     * known MAC; new connections do not use it, because the address may have been reused.
-     */
-    private static void keepLastMacs(List<Frontend.Backend> backends, Frontend before) {
-        Map<AddressPrefix, Long> last = new HashMap<>();
-        before.backends().forEach(backend -> last.put(backend.address(), backend.mac()));
-        backends.replaceAll(backend ->
-                backend.mac() != UNKNOWN_MAC
-                        ? backend
-                        : new Frontend.Backend(
-                                backend.address(),
-                                backend.port(),
-                                last.getOrDefault(backend.address(), UNKNOWN_MAC)));
+                key.address(),
+                key.protocol(),
+                key.port(),
+                List.copyOf(backends),
+                draining,
+                isTranslated);
     }
 
     private static List<Frontend> others(ServiceFrontend service, HostAddresses host) {

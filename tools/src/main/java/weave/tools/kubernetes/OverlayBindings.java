@@ -61,6 +61,18 @@ record OverlayBindings(Map<AddressPrefix, List<Binding>> byAddress) {
                 .allMatch(address -> address.isWithin(subnet));
     }
 
+    /** The MAC of each address whose bindings agree. */
+    Map<AddressPrefix, Long> macs() {
+        Map<AddressPrefix, Long> macs = new HashMap<>();
+        byAddress.forEach((address, bindings) -> {
+            long mac = bindings.getFirst().mac();
+            if (mac != UNKNOWN_MAC && bindings.stream().allMatch(one -> one.mac() == mac)) {
+                macs.put(address, mac);
+            }
+        });
+        return macs;
+    }
+
     /**
      * The endpoint's MAC, or {@link #UNKNOWN_MAC}. When an address is reused, gossip and the API
      * server report that at different times. So another pod's binding does not count, and neither

@@ -74,6 +74,7 @@ public final class ServiceTranslation implements Service {
     private HostAddresses addresses = HostAddresses.NONE;
     private long addressesReadNanos;
     private long retryNanos;
+    private OverlayBindings writtenBindings = OverlayBindings.NONE;
 
     /** What the kernel has; {@code null} if that is unknown. */
     private List<Frontend> written;
@@ -214,6 +215,10 @@ public final class ServiceTranslation implements Service {
             List<ClusterService> known = services.isSynced() ? services.list() : List.of();
             var conditions = new Conditions(obstacle.isEmpty(), selector, bindings, addresses);
             content = table.update(known, conditions);
+            if (!conditions.bindings().equals(writtenBindings)) {
+                datapath.writeMacs(conditions.bindings().macs());
+                writtenBindings = conditions.bindings();
+            }
             if (!content.frontends().equals(written)) {
                 datapath.write(content.frontends());
                 written = content.frontends();

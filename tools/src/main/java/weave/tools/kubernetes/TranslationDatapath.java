@@ -1,7 +1,9 @@
 package weave.tools.kubernetes;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import weave.core.policy.AddressPrefix;
 import weave.kernel.policy.ConnectionCounts;
 import weave.kernel.policy.Frontend;
 import weave.tools.datapath.EndpointService;
@@ -14,6 +16,13 @@ interface TranslationDatapath {
      * @throws weave.linux.LinuxException if the kernel refuses
      */
     void write(List<Frontend> frontends);
+
+    /**
+     * Replaces the MAC addresses that translated connections follow.
+     *
+     * @throws weave.linux.LinuxException if the kernel refuses
+     */
+    void writeMacs(Map<AddressPrefix, Long> macs);
 
     /** Counts the open translated connections, which can take 100 ms. */
     int translatedConnections();
@@ -31,6 +40,11 @@ interface TranslationDatapath {
             @Override
             public void write(List<Frontend> frontends) {
                 programs.services(frontends);
+            }
+
+            @Override
+            public void writeMacs(Map<AddressPrefix, Long> macs) {
+                programs.workloadMacs(macs);
             }
 
             @Override

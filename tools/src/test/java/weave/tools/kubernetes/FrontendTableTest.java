@@ -11,6 +11,7 @@ import static weave.tools.kubernetes.ServiceObjects.slice;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import weave.core.policy.AddressPrefix;
+import weave.core.policy.Protocol;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.policy.Frontend;
 import weave.tools.kubernetes.FrontendTable.Conditions;
@@ -174,9 +176,10 @@ class FrontendTableTest {
         assertEquals("off 1", webWith("1"));
     }
 
-    @Test
-    void shouldNotTranslateWhenAnotherProxyIsNamed() {
-        web.withObject("/metadata/labels").put("service.kubernetes.io/service-proxy-name", "");
+    @ParameterizedTest
+    @CsvSource({"service.kubernetes.io/service-proxy-name", "service.kubernetes.io/headless"})
+    void shouldNotTranslateWhenALabelHidesTheServiceFromKubeProxy(String label) {
+        web.withObject("/metadata/labels").put(label, "");
         assertEquals("off 1", webWith("1"));
     }
 
@@ -270,12 +273,25 @@ class FrontendTableTest {
     }
 
     @Test
-    void shouldKeepTheMacForRunningFlowsWhenItsHostsDaemonRestarts() {
-        List<ClusterService> services = List.of(joined(web, sliceOf("1; 2")));
-        update(services);
+    void shouldListDrainingEndpointsWhenUdpFlowsMayStayWithThem() {
+        ObjectNode slice = sliceOf("1; 2 draining; 3 ready=false");
+
+        Map<Protocol, List<AddressPrefix>> draining = new HashMap<>();
+        for (Frontend frontend : update(List.of(joined(web, slice))).frontends()) {
+            draining.put(
+                    frontend.protocol(),
+                    frontend.draining().stream().map(Frontend.Backend::address).toList());
+        }
+
+        assertEquals(
+                Map.of(Protocol.TCP, List.of(), Protocol.UDP, List.of(address("10.32.0.2"))),
+                draining);
+    }
+
+    @Test
+    void shouldKeepListingABackendWhenItsHostsDaemonRestarts() {
         Workload restarting = remote.removeFirst();
-        assertEquals("off 1 2", first(update(services)));
-        assertEquals("off 1 3", webWith("1; 3"));
+        assertEquals("off 0 3", webWith("1; 3"));
         remote.add(restarting);
         assertEquals("on 1 3", webWith("1; 3"));
     }

@@ -12,12 +12,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import weave.core.peer.PeerName;
+import weave.core.policy.AddressPrefix;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.policy.Frontend;
 import weave.linux.Errno;
@@ -50,6 +52,9 @@ class ServiceTranslationTest {
         private volatile boolean isFull;
         private volatile int connections;
         private Runnable listener;
+
+        @Override
+        public void writeMacs(Map<AddressPrefix, Long> macs) {}
 
         @Override
         public void write(List<Frontend> all) {

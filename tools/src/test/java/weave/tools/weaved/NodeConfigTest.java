@@ -300,6 +300,7 @@ class NodeConfigTest {
                         false,
                         true,
                         Duration.ofHours(1),
+                        262_144,
                         Optional.empty()),
                 datapath());
         assertEquals(
@@ -311,6 +312,7 @@ class NodeConfigTest {
                         false,
                         true,
                         Duration.ofSeconds(90),
+                        262_144,
                         Optional.empty()),
                 datapath("--datapath=vxlan", "--no-bypass", "--esp-rekey=1m30s"));
         assertEquals(DatapathSettings.Choice.SLEEVE, datapath("--datapath=sleeve").choice());
@@ -325,6 +327,7 @@ class NodeConfigTest {
                         false,
                         true,
                         Duration.ofHours(1),
+                        262_144,
                         Optional.empty()),
                 datapath("--datapath=ovs0"));
         assertEquals(DatapathSettings.Choice.ODP, datapath("--datapath=odp").choice());

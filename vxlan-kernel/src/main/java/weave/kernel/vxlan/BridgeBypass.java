@@ -4,6 +4,12 @@ import weave.linux.bpf.BpfProgram;
 
 /** BPF programs that move frames between containers and other hosts without the bridge. */
 public interface BridgeBypass {
+    /** New connections cross the bridge this long after the daemon has last renewed its lease. */
+    int LEASE_SECONDS = 6;
+
+    /** The time between two renewals. */
+    int RENEWAL_SECONDS = 2;
+
     /**
      * Sets which frames bypass the bridge; at first none do. No frame is lost in the change. May be
      * called on any thread.

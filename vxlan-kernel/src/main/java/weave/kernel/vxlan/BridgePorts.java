@@ -177,12 +177,14 @@ final class BridgePorts implements AutoCloseable {
 
     /** Whether frames from a port may bypass the bridge. */
     private boolean needsProgram(Link port) {
+        Guard guard = controls.guard(port.index());
         return switch (mode) {
             case OFF -> false;
             case ALL -> !controls.isForeign(port.index());
             case PER_CONNECTION ->
                     !controls.isForeign(port.index())
-                            && controls.guard(port.index()) == Guard.TRACKING;
+                            && (guard == Guard.TRACKING || guard == Guard.BY_ADDRESS);
+            case BY_ADDRESS -> !controls.isForeign(port.index()) && guard == Guard.BY_ADDRESS;
         };
     }
 
@@ -362,7 +364,7 @@ final class BridgePorts implements AutoCloseable {
         if (isTap(port.get())) {
             return TapBypass.BEHIND_TAP;
         }
-        if (mode == BypassMode.PER_CONNECTION) {
+        if (mode.isPerConnection()) {
             boolean isTracked = port.get().peerNamespaceId() >= 0 && needsProgram(port.get());
             return isTracked ? DatapathMaps.LOCAL_TRACKED : DatapathMaps.LOCAL_BRIDGE;
         }

@@ -12,5 +12,16 @@ public enum BypassMode {
      * Those of connections that conntrack need not see, as the endpoint programs decide. Ports
      * without these programs use the bridge.
      */
-    PER_CONNECTION
+    PER_CONNECTION,
+
+    /**
+     * The same while an operator's rules decide by address. Ports with the programs of an earlier
+     * release, which do not know those addresses, use the bridge too.
+     */
+    BY_ADDRESS;
+
+    /** Whether the endpoint programs decide. */
+    public boolean isPerConnection() {
+        return this == PER_CONNECTION || this == BY_ADDRESS;
+    }
 }

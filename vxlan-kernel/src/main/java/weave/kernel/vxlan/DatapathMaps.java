@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import weave.kernel.policy.Clock;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfMapDescription;
 
@@ -36,11 +37,12 @@ import weave.linux.bpf.BpfMapDescription;
  *   probed      [short id]    | index of this neighbour, or 0 (4) |
  *   counts      [index]       | frames sent (8) |
  *               [short id]                      | frames received (8) | their bytes (8) |
+ *   lease       [0]           | when the {@link BypassLease} expires (4) |
  *   admitted    {IP address}  | in plaintext, or in ESP (4) | with a password; IPv4 is mapped
  * </pre>
  *
  * A MAC address as a key is its six bytes, followed by two zero bytes. Each processor counts
- * traffic for itself. The last eight maps are not adopted: each process creates its own.
+ * traffic for itself. The last nine maps are not adopted: each process creates its own.
  */
 final class DatapathMaps implements AutoCloseable {
     static final int SELF = 0;
@@ -186,6 +188,7 @@ final class DatapathMaps implements AutoCloseable {
     private static final String PREFIX = "wv_";
 
     private final Map<String, BpfMap> byName;
+    private int clock;
 
     private DatapathMaps(Map<String, BpfMap> byName) {
         this.byName = byName;
@@ -322,6 +325,18 @@ final class DatapathMaps implements AutoCloseable {
         return byName.get("probes");
     }
 
+    BpfMap lease() {
+        return byName.get("lease");
+    }
+
+    /** The helper that reads the lease's clock. */
+    int clock() {
+        if (clock == 0) {
+            clock = Clock.findHelper();
+        }
+        return clock;
+    }
+
     BpfMap trial() {
         return byName.get("trial");
     }
@@ -370,6 +385,7 @@ final class DatapathMaps implements AutoCloseable {
                         array("dscp", OuterClass.LENGTH, 1),
                         array("flood", FloodList.LENGTH, 1),
                         array("host", HOST_LENGTH, 1),
+                        array("lease", Integer.BYTES, 1),
                         array("trial", NEIGHBOUR_LENGTH, 1),
                         array("probed", Integer.BYTES, PEERS),
                         new Spec(

@@ -30,7 +30,7 @@ final class DeliveryProgram {
         asm.load32(R9, R0, DatapathMaps.MAC_TARGET);
         Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
         CountCode.received(asm, maps, R8);
-        PortDelivery.fromVxlan(asm, maps, guard, "drop");
+        PortDelivery.fromVxlan(asm, maps, daemon, guard);
         ProbeCode.receive(asm.label("unknown"), maps, daemon, keyLength, "drop");
         return asm.label("drop").mov(R0, TC_ACT_SHOT).exit().assemble();
     }

@@ -26,6 +26,7 @@ import weave.core.frame.Ipv4;
 import weave.core.frame.Udp;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfConstants;
+import weave.linux.bpf.Label;
 import weave.linux.bpf.Register;
 import weave.linux.bpf.SkBuff;
 import weave.linux.socket.SocketConstants;
@@ -42,7 +43,8 @@ import weave.linux.socket.SocketConstants;
  * </pre>
  *
  * Other frames go by the VXLAN device: those that are to be encrypted, are not IP, have a VLAN tag
- * or are too long. On the stack it uses, besides the place of {@link Snippets#TUNNEL_KEY}:
+ * or are too long, and all after the {@link BypassLease}. On the stack it uses, besides the place
+ * of {@link Snippets#TUNNEL_KEY}:
  *
  * <pre>
  *   -80 the frame's first 16 bytes   -84 its hash
@@ -140,6 +142,9 @@ final class DirectSending {
                     RoutedSending.assemble(asm, routing);
                     asm.load32(length, context, SkBuff.LEN_OFFSET);
                 });
+        Label watched = new Label("output rules are watched");
+        BypassLease.jumpIfValid(asm, maps, watched);
+        asm.jump("by device").label(watched);
         OuterClass.readInner(asm, context);
         sending.makeRoom();
         sending.writeIp();

@@ -1,9 +1,7 @@
 package weave.kernel.vxlan;
 
-import static weave.linux.bpf.BpfConstants.BPF_F_INGRESS;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_ktime_get_ns;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_update_elem;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
@@ -180,9 +178,7 @@ final class InboundProgram {
 
     private void deliver() {
         Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
-        PortDelivery.fromVxlan(asm, maps, guard, "bridge");
-        asm.label("bridge");
-        intoBridge();
+        PortDelivery.fromVxlan(asm, maps, daemon, guard);
     }
 
     /** Handles a frame for us that the entries do not cover. R8 is the short id of its source. */
@@ -219,17 +215,7 @@ final class InboundProgram {
                 .call(BPF_FUNC_map_update_elem)
                 .label("learned");
         Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "learned and counted");
-        intoBridge();
-    }
-
-    private void intoBridge() {
-        daemon.whileAlive(asm, R6, LifeSign.INTO_BRIDGE);
-        asm.mov(R1, DatapathMaps.STAND_IN);
-        Snippets.element(asm, maps.neighbours(), R1, "drop");
-        asm.load32(R1, R0, DatapathMaps.NEIGHBOUR_DEVICE)
-                .mov(R2, BPF_F_INGRESS)
-                .call(BPF_FUNC_redirect)
-                .exit();
+        PortDelivery.intoBridge(asm, maps, daemon);
     }
 
     /** Relays a frame to the peer whose short id is in R7, but never back to where it came from. */

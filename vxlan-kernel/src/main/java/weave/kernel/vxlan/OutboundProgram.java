@@ -71,7 +71,9 @@ final class OutboundProgram {
         asm.jumpIf(R8, EQUAL, DatapathMaps.LOCAL_BRIDGE, "bridge")
                 .load32(R1, R0, DatapathMaps.MAC_TARGET)
                 .load32(R2, R6, SkBuff.IFINDEX_OFFSET)
-                .jumpIf(R1, NOT_EQUAL, R2, "pass")
+                .jumpIf(R1, NOT_EQUAL, R2, "pass");
+        BypassLease.restrict(asm, maps, R8);
+        asm.jumpIf(R8, EQUAL, DatapathMaps.LOCAL_BRIDGE, "bridge")
                 .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_TRACKED, "allowed");
         PortDelivery.requireVerdict(asm, "bridge");
         asm.mov(R8, DatapathMaps.LOCAL_GUARDED).label("allowed");

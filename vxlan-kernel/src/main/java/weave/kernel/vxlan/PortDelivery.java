@@ -1,5 +1,6 @@
 package weave.kernel.vxlan;
 
+import static weave.linux.bpf.BpfConstants.BPF_F_INGRESS;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect_peer;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_change_type;
@@ -24,9 +25,13 @@ import weave.linux.bpf.SkBuff;
 final class PortDelivery {
     private PortDelivery() {}
 
-    /** For frames from a VXLAN device. They return to the bridge by its TAP or its stand-in. */
-    static void fromVxlan(BpfAssembler asm, DatapathMaps maps, GuardCall guard, String otherwise) {
-        unlessTracked(asm, guard, otherwise);
+    /**
+     * For frames from a VXLAN device, which it always delivers. They enter the bridge, or return to
+     * it, by its TAP or its stand-in.
+     */
+    static void fromVxlan(BpfAssembler asm, DatapathMaps maps, LifeSign daemon, GuardCall guard) {
+        BypassLease.restrict(asm, maps, R7);
+        unlessTracked(asm, guard, "bridge");
         asm.loadMapValue(R1, maps.settings(), 0).load32(R1, R1, DatapathMaps.BRIDGE_DEVICE);
         guard.assemble(asm, R6, R9, R1);
         // The daemon has ended, and its TAP with it.
@@ -35,6 +40,18 @@ final class PortDelivery {
         asm.load32(R1, R0, DatapathMaps.NEIGHBOUR_DEVICE)
                 .store32(R6, PortHandover.BRIDGE_ENTRY, R1);
         toPort(asm.label("port"));
+        intoBridge(asm.label("bridge"), maps, daemon);
+    }
+
+    /** Passes a frame from a VXLAN device to the bridge; jumps to "drop" if that has no port. */
+    static void intoBridge(BpfAssembler asm, DatapathMaps maps, LifeSign daemon) {
+        daemon.whileAlive(asm, R6, LifeSign.INTO_BRIDGE);
+        asm.mov(R1, DatapathMaps.STAND_IN);
+        Snippets.element(asm, maps.neighbours(), R1, "drop");
+        asm.load32(R1, R0, DatapathMaps.NEIGHBOUR_DEVICE)
+                .mov(R2, BPF_F_INGRESS)
+                .call(BPF_FUNC_redirect)
+                .exit();
     }
 
     /** For frames at the ingress of the TAP, by which they also return to the bridge. */

@@ -81,6 +81,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         this.config = config;
         this.maps = maps;
         OuterClass.write(maps.dscp(), config.dscp());
+        renewLease();
         // First the things that a kernel may refuse.
         if (config.directRouting()) {
             maps.addRouting();
@@ -227,10 +228,16 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
                                 tasks, bridgePorts, this::lookAtLinks, this::routesChanged));
         follower.start();
         bridgePorts.look();
+        renewLease();
+        tasks.repeat(this::renewLease, RENEWAL_SECONDS);
         tasks.repeat(this::sweep, SWEEP_SECONDS);
         tasks.repeat(peers::dropAdopted, GRACE_SECONDS);
         tasks.repeat(peers::age, GRACE_SECONDS);
         unattended.update();
+    }
+
+    private void renewLease() {
+        refusals.attempt("renew the bypass", () -> BypassLease.renew(maps));
     }
 
     private void sendProbe(byte[] frame) {
@@ -477,6 +484,8 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     @Override
     public void close() {
         tasks.close();
+        // A successor gets the whole lease for its start.
+        renewLease();
         if (follower != null) {
             follower.close();
         }

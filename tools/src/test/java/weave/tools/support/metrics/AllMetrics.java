@@ -10,6 +10,7 @@ import weave.core.peer.PeerName;
 import weave.tools.daemon.ProcessMetrics;
 import weave.tools.daemon.findings.FindingMetrics;
 import weave.tools.datapath.BypassMetrics;
+import weave.tools.datapath.ConnectionTableMetrics;
 import weave.tools.datapath.DataplaneMetrics;
 import weave.tools.datapath.FastDatapathMetrics;
 import weave.tools.datapath.uplink.UplinkMetrics;
@@ -36,6 +37,7 @@ public final class AllMetrics {
                     new FastDatapathMetrics(() -> null),
                     new DirectRoutingMetrics(List::of, () -> OverlayTraffic.NONE),
                     new BypassMetrics(() -> null, () -> null),
+                    new ConnectionTableMetrics(() -> null),
                     new UplinkMetrics(() -> null),
                     new IpamMetrics(PeerName.NONE, () -> null),
                     new RangesMetrics(() -> 0, () -> 0),
