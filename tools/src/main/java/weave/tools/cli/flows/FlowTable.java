@@ -78,20 +78,18 @@ public final class FlowTable {
                 LocalTime.ofInstant(Coverage.instant(flow.lastSeen()), ZoneOffset.UTC)
                         .format(DateTimeFormatter.ISO_LOCAL_TIME),
                 source(flow),
-                name(flow.destination())
-                        + (isIndirect ? " via " + flow.service() : "")
-                        + gateways(flow),
+                name(flow.destination()) + (isIndirect ? " via " + flow.service() : ""),
                 port(flow),
                 Long.toString(counts.connections()),
                 Long.toString(counts.failed()),
                 Long.toString(counts.packets()),
                 bytes(counts.bytes()),
-                verdict(flow));
+                verdict(flow) + gateways(flow));
     }
 
     private static String gateways(Flow flow) {
         List<String> names = flow.gateways().all().map(FlowTable::name).toList();
-        return names.isEmpty() ? "" : " through " + String.join(",", names);
+        return names.isEmpty() ? "" : " (through " + String.join(", ", names) + ")";
     }
 
     private static String source(Flow flow) {
