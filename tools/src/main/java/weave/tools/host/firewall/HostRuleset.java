@@ -131,10 +131,16 @@ final class HostRuleset implements AutoCloseable {
         private RuleTable rules() {
             if (rules == null) {
                 rules =
-                        saved().map(text -> RuleTable.ofIptables(text.byChain(), isIpv6))
-                                .orElseGet(this::openNftables);
+                        saved().map(this::parse)
+                                .orElseGet(() -> RuleTable.ofNftables(open(), isIpv6));
             }
             return rules;
+        }
+
+        private RuleTable parse(SavedRules text) {
+            return program.endsWith("-nft")
+                    ? RuleTable.ofIptablesNft(text.byChain(), open(), isIpv6)
+                    : RuleTable.ofIptables(text.byChain(), isIpv6);
         }
 
         private TableAnalysis analysis() {
@@ -144,10 +150,10 @@ final class HostRuleset implements AutoCloseable {
             return analysis;
         }
 
-        private RuleTable openNftables() {
+        private NftablesReader open() {
             NftablesReader reader = new NftablesReader(family, name);
             readers.add(reader);
-            return RuleTable.ofNftables(reader, isIpv6);
+            return reader;
         }
     }
 
@@ -185,7 +191,8 @@ final class HostRuleset implements AutoCloseable {
             boolean isIptables =
                     family != NFPROTO_INET
                             && IPTABLES_TABLES.contains(base.table())
-                            && base.name().equals(IPTABLES_CHAINS.get(base.hook()));
+                            && base.name().equals(IPTABLES_CHAINS.get(base.hook()))
+                            && (Commands.exist(program("nft")) || Commands.exist("iptables"));
             String program = isIptables ? program("nft") : "";
             Table table =
                     tables.computeIfAbsent(

@@ -119,6 +119,20 @@ class AddressRulesTest {
     }
 
     @Test
+    void shouldReadTheKernelsRulesWhenIptablesListsThemWrongly() throws Exception {
+        for (String rules :
+                List.of(
+                        "ip saddr { 10.9.9.1, 10.9.9.3 } return; drop",
+                        "ip saddr 10.32.0.1-10.32.0.9 drop",
+                        "ip dscp set 4 accept")) {
+            host.nft(
+                    "flush ruleset\ntable ip filter { chain FORWARD {"
+                            + " type filter hook forward priority 0; %s; }; }\n".formatted(rules));
+            assertEquals(BridgeRules.FOREIGN, host.bridgeVerdict().rules(), rules);
+        }
+    }
+
+    @Test
     void shouldHoldRepliesTooWhenARuleIsOutsideNatChains() throws Exception {
         String rule = "ip saddr " + NAMED + " log";
         Held filtered = new Held(verdictOf(forward(rule)));

@@ -13,8 +13,11 @@ import weave.kernel.netfilter.NftablesReader;
 
 /** The chains of one table, each read and parsed when it is first needed. */
 public final class RuleTable {
+    private static final int CHECKED_RULES_MAX = 1000;
+
     private final boolean isIpv6;
     private final Function<String, List<Rule>> source;
+    private final Function<String, List<Rule>> serviceSource;
     private final Function<String, MarkSetters> markSetters;
     private final Map<String, List<Rule>> cache = new HashMap<>();
     private final Map<String, Target> soleTargets = new HashMap<>();
@@ -23,7 +26,9 @@ public final class RuleTable {
     private RuleTable(
             boolean isIpv6,
             Function<String, List<Rule>> source,
+            Function<String, List<Rule>> serviceSource,
             Function<String, MarkSetters> markSetters) {
+        this.serviceSource = serviceSource;
         this.isIpv6 = isIpv6;
         this.source = source;
         this.markSetters = markSetters;
@@ -34,22 +39,49 @@ public final class RuleTable {
      *     CHAIN}
      */
     public static RuleTable ofIptables(Map<String, List<String>> chains, boolean isIpv6) {
-        return new RuleTable(
-                isIpv6,
+        Function<String, List<Rule>> parsed =
                 chain ->
                         chains.getOrDefault(chain, List.of()).stream()
                                 .map(rule -> IptablesParser.parse(rule, chains.keySet()))
-                                .toList(),
+                                .toList();
+        return new RuleTable(
+                isIpv6,
+                parsed,
+                parsed,
                 chain -> MarkSetters.ofIptables(chains.getOrDefault(chain, List.of())));
     }
 
     /** The reader must stay open while the table is in use. */
     public static RuleTable ofNftables(NftablesReader reader, boolean isIpv6) {
         NftSets sets = new NftSets(reader::elements, reader::kind, isIpv6);
+        Function<String, List<Rule>> decoded =
+                chain -> NftDecoder.decode(reader.rules(chain), sets);
         return new RuleTable(
                 isIpv6,
-                chain -> NftDecoder.decode(reader.rules(chain), sets),
+                decoded,
+                decoded,
                 chain -> MarkSetters.ofNftables(reader.rules(chain), sets));
+    }
+
+    /**
+     * A table of {@code iptables-nft}, whose listing counts only for chains in its own dialect. The
+     * chains of services are too many to check, and the one that lists them too long.
+     */
+    public static RuleTable ofIptablesNft(
+            Map<String, List<String>> chains, NftablesReader reader, boolean isIpv6) {
+        RuleTable listed = ofIptables(chains, isIpv6);
+        RuleTable decoded = ofNftables(reader, isIpv6);
+        Function<String, RuleTable> reliable =
+                chain ->
+                        chains.getOrDefault(chain, List.of()).size() > CHECKED_RULES_MAX
+                                        || IptablesDialect.expresses(reader.rules(chain))
+                                ? listed
+                                : decoded;
+        return new RuleTable(
+                isIpv6,
+                chain -> reliable.apply(chain).source.apply(chain),
+                listed.serviceSource,
+                chain -> reliable.apply(chain).markSetters.apply(chain));
     }
 
     boolean isIpv6() {
@@ -90,7 +122,7 @@ public final class RuleTable {
 
     /** For the chains of services and endpoints, of which there may be tens of thousands. */
     List<Rule> uncachedRules(String chain) {
-        return source.apply(chain);
+        return serviceSource.apply(chain);
     }
 
     /** The mark that a target sets, directly or through a chain that does nothing else. */
