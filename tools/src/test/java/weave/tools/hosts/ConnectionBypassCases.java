@@ -237,6 +237,30 @@ abstract class ConnectionBypassCases {
         spared.forEach(EchoClient::close);
     }
 
+    @Test
+    void shouldKeepOtherConnectionsBypassingWhenARuleDecidesByAddress() {
+        Node node = nodes.getFirst();
+        Container named = other(node).server;
+        String rule = " FORWARD -s %s -d %s -p udp -j DROP".formatted(named.ip(), node.client.ip());
+        try (EchoClient established = connect(node, named)) {
+            established.assertEchoes();
+            iptables("-I" + rule);
+            try {
+                nodes.forEach(each -> awaitStatus(each, PER_CONNECTION + ": except for some"));
+                Await.until("UDP is dropped", Host.SOON, () -> !established.echoesUdp(200));
+                assertTrue(established.echoesTcp(10_000));
+                try (EchoClient fresh = connect(node, named)) {
+                    assertTrue(fresh.echoesTcp(10_000));
+                    assertFalse(fresh.echoesUdp(200));
+                }
+                assertEquals(List.of(), trackedOfNewConnection(node, node.server));
+                assertEquals(List.of(), trackedOfNewConnection(other(node), node.server));
+            } finally {
+                iptables("-D" + rule);
+            }
+        }
+    }
+
     private void iptables(String arguments) {
         for (Node node : nodes) {
             node.host.namespace().run(("iptables -w -t mangle " + arguments).split(" ")).orFail();
