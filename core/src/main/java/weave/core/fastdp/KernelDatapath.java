@@ -72,6 +72,14 @@ public interface KernelDatapath extends AutoCloseable {
     void carry(long peer, boolean carries);
 
     /**
+     * Like {@code carry(peer, true)}, while the host's IP stack refuses full frames to this
+     * neighbour. Frames that would pass the stack go to user space instead.
+     */
+    default void carryPastIpStack(long peer) {
+        standBy(peer);
+    }
+
+    /**
      * Like {@code carry(peer, false)}, for a path that has worked. The kernel may still use it once
      * either daemon has ended, and sleeve with it.
      */

@@ -131,6 +131,9 @@ final class DatapathMaps implements AutoCloseable {
     /** At {@link #NEIGHBOUR_CARRIES}: frames go to it only if user space cannot send them. */
     static final int STANDING_BY = 2;
 
+    /** At {@link #NEIGHBOUR_CARRIES}: carrying for {@link DirectSending}, otherwise standing by. */
+    static final int CARRYING_DIRECTLY = 3;
+
     /**
      * Offset of the first field of a {@link DirectWay}: its link, which is 0 if frames go by the
      * VXLAN device.

@@ -187,7 +187,7 @@ public final class DirectRouting {
         }
         boolean isCarried =
                 peers.probeIdOf(peer) != ForwardingSnapshot.NO_SHORT_ID
-                        && peers.entryOf(peer).orElseThrow().carries == DatapathMaps.CARRYING
+                        && peers.entryOf(peer).orElseThrow().isChosen()
                         && peers.snapshot().nextHop(peer) == peer;
         return isCarried ? link : NeighbourLink.none("the fast datapath is not in use");
     }

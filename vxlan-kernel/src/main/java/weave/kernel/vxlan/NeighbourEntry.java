@@ -30,6 +30,11 @@ final class NeighbourEntry {
         this.index = index;
     }
 
+    /** Whether the fast datapath is the chosen overlay. */
+    boolean isChosen() {
+        return carries == DatapathMaps.CARRYING || carries == DatapathMaps.CARRYING_DIRECTLY;
+    }
+
     /**
      * Writes the value for {@link DatapathMaps#neighbours}.
      *
@@ -41,7 +46,11 @@ final class NeighbourEntry {
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_IP, number(ip));
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_MARK, mark);
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_DEVICE, device);
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_CARRIES, carries);
+        boolean lacksWay = carries == DatapathMaps.CARRYING_DIRECTLY && !isDirect;
+        value.set(
+                JAVA_INT,
+                DatapathMaps.NEIGHBOUR_CARRIES,
+                lacksWay ? DatapathMaps.STANDING_BY : carries);
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_LINK, used.link());
         value.set(
                 JAVA_INT,

@@ -3,6 +3,7 @@ package weave.kernel.vxlan;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
+import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
@@ -45,8 +46,8 @@ final class OutboundProgram {
     static BpfCode assembleForTap(DatapathMaps maps, int keyLength) {
         BpfAssembler asm = new BpfAssembler().mov(R6, R1);
         requireRemoteDestination(asm, maps, "unknown source");
-        loadNextHop(asm, maps).jumpIf(R1, NOT_EQUAL, DatapathMaps.CARRYING, "pass");
-        count(asm, maps).jump("addressed").label("unknown source");
+        jumpIfCarried(loadNextHop(asm, maps), "carried").jump("pass");
+        count(asm.label("carried"), maps).jump("addressed").label("unknown source");
         // The bridge forwards no frame without a source address, so containers cannot send probes.
         ProbeCode.recognise(asm, 0, "flood");
         ProbeCode.loadTarget(asm, R8);
@@ -84,7 +85,7 @@ final class OutboundProgram {
                 .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_GUARDED, "bridge")
                 .load32(R9, R0, DatapathMaps.MAC_TARGET);
         PortDelivery.fromContainer(asm, guard, "bridge");
-        loadNextHop(asm.label("remote"), maps).jumpIf(R1, EQUAL, DatapathMaps.CARRYING, "carried");
+        jumpIfCarried(loadNextHop(asm.label("remote"), maps), "carried");
         tap.assembleCall(asm, R6);
         daemon.whileAlive(asm, R6, LifeSign.TO_SLEEVE);
         send(count(asm.label("carried"), maps), maps, keyLength);
@@ -147,6 +148,18 @@ final class OutboundProgram {
         asm.load32(R8, R0, DatapathMaps.MAC_TARGET);
         Snippets.findNextHop(asm, maps, R8, "pass");
         return asm;
+    }
+
+    /** Jumps if the kernel is to send this frame. R1 is the result of {@link #loadNextHop}. */
+    private static BpfAssembler jumpIfCarried(BpfAssembler asm, String carried) {
+        return asm.jumpIf(R1, EQUAL, DatapathMaps.CARRYING, carried)
+                .jumpIf(R1, NOT_EQUAL, DatapathMaps.CARRYING_DIRECTLY, "not carried")
+                .load32(R1, R6, SkBuff.VLAN_PRESENT_OFFSET)
+                .jumpIf(R1, NOT_EQUAL, 0, "not carried")
+                .load32(R1, R6, SkBuff.PROTOCOL_OFFSET)
+                .jumpIf(R1, EQUAL, network16(Ethernet.TYPE_IPV4), carried)
+                .jumpIf(R1, EQUAL, network16(Ethernet.TYPE_IPV6), carried)
+                .label("not carried");
     }
 
     private static BpfAssembler count(BpfAssembler asm, DatapathMaps maps) {

@@ -187,7 +187,7 @@ final class PeerEntries implements AutoCloseable {
         setCarries(peer, DatapathMaps.STANDING_BY);
     }
 
-    private void setCarries(long peer, int carries) {
+    void setCarries(long peer, int carries) {
         NeighbourEntry neighbour = neighbours.get(peer);
         if (neighbour != null && neighbour.carries != carries) {
             neighbour.carries = carries;

@@ -359,6 +359,11 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     }
 
     @Override
+    public void carryPastIpStack(long peer) {
+        peers.setCarries(peer, DatapathMaps.CARRYING_DIRECTLY);
+    }
+
+    @Override
     public void standBy(long peer) {
         peers.standBy(peer);
     }
