@@ -37,6 +37,9 @@ final class ConductedConnection
     private static final long NEVER = Long.MAX_VALUE;
     private static final long KEY_RENEWAL_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The least time between two readings of the kernel's path MTU while traffic flows. */
+    private static final long MTU_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final SleeveConnection sleeve;
     private final EngineQueue queue;
     private final ControlMessenger messenger;
@@ -48,6 +51,8 @@ final class ConductedConnection
     private long renewKeyAtNanos = NEVER;
     private int loggedMtu;
     private long specialsSent;
+    private long nextMtuCheckNanos = Long.MIN_VALUE;
+    private long sentAtMtuCheck;
 
     /** {@code null} unless the neighbour responds to echoes. */
     private DeliveryWatch delivery;
@@ -225,8 +230,8 @@ final class ConductedConnection
     }
 
     /**
-     * Notes that a datagram was too big for the path. The kernel is asked for the path MTU once per
-     * duty cycle, however many were.
+     * Notes that a datagram was too big for the link. The kernel is asked for its MTU once per duty
+     * cycle, however many were.
      */
     void tooBig() {
         tooBig = true;
@@ -248,6 +253,11 @@ final class ConductedConnection
             tooBig = false;
             askPathMtu(nowNanos);
         }
+        if (nextMtuCheckNanos <= nowNanos && trafficSent() > sentAtMtuCheck) {
+            nextMtuCheckNanos = nowNanos + MTU_CHECK_NANOS;
+            sentAtMtuCheck = trafficSent();
+            link.checkReportedMtu(nowNanos);
+        }
         if (renewKeyAtNanos <= nowNanos) {
             renewKey(nowNanos);
         }
@@ -264,7 +274,7 @@ final class ConductedConnection
     }
 
     private void askPathMtu(long nowNanos) {
-        int pathMtu = PathMtu.towards(state, sleeve.remoteAddress());
+        int pathMtu = PathMtu.ofLink(state, sleeve.remoteAddress());
         if (pathMtu > 0) {
             link.pathMtu(pathMtu, nowNanos);
         } else {
@@ -295,6 +305,11 @@ final class ConductedConnection
     @Override
     public void sendProbe(int frameLength) {
         special(SleeveLayout.DF, frameLength);
+    }
+
+    @Override
+    public int reportedPathMtu() {
+        return PathMtu.reported(state, sleeve.remoteAddress());
     }
 
     @Override

@@ -11,9 +11,11 @@ import weave.core.fastdp.DirectChannel;
 import weave.core.fastdp.DirectStatus;
 import weave.core.fastdp.FastLink;
 import weave.core.fastdp.FastLinkActions;
+import weave.core.fastdp.FastMtu;
 import weave.core.fastdp.FastPace;
 import weave.core.fastdp.FrameCounts;
 import weave.core.fastdp.ProbeListener;
+import weave.core.frame.Ethernet;
 import weave.core.overlay.OverlayRequest;
 import weave.core.overlay.OverlayStatus;
 import weave.core.sleeve.link.Deadline;
@@ -36,6 +38,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
      */
     private static final long INHERITED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /** The least time between two readings of the kernel's path MTU, which heartbeats trigger. */
+    private static final long STACK_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final FastPath path;
     private final Engine engine;
     private final EngineQueue queue;
@@ -45,6 +50,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     private final CallState state = new CallState();
     private final Deadline inherited = new Deadline();
     private final long connectionUid;
+    private final int mtu;
     private final String logName;
     private boolean stopped;
     private volatile boolean established;
@@ -63,6 +69,10 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     /** {@code null} unless this host has direct routing enabled. */
     private DirectChannel direct;
 
+    /** Whether the kernel's path MTU for the neighbour is too small for full frames. */
+    private boolean isStackNarrow;
+
+    private long nextStackCheckNanos = Long.MIN_VALUE;
     private long heartbeatsSent;
     private long heartbeatsReceived;
 
@@ -84,6 +94,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         queue = engine.queueOf(path.remotePeer());
         this.carrier = carrier;
         this.messenger = messenger;
+        mtu = frameLengthMax - Ethernet.HEADER_LENGTH;
         connectionUid = request.connectionUid();
         logName = "fastdp ->[" + request.remotePeer() + "(" + request.nickName() + ")]: ";
         link =
@@ -231,7 +242,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
 
     void carry(boolean carries) {
         path.publishCarries(carries);
-        if (carries || !established) {
+        if (carries && isStackNarrow) {
+            carrier.carryPastIpStack(path.remotePeer());
+        } else if (carries || !established) {
             carrier.carry(path.remotePeer(), carries);
         } else {
             carrier.standBy(path.remotePeer());
@@ -258,6 +271,32 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     }
 
     /**
+     * The VXLAN device obeys the kernel's cached path MTU, which may describe another path, and
+     * heartbeats do not. So they would not notice that it drops full frames.
+     */
+    private void checkIpStack(long nowNanos) {
+        if (nowNanos < nextStackCheckNanos) {
+            return;
+        }
+        nextStackCheckNanos = nowNanos + STACK_CHECK_NANOS;
+        UdpAddress remote = path.remoteAddress();
+        int reported = PathMtu.reported(state, remote);
+        boolean isNarrow = reported < FastMtu.underlay(mtu, tunnel != null, remote.isIpv6());
+        if (reported <= 0 || isNarrow == isStackNarrow) {
+            return;
+        }
+        isStackNarrow = isNarrow;
+        String effect =
+                isNarrow
+                        ? "; frames that cannot bypass the IP stack go through user space"
+                        : ", which is enough again";
+        LOG.log(Level.INFO, logName + "the kernel's path MTU is " + reported + effect);
+        if (path.carries()) {
+            carry(true);
+        }
+    }
+
+    /**
      * @param succeeded whether another connection to the same neighbour has taken its place
      */
     void close(boolean succeeded) {
@@ -265,6 +304,10 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
             stopped = true;
             link.stop();
             inherited.clear();
+            if (path.carries() && isStackNarrow && !succeeded) {
+                // User space no longer sends to this neighbour.
+                carrier.carry(path.remotePeer(), true);
+            }
             path.publishCarries(false);
             path.counters().close();
             if (direct != null) {
@@ -286,6 +329,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         heartbeatsSent++;
         if (!carrier.isUserSpace()) {
             engine.sendHeartbeat(path, length, connectionUid);
+            checkIpStack(System.nanoTime());
             return;
         }
         // Egress sends it as it does the frames. If the ring is full, egress is far behind, and the

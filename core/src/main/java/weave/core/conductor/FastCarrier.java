@@ -40,6 +40,11 @@ public interface FastCarrier {
     /** Tells whether frames whose next hop is this neighbour are to go by VXLAN. */
     void carry(long peer, boolean carries);
 
+    /** See {@link weave.core.fastdp.KernelDatapath#carryPastIpStack}. */
+    default void carryPastIpStack(long peer) {
+        carry(peer, true);
+    }
+
     /**
      * Moves frames off a path that has worked; see {@link
      * weave.core.fastdp.KernelDatapath#standBy}.

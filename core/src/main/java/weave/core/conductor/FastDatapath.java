@@ -114,6 +114,11 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     }
 
     @Override
+    public void carryPastIpStack(long peer) {
+        tell(() -> kernel.carryPastIpStack(peer));
+    }
+
+    @Override
     public void standBy(long peer) {
         tell(() -> kernel.standBy(peer));
     }

@@ -12,7 +12,7 @@ import weave.linux.call.CallState;
 public final class DatagramSender implements DatagramTarget {
     /** Hears of datagrams that the kernel does not take. */
     public interface Refusals {
-        /** A datagram is longer than the kernel's path MTU, and DF is set. */
+        /** A datagram is longer than the link's MTU, and DF is set. */
         void tooBig(int connectionId, int length);
 
         /**

@@ -181,9 +181,7 @@ public final class Endpoint implements AutoCloseable {
         return mainFd;
     }
 
-    /**
-     * The socket that sends with DF set. It refuses with EMSGSIZE what is longer than the path MTU.
-     */
+    /** The socket that sends with DF set. It refuses with EMSGSIZE what exceeds the link's MTU. */
     public int dontFragmentFd() {
         return dontFragmentFd;
     }

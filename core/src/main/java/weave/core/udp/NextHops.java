@@ -32,18 +32,30 @@ public final class NextHops {
      * @param source our address, of the destination's family
      * @param sourceMac our link's MAC address, 48 bits
      * @param destinationMac that of the next router or of the destination itself, 48 bits
-     * @param mtu bytes of the longest IP packet that gets there whole
+     * @param mtu bytes of the longest IP packet that the kernel believes to get there whole
+     * @param linkMtu bytes of the longest IP packet that our link sends
      */
     public record NextHop(
             UdpAddress destination,
             UdpAddress source,
             long sourceMac,
             long destinationMac,
-            int mtu) {
+            int mtu,
+            int linkMtu) {
         public NextHop {
             if (destination.hasIpOf(UdpAddress.NONE)) {
                 throw new IllegalArgumentException("0.0.0.0 is no destination");
             }
+        }
+
+        /** For a path that carries as much as the link. */
+        public NextHop(
+                UdpAddress destination,
+                UdpAddress source,
+                long sourceMac,
+                long destinationMac,
+                int mtu) {
+            this(destination, source, sourceMac, destinationMac, mtu, mtu);
         }
 
         /** For IPv4 addresses that are given as numbers. */

@@ -2,7 +2,7 @@ package weave.core.udp;
 
 /** How a datagram leaves. */
 public enum SendPath {
-    /** With DF: the datagram is refused if it is longer than the path MTU. */
+    /** With DF: the datagram is refused if it is longer than the link's MTU. */
     DONT_FRAGMENT,
 
     /** Without DF: the kernel may fragment the datagram. */

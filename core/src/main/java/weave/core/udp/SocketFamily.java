@@ -88,12 +88,13 @@ public enum SocketFamily {
     }
 
     /**
-     * Sets whether datagrams beyond the path MTU are refused or fragmented; returns 0 or a negative
-     * errno.
+     * Sets whether datagrams leave whole or may be fragmented; returns 0 or a negative errno. Only
+     * the link's MTU limits whole ones, because the kernel's cached path MTU may describe another
+     * path than theirs.
      */
-    int setDontFragment(CallState state, int fd, boolean isSet) {
-        int ipv4 = isSet ? SocketConstants.IP_PMTUDISC_DO : SocketConstants.IP_PMTUDISC_DONT;
-        int ipv6 = isSet ? Ipv6Constants.IPV6_PMTUDISC_DO : Ipv6Constants.IPV6_PMTUDISC_DONT;
+    public int setDontFragment(CallState state, int fd, boolean isSet) {
+        int ipv4 = isSet ? SocketConstants.IP_PMTUDISC_PROBE : SocketConstants.IP_PMTUDISC_DONT;
+        int ipv6 = isSet ? Ipv6Constants.IPV6_PMTUDISC_PROBE : Ipv6Constants.IPV6_PMTUDISC_DONT;
         int result = setIpv4(state, fd, SocketConstants.IP_MTU_DISCOVER, ipv4);
         return result < 0 ? result : setIpv6(state, fd, Ipv6Constants.IPV6_MTU_DISCOVER, ipv6);
     }

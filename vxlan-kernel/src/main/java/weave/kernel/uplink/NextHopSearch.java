@@ -140,7 +140,8 @@ public final class NextHopSearch implements AutoCloseable {
                         UdpAddress.of(source, 0),
                         link.mac(),
                         mac,
-                        route.mtuBy(link)));
+                        route.mtuBy(link),
+                        link.mtu()));
     }
 
     @Override

@@ -245,7 +245,8 @@ final class Uplinks implements AutoCloseable {
         InetAddress nextHop = route.nextHop(target.ip);
         return DirectWay.by(
                 link.index(),
-                route.mtuBy(link),
+                // The route's may describe another path. Heartbeats verify this one.
+                link.mtu(),
                 target.udpPort,
                 number(source(target).orElse(route.source())),
                 number(nextHop));

@@ -105,7 +105,12 @@ class UplinkFollowerTest {
 
         NextHop expected =
                 new NextHop(
-                        UdpAddress.of(far, 0), UdpAddress.of(own, 0), mac(host), mac(router), 1300);
+                        UdpAddress.of(far, 0),
+                        UdpAddress.of(own, 0),
+                        mac(host),
+                        mac(router),
+                        1300,
+                        1500);
         await(() -> to(far).equals(expected) && hops.size() == 2);
         assertEquals(Set.of(address("10.9.0.1"), own), addresses);
 
@@ -135,6 +140,7 @@ class UplinkFollowerTest {
 
             host.run("ping", "-c1", "-W2", "-q", "-M", "do", "-s", "1372", "10.77.0.1");
             await(() -> to(BEHIND).mtu() == 1300);
+            assertEquals(1500, to(BEHIND).linkMtu());
             assertEquals(1500, to(NEIGHBOUR).mtu());
         }
     }

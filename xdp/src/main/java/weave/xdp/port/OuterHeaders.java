@@ -55,9 +55,12 @@ final class OuterHeaders {
         this.sourcePort = sourcePort;
     }
 
-    /** The length in bytes of the longest payload that fits the MTU of a next hop. */
-    static int payloadMax(NextHop hop) {
-        return hop.mtu() - ipLength(hop) - Udp.HEADER_LENGTH;
+    /**
+     * The length in bytes of the longest payload that leaves whole. As with the sockets, only the
+     * link limits a datagram with DF.
+     */
+    static int payloadMax(NextHop hop, boolean dontFragment) {
+        return (dontFragment ? hop.linkMtu() : hop.mtu()) - ipLength(hop) - Udp.HEADER_LENGTH;
     }
 
     private static int ipLength(NextHop hop) {

@@ -214,7 +214,7 @@ public final class XdpTarget implements DatagramTarget {
             return Departure.FROM_OTHER_ADDRESS;
         }
         int pieces = frames.piecesOf(length);
-        if (pieces == 0 || length > OuterHeaders.payloadMax(hop)) {
+        if (pieces == 0 || length > OuterHeaders.payloadMax(hop, path != SendPath.FRAGMENTABLE)) {
             return Departure.TOO_LONG;
         }
         if (!frames.hasRoom(pieces) || isInBlock(offset) && !frames.hasFrames(pieces)) {

@@ -82,16 +82,18 @@ final class PathMtuSearch {
         step(nowNanos);
     }
 
-    void onTimer(long nowNanos) {
+    /** Returns the inner MTU whose probe it has repeated, or 0. */
+    int onTimer(long nowNanos) {
         if (!timer.fires(nowNanos)) {
-            return;
+            return 0;
         }
         if (testsSent < TESTS_MAX) {
             probe(nowNanos);
-            return;
+            return candidate;
         }
         lowestBad = candidate;
         step(nowNanos);
+        return 0;
     }
 
     long deadlineNanos() {

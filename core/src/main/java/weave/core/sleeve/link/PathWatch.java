@@ -123,18 +123,21 @@ final class PathWatch {
         step(nowNanos);
     }
 
-    void onTimer(long nowNanos) {
+    /** Returns the inner MTU whose probe it has repeated, or 0. */
+    int onTimer(long nowNanos) {
         if (!timer.fires(nowNanos)) {
-            return;
+            return 0;
         }
         if (state == State.RESTING) {
             state = State.IDLE;
             actions.awaitLongDatagram();
         } else if (nowNanos - begunNanos < patienceNanos) {
             probe(nowNanos);
+            return candidate;
         } else {
             lost(nowNanos);
         }
+        return 0;
     }
 
     long deadlineNanos() {

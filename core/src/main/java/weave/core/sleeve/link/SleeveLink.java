@@ -38,6 +38,7 @@ public final class SleeveLink {
     private final int timeScale;
     private final PathMtuSearch search;
     private final PathWatch watch;
+    private final ReportedMtu reported;
 
     private final Deadline heartbeat = new Deadline();
     private final Deadline heartbeatTimeout = new Deadline();
@@ -75,6 +76,7 @@ public final class SleeveLink {
         this.timeScale = timeScale;
         search = new PathMtuSearch(actions, tagLength, isIpv6);
         watch = new PathWatch(actions, search);
+        reported = new ReportedMtu(actions, search);
     }
 
     // --- The mesh connection.
@@ -105,6 +107,10 @@ public final class SleeveLink {
             case SleeveControl.FRAGMENTATION_TEST_RECEIVED -> setFragmentationWorks(true);
             case SleeveControl.PROBE_RECEIVED -> {
                 int mtu = SleeveControl.probedMtu(payload);
+                int confirmedMtu = reported.acknowledged(mtu);
+                if (confirmedMtu != 0) {
+                    pathMtu(confirmedMtu, nowNanos);
+                }
                 search.acknowledged(mtu, nowNanos);
                 watch.acknowledged(mtu, nowNanos);
                 retestChangedPath(nowNanos);
@@ -179,6 +185,23 @@ public final class SleeveLink {
         }
     }
 
+    /**
+     * Probes the path if the kernel reports a lower MTU than the one in use. Datagrams that are too
+     * short for {@link #longDatagramSent} may still exceed it.
+     */
+    public void checkReportedMtu(long nowNanos) {
+        int pathMtu = !stopped && established ? reported.lower() : 0;
+        if (pathMtu == 0) {
+            return;
+        }
+        if (search.innerMtu() != SleeveLayout.MTU_INITIAL) {
+            watch.longDatagramSent(nowNanos);
+        } else if (pathMtu < SpecialFrame.DISCOVERY_LENGTH) {
+            // The link has refused nothing, so there is no MTU to compare with.
+            pathMtu(pathMtu, nowNanos);
+        }
+    }
+
     /** A datagram has left that was not much shorter than the path allows. */
     public void longDatagramSent(long nowNanos) {
         if (!stopped && established) {
@@ -206,7 +229,8 @@ public final class SleeveLink {
         }
         long own = Math.min(heartbeat.atNanos(), heartbeatTimeout.atNanos());
         long path = Math.min(search.deadlineNanos(), watch.deadlineNanos());
-        return Math.min(Math.min(own, fragmentationTest.atNanos()), path);
+        long tests = Math.min(fragmentationTest.atNanos(), reported.deadlineNanos());
+        return Math.min(Math.min(own, tests), path);
     }
 
     /** Does everything that is due; harmless if nothing is. */
@@ -223,12 +247,14 @@ public final class SleeveLink {
         }
         if (heartbeat.fires(nowNanos)) {
             beat(nowNanos);
+            checkReportedMtu(nowNanos);
         }
         if (fragmentationTest.fires(nowNanos)) {
             testFragmentation(nowNanos);
         }
-        search.onTimer(nowNanos);
-        watch.onTimer(nowNanos);
+        reported.onTimer(nowNanos);
+        reported.repeated(search.onTimer(nowNanos), nowNanos);
+        reported.repeated(watch.onTimer(nowNanos), nowNanos);
         retestChangedPath(nowNanos);
     }
 

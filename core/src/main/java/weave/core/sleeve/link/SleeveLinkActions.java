@@ -17,6 +17,14 @@ public interface SleeveLinkActions {
     void sendProbe(int frameLength);
 
     /**
+     * The path MTU that the kernel has cached for the neighbour's address, in bytes with the IP
+     * header; 0 or less if it is unknown.
+     */
+    default int reportedPathMtu() {
+        return 0;
+    }
+
+    /**
      * Has {@link SleeveLink#longDatagramSent} called once when the next datagram leaves that is not
      * much shorter than the path allows. This is so from the beginning.
      */

@@ -27,6 +27,8 @@ final class PathWatchTest {
     private final class Path implements SleeveLinkActions {
         private final Deque<long[]> answers = new ArrayDeque<>();
         private int mtu = LINK_MTU;
+        private int reported = LINK_MTU;
+        private int lowestInnerMtu = Integer.MAX_VALUE;
         private long roundTripNanos = TimeUnit.MILLISECONDS.toNanos(5);
         private boolean refused;
         private boolean awaited = true;
@@ -41,6 +43,11 @@ final class PathWatchTest {
             } else if (packet <= mtu) {
                 answers.add(new long[] {nowNanos + roundTripNanos, packet - OVERHEAD});
             }
+        }
+
+        @Override
+        public int reportedPathMtu() {
+            return reported;
         }
 
         @Override
@@ -69,7 +76,9 @@ final class PathWatchTest {
         public void remoteAddress(InetSocketAddress address) {}
 
         @Override
-        public void mtuChanged(int innerMtu, int maxPayload) {}
+        public void mtuChanged(int innerMtu, int maxPayload) {
+            lowestInnerMtu = Math.min(lowestInnerMtu, innerMtu);
+        }
 
         @Override
         public void fragmentationWorks(boolean works) {}
@@ -102,6 +111,34 @@ final class PathWatchTest {
             }
             link.onTimer(nowNanos);
         }
+    }
+
+    @Test
+    void shouldKeepTheMtuWhenTheKernelReportsThatOfAnotherPath() {
+        path.reported = 1_376;
+        path.roundTripNanos = TimeUnit.MILLISECONDS.toNanos(400);
+        establish();
+        pass(30, true);
+        assertEquals(LINK_MTU - OVERHEAD, path.lowestInnerMtu);
+    }
+
+    @Test
+    void shouldFollowAtTheNextCheckWhenARouterReportsANarrowerPath() {
+        establish();
+        path.mtu = 1_380;
+        path.reported = 1_380;
+        pass(2.2, true);
+        assertEquals(1_380 - OVERHEAD, link.innerMtu());
+    }
+
+    @Test
+    void shouldFollowTheReportWhenNoLongDatagramsLeave() {
+        establish();
+        pass(3, false);
+        path.mtu = 600;
+        path.reported = 600;
+        pass(5, false);
+        assertEquals(600 - OVERHEAD, link.innerMtu());
     }
 
     @Test
