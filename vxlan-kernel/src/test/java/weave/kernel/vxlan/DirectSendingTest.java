@@ -20,6 +20,7 @@ import weave.core.tuning.Dscp;
 import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.BpfTunnelKey;
+import weave.linux.netlink.TcConstants;
 import weave.testkit.Privileged;
 import weave.testkit.Seed;
 
@@ -137,6 +138,30 @@ class DirectSendingTest {
             sum = (sum & 0xFFFF) + (sum >>> 16);
         }
         return ~sum & 0xFFFF;
+    }
+
+    @Test
+    void shouldLeaveFramesToUserSpaceWhenTheyWouldPassANarrowIpStack() {
+        byte[] ip = frame(100, true);
+        byte[] other = ip.clone();
+        ByteBuffer.wrap(other).putShort(12, (short) 0x88B5);
+        peers.setCarries(NEIGHBOUR, DatapathMaps.CARRYING_DIRECTLY);
+        assertEquals(TcConstants.TC_ACT_UNSPEC, verdict(ip));
+
+        lead(6784, 0xC000_0201);
+        assertEquals(REDIRECTED, verdict(ip));
+        assertEquals(TcConstants.TC_ACT_UNSPEC, verdict(other));
+    }
+
+    /** That of the TAP's program: the port's sends every frame while no daemon runs. */
+    private int verdict(byte[] frame) {
+        try (BpfProgram atTap =
+                BpfProgram.load(
+                        "weave_test",
+                        BpfConstants.BPF_PROG_TYPE_SCHED_CLS,
+                        OutboundProgram.assembleForTap(maps, (int) BpfTunnelKey.SIZE))) {
+            return atTap.testRun(arena.allocateFrom(JAVA_BYTE, frame), after).result();
+        }
     }
 
     @Test
