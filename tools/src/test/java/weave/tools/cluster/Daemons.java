@@ -140,6 +140,13 @@ final class Daemons implements AutoCloseable {
                                 && report.at("/ServiceTranslation/Active").asBoolean() == isOn);
     }
 
+    /** Sets variables as {@code kubectl set env} takes them, and restarts all daemons at once. */
+    void restartWith(String variables) {
+        cluster.kubectl("-n kube-system set env daemonset/weave-net " + variables);
+        cluster.kubectl("-n kube-system delete pods -l name=weave-net --ignore-not-found");
+        awaitCarriedBy("fastdp");
+    }
+
     /** Updates the DaemonSet if the setting changes. */
     void useDirectRouting(boolean isOn) {
         if (isOn != isDirect) {

@@ -1,0 +1,184 @@
+package weave.tools.hosts;
+
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import java.util.Optional;
+import java.net.InetAddress;
+import weave.testkit.Soak;
+import weave.tools.equivalence.Session;
+import org.junit.jupiter.api.Timeout;
+import weave.tools.equivalence.Server;
+import java.util.List;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import weave.tools.equivalence.Workload;
+import java.util.concurrent.atomic.AtomicReference;
+import weave.testkit.Privileged;
+import weave.testkit.Seed;
+import weave.tools.equivalence.Site;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import weave.testkit.Await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.time.Duration;
+import java.net.InetSocketAddress;
+import java.util.stream.Collectors;
+import weave.tools.equivalence.Session.Transport;
+import weave.tools.equivalence.Site.Filter;
+
+/** Applications see the same network on weaved as on Linux's bridge, VXLAN and netfilter. */
+@Privileged
+class EquivalenceIT {
+    private static final String SMALL_TABLE = "--connection-table-size=" + Workload.SMALL_TABLE;
+    private static final String EVICTED = "weave_connection_table_evictions_total{state=\"finished\"}";
+
+    /** A crowd leaves its connections' ports to netfilter for some minutes. */
+    private static final int ROUNDS_PER_CROWD = 25;
+
+    @RegisterExtension final Lab lab = Lab.vxlan();
+
+    @Test
+    void shouldGiveTheOutcomesOfLinuxWhenTheWorkloadIsRandom() throws Exception {
+        compare(Duration.ZERO);
+    }
+
+    @Soak
+    @Test
+    @Tag("equivalence")
+    @Timeout(2700)
+    void shouldGiveTheOutcomesOfLinuxWhenTheWorkloadRunsForHalfAnHour() throws Exception {
+        compare(Duration.ofMinutes(30));
+    }
+
+    private void compare(Duration atLeast) throws Exception {
+        long seed = Seed.next(EquivalenceIT.class);
+        try (WeavedSite site = new WeavedSite(lab, Host.WEAVED, SMALL_TABLE);
+                Workload weaved = new Workload(site, seed);
+                Workload linux = new Workload(new LinuxSite(lab, site), seed)) {
+            long end = System.nanoTime() + atLeast.toNanos();
+            boolean isLast = false;
+            for (int round = 1; !isLast; round++) {
+                assertIterableEquals(linux.round(), weaved.round(), "round " + round);
+                isLast = System.nanoTime() - end > 0;
+                if (isLast || round % ROUNDS_PER_CROWD == 0) {
+                    site.awaitTranslation();
+                    assertIterableEquals(linux.crowd(), weaved.crowd(), "crowd " + round);
+                    System.out.println(round + " rounds agree with Linux");
+                }
+            }
+            assertTrue(WeavedSite.metric(site.one, "weave_service_translated_bytes_total") > 0);
+            Await.until(
+                    () -> "evictions and a finding in " + site.one.get("/status"),
+                    Host.SOON,
+                    () -> WeavedSite.metric(site.one, EVICTED) > 0 && site.one.get("/status").contains("ConnectionTableFull"));
+        }
+    }
+
+    @Test
+    void shouldTreatOpenConnectionsAsLinuxDoesWhenTheirSurroundingsChange() throws Exception {
+        try (WeavedSite site = new WeavedSite(lab, Host.WEAVED);
+                Server _ = new Server("remote", site.namespace("remote"), Site.PORT);
+                Server _ = new Server("remote", site.namespace("remote"), Site.FILTERED_PORT);
+                Session translated = connectDirectly(site, site.service("plain"));
+                Session filtered = connectDirectly(site, remote(site, Site.FILTERED_PORT))) {
+            verifyResizing(site, List.of(translated, filtered));
+            verifyRulesWithoutDaemon(site, filtered);
+            verifyNewOwnerOfTheAddress(site, translated);
+        }
+    }
+
+    private static InetSocketAddress remote(Site site, int port) {
+        return new InetSocketAddress(InetAddress.ofLiteral(site.address("remote")), port);
+    }
+
+    /** The first connection between two containers may cross the bridge. */
+    static Session connectDirectly(WeavedSite site, InetSocketAddress target) {
+        AtomicReference<Session> last = new AtomicReference<>();
+        Await.until(
+                "a connection to " + target + " bypasses conntrack",
+                Host.SOON,
+                () -> {
+                    Session session = Session.open(site.namespace("near"), Transport.TCP, target);
+                    Optional.ofNullable(last.getAndSet(session)).ifPresent(Session::close);
+                    return session.call().startsWith("remote") && tracked(site, session).isEmpty();
+                });
+        return last.get();
+    }
+
+    /** What conntrack lists of a session of {@code near}, on both hosts. */
+    static String tracked(HostSite site, Session session) {
+        String list = "conntrack -L -p tcp -s %s --sport %d".formatted(site.address("near"), session.sourcePort());
+        return site.hosts().stream()
+                .map(host -> host.namespace().run(list.split(" ")).orFail())
+                .collect(Collectors.joining());
+    }
+
+    static void assertDirect(HostSite site, List<Session> sessions) {
+        for (Session session : sessions) {
+            String result = session.call();
+            assertTrue(result.startsWith("remote"), result);
+            assertEquals("", tracked(site, session));
+        }
+    }
+
+    private static void verifyResizing(WeavedSite site, List<Session> open) {
+        site.handOver(site.one, "--connection-table-size=524288");
+
+        assertDirect(site, open);
+        Await.until(
+                () -> "the new size in " + site.one.weave("status", "dataplane"),
+                Host.SOON,
+                () -> site.one.weave("status", "dataplane").orFail().contains(" of 524288 "));
+    }
+
+    private static void verifyRulesWithoutDaemon(WeavedSite site, Session open) {
+        site.two.kill();
+        site.setFilter(Filter.BY_PORT);
+
+        for (String client : List.of("near", "far")) {
+            Await.until(
+                    "the rule rejects " + client,
+                    Host.SOON,
+                    () -> {
+                        try (Session next = Session.open(site.namespace(client), Transport.TCP, remote(site, Site.FILTERED_PORT))) {
+                            return next.call().equals(Session.REFUSED);
+                        }
+                    });
+        }
+        assertDirect(site, List.of(open));
+        site.setFilter(Filter.NONE);
+        site.two.start(site.flags(site.two));
+        site.one.awaitCarriedBy("fastdp", site.two);
+        assertDirect(site, List.of(open));
+    }
+
+    /** The backend vanishes without closing its connections, as when its node loses power. */
+    private static void verifyNewOwnerOfTheAddress(WeavedSite site, Session open) {
+        site.two.weave("detach", site.address("remote") + "/16", site.namespace("remote").name()).orFail();
+        site.createPod("remote");
+
+        assertEquals(Session.RESET, open.call());
+    }
+
+    @Test
+    void shouldApplyANewRuleWhenNeitherADaemonNorEndpointProgramsRun() throws Exception {
+        Host one = lab.host("one");
+        Host two = lab.host("two");
+        lab.cable(one, two);
+        one.start("--no-dns", "--flows=false");
+        two.start("--no-dns", "--flows=false", "--peers=" + one.address());
+        Container near = lab.attached(one);
+        Container far = lab.attached(two);
+        one.awaitCarriedBy("fastdp", two);
+        near.awaitReaches(far, Host.SOON);
+        two.kill();
+
+        for (String rule : List.of("bridge forward ip saddr " + near.ip(), "bridge forward ip saddr " + far.ip(), "ip output udp dport 6784")) {
+            String[] parts = rule.split(" ", 3);
+            String table = "table %1$s ops { chain c { type filter hook %2$s priority 0; %3$s drop; }; }";
+            two.namespace().run("nft", table.formatted((Object[]) parts)).orFail();
+            near.awaitCutOffFrom(far, Host.SOON);
+            two.namespace().run("nft", "delete table " + parts[0] + " ops").orFail();
+            near.awaitReaches(far, Host.SOON);
+        }
+    }
+}
