@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
 # Part of tools/check: the parts of --soak. A part is a function soak_NAME; most select tests by tags.
 
-SOAK_PARTS=(seeds long timing history boundary policy chart oldest families sid released kernels nics install)
+SOAK_PARTS=(seeds long timing history boundary equivalence policy chart oldest families sid released kernels nics install)
 SID_PACKAGES=(containerd containernetworking-plugins docker.io docker-compose)
 WITH_SOAK=-Dexcluded.tests=kernel-lab
 # The releases that this version must work with. A test of one of them alone has its name as a tag.
@@ -23,12 +23,12 @@ run_soak() {
 soak_seeds() { unit_tests -Pprivileged "-Dtest.seed=$SRANDOM" -Dsurefire.reportNameSuffix=seeds; }
 
 soak_long() {
-    local tags='-Dgroups=soak&!alone&!sid&!released'
+    local tags='-Dgroups=soak&!alone&!sid&!released&!equivalence'
     unit_tests -Pprivileged "$WITH_SOAK" "$tags" && parallel_tests "$WITH_SOAK" "$tags"
 }
 
 soak_timing() {
-    local tags='soak&alone&!guest&!policy&!chart&!released&!history&!boundary'
+    local tags='soak&alone&!guest&!policy&!chart&!released&!history&!boundary&!equivalence'
     run_tests -Pprivileged surefire:test "$WITH_SOAK" "-Dgroups=$tags" -Dsurefire.reportNameSuffix=timing \
         && serial_tests "$WITH_SOAK" "-Dalone.tests=$tags" -Dsurefire.reportNameSuffix=timing
 }
@@ -41,6 +41,11 @@ soak_history() {
 soak_boundary() {
     serial_tests "$WITH_SOAK" '-Dalone.tests=soak&boundary' -Dsurefire.reportNameSuffix=boundary
     kernel_tests --kernel process --tests weave.tools.hosts.BoundaryKernelIT
+}
+
+# Together its tests take longer than the hour after which Maven would end their JVM.
+soak_equivalence() {
+    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&equivalence' -Dfailsafe.timeout=9000 -Dsurefire.reportNameSuffix=equivalence
 }
 
 soak_policy() { serial_tests "$WITH_SOAK" '-Dalone.tests=soak&policy' -Dsurefire.reportNameSuffix=policy; }

@@ -160,7 +160,7 @@ spec:
             memory: 1Gi
           requests:
             cpu: 50m
-            memory: 192Mi
+            memory: 256Mi
         volumeMounts:
         - {name: socket, mountPath: /run/weave}
         # Runtimes mount the network namespaces of new pods here.

@@ -26,7 +26,7 @@ loadKernelModules: true
 
 # The heap is limited to 512 MB, and `weave` in the same container has its own. A CPU limit would delay frames.
 resources:
-  requests: {cpu: 50m, memory: 192Mi}
+  requests: {cpu: 50m, memory: 256Mi}
   limits: {memory: 1Gi}
 
 # A node needs room for a second pod during its update, or the scheduler evicts other pods. With maxSurge: 0

@@ -29,6 +29,16 @@ public final class BypassState {
         };
     }
 
+    /** Describes a verdict that lets all frames bypass; rules may still concern ClusterIPs. */
+    static String withoutRules(FilterVerdict verdict) {
+        return "no filter rules apply"
+                + (verdict.reason().isEmpty() ? "" : "; " + verdict.reason());
+    }
+
+    String reason() {
+        return verdict.get().reason();
+    }
+
     BypassMode mode() {
         return modeFor(verdict.get());
     }

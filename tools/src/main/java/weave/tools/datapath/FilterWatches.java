@@ -64,7 +64,9 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
     }
 
     private static void heedBridge(BridgeBypass bypass, BypassState state, FilterVerdict verdict) {
-        log(verdict);
+        if (!verdict.reason().equals(state.reason())) {
+            log(verdict);
+        }
         apply(bypass, state, verdict);
     }
 
@@ -84,7 +86,7 @@ record FilterWatches(FilterWatch bridge, Optional<FilterWatch> output, FilterThr
         LOG.log(
                 Level.INFO,
                 switch (BypassState.modeFor(verdict)) {
-                    case ALL -> "bridge bypass is on: no filter rules apply";
+                    case ALL -> "bridge bypass is on: " + BypassState.withoutRules(verdict);
                     case PER_CONNECTION, BY_ADDRESS ->
                             "bridge bypass is per connection: " + verdict.reason();
                     case OFF -> ON_BRIDGE + verdict.reason();

@@ -25,7 +25,7 @@ final class HeldAddresses {
         enforcer = programs;
     }
 
-    /** Standard rules decide by address only for NAT, which must not begin in mid-connection. */
+    /** Only an operator's rules move open connections: our masquerading would break them. */
     private void write(PolicyEnforcer programs) {
         programs.holdOnBridge(verdict.heldAddresses(), verdict.rules() == BridgeRules.BY_ADDRESS);
     }

@@ -119,7 +119,7 @@ record WatchedBypass(
         paths.put(
                 CONTAINERS,
                 switch (BypassState.modeFor(verdict)) {
-                    case ALL -> "past the bridge: no filter rules apply";
+                    case ALL -> "past the bridge: " + BypassState.withoutRules(verdict);
                     case PER_CONNECTION, BY_ADDRESS ->
                             "past the bridge per connection: " + verdict.reason();
                     case OFF -> "over the bridge: " + verdict.reason();

@@ -1,17 +1,18 @@
 package weave.tools.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertIterableEquals;
-import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.Tag;
-import weave.tools.equivalence.Site;
-import java.util.ArrayList;
-import weave.testkit.Soak;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.util.List;
-import org.junit.jupiter.api.Timeout;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import weave.testkit.Seed;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
+import weave.testkit.Seed;
+import weave.testkit.Soak;
+import weave.tools.equivalence.Site;
 import weave.tools.equivalence.Workload;
 
 /**
@@ -57,7 +58,8 @@ class ClusterEquivalenceIT {
                 List<String> nftables = run(cluster, site, "nftables", rounds);
                 assertEquals(0, daemons.metric("node1", TRANSLATED_BYTES));
 
-                daemons.restartWith("EXTRA_ARGS=--connection-table-size=" + 8 * Workload.SMALL_TABLE);
+                daemons.restartWith(
+                        "EXTRA_ARGS=--connection-table-size=" + 8 * Workload.SMALL_TABLE);
                 handsOver = rounds > 1;
                 assertIterableEquals(nftables, run(cluster, site, "nftables", rounds));
                 assertIterableEquals(iptables, run(cluster, site, "iptables", rounds));

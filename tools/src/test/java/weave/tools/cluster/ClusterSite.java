@@ -1,19 +1,19 @@
 package weave.tools.cluster;
 
-import java.net.InetAddress;
-import java.util.SortedMap;
-import java.util.List;
-import java.util.stream.Stream;
-import weave.testkit.NetworkNamespace;
-import java.util.TreeMap;
-import java.net.InetSocketAddress;
-import java.util.Map;
-import java.util.HashMap;
-import weave.kernel.tc.Filter;
-import weave.tools.equivalence.Site;
-import java.util.ArrayList;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import weave.kernel.tc.Filter;
+import weave.testkit.NetworkNamespace;
 import weave.tools.equivalence.Router;
+import weave.tools.equivalence.Site;
 
 /** A {@link Site} on two nodes of the cluster. Its services have EndpointSlices of its own. */
 final class ClusterSite implements Site, AutoCloseable {
@@ -79,11 +79,14 @@ final class ClusterSite implements Site, AutoCloseable {
                         + "{\"status\":{\"loadBalancer\":{\"ingress\":[{\"ip\":\"%s\"}]}}}"
                                 .formatted(Family.IPV4.external(BALANCER)));
         createService(
-                "nearby", "type: NodePort, externalTrafficPolicy: Local", ", nodePort: " + LOCAL_NODE_PORT);
+                "nearby",
+                "type: NodePort, externalTrafficPolicy: Local",
+                ", nodePort: " + LOCAL_NODE_PORT);
         createService("sticky", "sessionAffinity: ClientIP", "");
         List.of("empty", "moving").forEach(name -> createService(name, "type: ClusterIP", ""));
         for (String name : List.of("plain", "nearby", "sticky")) {
-            Family.ofCluster().forEach(one -> setEndpoints(name, one, Map.of("remote", State.READY)));
+            Family.ofCluster()
+                    .forEach(one -> setEndpoints(name, one, Map.of("remote", State.READY)));
         }
     }
 
@@ -101,16 +104,15 @@ final class ClusterSite implements Site, AutoCloseable {
 
     private void setEndpoints(String service, Family family, Map<String, State> endpoints) {
         List<String> all = new ArrayList<>();
-        endpoints.forEach(
-                (pod, state) ->
-                        all.add(
-                                ("{addresses: ['%s'], nodeName: node%d, conditions: {ready: %b,"
-                                                + " serving: true, terminating: %b}}")
-                                        .formatted(
-                                                family.among(addresses.get(pod)),
-                                                FIRST_PODS.contains(pod) ? 1 : 2,
-                                                state == State.READY,
-                                                state == State.DRAINING)));
+        endpoints.forEach((pod, state) ->
+                all.add(
+                        ("{addresses: ['%s'], nodeName: node%d, conditions: {ready: %b,"
+                                        + " serving: true, terminating: %b}}")
+                                .formatted(
+                                        family.among(addresses.get(pod)),
+                                        FIRST_PODS.contains(pod) ? 1 : 2,
+                                        state == State.READY,
+                                        state == State.DRAINING)));
         cluster.applyOnServer(
                 """
                 apiVersion: discovery.k8s.io/v1
@@ -123,7 +125,12 @@ final class ClusterSite implements Site, AutoCloseable {
                 ports: %4$s
                 endpoints: %5$s
                 """
-                        .formatted(service, family.choose(4, 6), space.name(), PORTS.formatted(PORT, ""), all));
+                        .formatted(
+                                service,
+                                family.choose(4, 6),
+                                space.name(),
+                                PORTS.formatted(PORT, ""),
+                                all));
     }
 
     @Override
@@ -153,10 +160,13 @@ final class ClusterSite implements Site, AutoCloseable {
         for (Family family : Family.ofCluster()) {
             routes.put(family + " pod", socket(family.among(addresses.get("remote")), PORT));
             for (String name : List.of("plain", "sticky")) {
-                routes.put(family + " " + name, socket(family.among(addresses.get(name)), SERVICE_PORT));
+                routes.put(
+                        family + " " + name,
+                        socket(family.among(addresses.get(name)), SERVICE_PORT));
             }
             routes.put(family + " NodePort on node1", socket(family.node(1), NODE_PORT));
-            routes.put(family + " local NodePort on node2", socket(family.node(2), LOCAL_NODE_PORT));
+            routes.put(
+                    family + " local NodePort on node2", socket(family.node(2), LOCAL_NODE_PORT));
         }
         return routes;
     }

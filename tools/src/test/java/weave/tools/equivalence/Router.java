@@ -1,6 +1,7 @@
 package weave.tools.equivalence;
 
 import weave.testkit.NetworkNamespace;
+
 /** A VPN gateway in a pod, which routes a client into the network without NAT. */
 public final class Router {
     public static final String CLIENT = "100.64.0.2";

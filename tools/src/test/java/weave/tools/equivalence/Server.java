@@ -1,21 +1,22 @@
 package weave.tools.equivalence;
 
-import java.net.InetAddress;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.io.DataInputStream;
-import java.util.Set;
-import java.net.Socket;
-import weave.testkit.NetworkNamespace;
-import java.util.Map;
-import java.util.SplittableRandom;
-import java.net.ServerSocket;
-import java.net.DatagramSocket;
-import java.io.DataOutputStream;
-import java.net.DatagramPacket;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import weave.testkit.NetworkNamespace;
+
 /**
  * A TCP and UDP server that verifies each request, and responds with its name and the client's
  * address as it sees it.
@@ -44,7 +45,8 @@ public final class Server implements AutoCloseable {
     /**
      * @param address the source of its datagrams, on a host with several; {@code null} for all
      */
-    Server(String name, NetworkNamespace namespace, int port, InetAddress address) throws Exception {
+    Server(String name, NetworkNamespace namespace, int port, InetAddress address)
+            throws Exception {
         this.name = name;
         listener = namespace.call(() -> new ServerSocket(port, BACKLOG, address));
         datagrams = namespace.call(() -> new DatagramSocket(port, address));
@@ -113,7 +115,9 @@ public final class Server implements AutoCloseable {
             try {
                 DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
                 datagrams.receive(packet);
-                var in = new DataInputStream(new ByteArrayInputStream(buffer, 0, packet.getLength()));
+                var in =
+                        new DataInputStream(
+                                new ByteArrayInputStream(buffer, 0, packet.getLength()));
                 in.skipNBytes(Long.BYTES);
                 packet.setData(respond(in, packet.getAddress()));
                 datagrams.send(packet);

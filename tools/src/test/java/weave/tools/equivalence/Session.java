@@ -1,30 +1,31 @@
 package weave.tools.equivalence;
 
-import java.util.ArrayList;
-import java.nio.channels.DatagramChannel;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.util.concurrent.TimeUnit;
-import java.util.List;
-import java.net.SocketTimeoutException;
-import java.nio.channels.SocketChannel;
-import weave.testkit.NetworkNamespace;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.net.DatagramPacket;
-import java.net.InetSocketAddress;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.atomic.AtomicLong;
-import java.io.DataInputStream;
-import java.util.SortedMap;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.net.Socket;
-import java.net.DatagramSocket;
-import java.io.InputStream;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.io.ByteArrayOutputStream;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import weave.testkit.NetworkNamespace;
+
 /** A client's TCP connection or UDP socket, whose results are what an application would see. */
 public final class Session implements AutoCloseable {
     public static final String REFUSED = "refused";
@@ -93,14 +94,13 @@ public final class Session implements AutoCloseable {
     /** Opens TCP sessions, without connecting them. */
     public static List<Session> pool(NetworkNamespace at, InetSocketAddress target, int size)
             throws Exception {
-        return at.call(
-                () -> {
-                    List<Session> pool = new ArrayList<>();
-                    while (pool.size() < size) {
-                        pool.add(new Session(Transport.TCP, target, 0));
-                    }
-                    return pool;
-                });
+        return at.call(() -> {
+            List<Session> pool = new ArrayList<>();
+            while (pool.size() < size) {
+                pool.add(new Session(Transport.TCP, target, 0));
+            }
+            return pool;
+        });
     }
 
     /** Makes a small call on each session, and counts the results. */
@@ -116,23 +116,23 @@ public final class Session implements AutoCloseable {
      * @param perSecond at most
      * @return how many got no response
      */
-    public static int lookUp(NetworkNamespace at, InetSocketAddress server, int count, int perSecond)
+    public static int lookUp(
+            NetworkNamespace at, InetSocketAddress server, int count, int perSecond)
             throws Exception {
-        return at.call(
-                () -> {
-                    int lost = 0;
-                    long start = System.nanoTime();
-                    for (int i = 0; i < count; i++) {
-                        long due = start + TimeUnit.SECONDS.toNanos(i) / perSecond;
-                        LockSupport.parkNanos(due - System.nanoTime());
-                        try (Session lookup = new Session(Transport.UDP, server, 0)) {
-                            lookup.exchange(SMALL, SMALL, TCP_TIMEOUT_MILLIS);
-                        } catch (IOException _) {
-                            lost++;
-                        }
-                    }
-                    return lost;
-                });
+        return at.call(() -> {
+            int lost = 0;
+            long start = System.nanoTime();
+            for (int i = 0; i < count; i++) {
+                long due = start + TimeUnit.SECONDS.toNanos(i) / perSecond;
+                LockSupport.parkNanos(due - System.nanoTime());
+                try (Session lookup = new Session(Transport.UDP, server, 0)) {
+                    lookup.exchange(SMALL, SMALL, TCP_TIMEOUT_MILLIS);
+                } catch (IOException _) {
+                    lost++;
+                }
+            }
+            return lost;
+        });
     }
 
     public int sourcePort() {

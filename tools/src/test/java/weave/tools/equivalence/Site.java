@@ -1,9 +1,10 @@
 package weave.tools.equivalence;
 
+import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.SortedMap;
 import weave.testkit.NetworkNamespace;
-import java.util.Map;
-import java.net.InetSocketAddress;
+
 /**
  * A network of two nodes on which a {@link Workload} runs. The first node has the pods {@code
  * near}, {@code hog}, {@code router} and {@code local}, the second {@code far} and {@code remote}.
@@ -38,7 +39,8 @@ public interface Site {
                     }
                     """
                             .formatted(condition, FILTERED_PORT);
-            return "add table ip operator; delete table ip operator\n" + (this == NONE ? "" : table);
+            return "add table ip operator; delete table ip operator\n"
+                    + (this == NONE ? "" : table);
         }
     }
 
@@ -61,7 +63,9 @@ public interface Site {
      */
     InetSocketAddress service(String name);
 
-    /** Further addresses by which pods reach {@code remote}, such as NodePorts, by a description. */
+    /**
+     * Further addresses by which pods reach {@code remote}, such as NodePorts, by a description.
+     */
     SortedMap<String, InetSocketAddress> otherRoutes();
 
     /** Replaces the endpoints of {@code moving}, by their pods; may take effect later. */

@@ -1,23 +1,24 @@
 package weave.tools.equivalence;
 
-import java.util.Random;
-import java.util.ArrayList;
-import java.util.function.Supplier;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import weave.testkit.Await;
-import java.time.Duration;
-import java.net.InetSocketAddress;
-import java.net.InetAddress;
-import java.util.Collection;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.SortedMap;
-import java.net.Inet6Address;
-import java.util.Collections;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.TreeMap;
 import weave.tools.equivalence.Session.Transport;
 import weave.tools.equivalence.Site.Filter;
 import weave.tools.equivalence.Site.State;
@@ -93,7 +94,8 @@ public final class Workload implements AutoCloseable {
     /** One pod opens more connections than a small table holds, and the others go on. */
     public List<String> crowd() throws Exception {
         transcript.clear();
-        List<Session> crowd = Session.pool(site.namespace("hog"), site.service("plain"), SMALL_TABLE);
+        List<Session> crowd =
+                Session.pool(site.namespace("hog"), site.service("plain"), SMALL_TABLE);
         try {
             String all = "\\{remote got [^=]*=" + crowd.size() + "}";
             expect("hog connects", all, Session.callAll(crowd).toString());
@@ -149,9 +151,15 @@ public final class Workload implements AutoCloseable {
         SortedMap<String, InetSocketAddress> all = new TreeMap<>(toRemote);
         all.putAll(site.otherRoutes());
         for (String pod : PODS) {
-            all.forEach(
-                    (name, target) ->
-                            await(pod + " reaches " + name, "remote .*", () -> callOnce(pod, Transport.TCP, target)));
+            all.forEach((name, target) ->
+                    await(
+                            pod + " reaches " + name,
+                            "remote .*",
+                            () -> callOnce(pod, Transport.TCP, target)));
+            await(
+                    pod + " is refused",
+                    Session.REFUSED,
+                    () -> callOnce(pod, Transport.UDP, site.service("empty")));
         }
     }
 
@@ -170,7 +178,8 @@ public final class Workload implements AutoCloseable {
             Transport transport = any(List.of(Transport.values()));
             call(client, transport, name, targets.get(name));
         }
-        PODS.forEach(pod -> call(pod, any(List.of(Transport.values())), "empty", site.service("empty")));
+        PODS.forEach(
+                pod -> call(pod, any(List.of(Transport.values())), "empty", site.service("empty")));
         call("near", Transport.UDP, "node2", pod("node2", Site.PORT));
     }
 
@@ -189,10 +198,11 @@ public final class Workload implements AutoCloseable {
         String pattern =
                 List.of("empty", "a closed port").contains(name)
                         ? Session.REFUSED
-                        : "%s got %d bytes from .*, sent %d bytes".formatted(server, request, response);
+                        : "%s got %d bytes from .*, sent %d bytes"
+                                .formatted(server, request, response);
         try (Session session = open(client, transport, target)) {
             expect(
-                    "%s calls %s by %s".formatted(client, name, transport),
+                    "%s sends %d bytes to %s by %s".formatted(client, request, name, transport),
                     pattern,
                     session.call(request, response));
         }
@@ -204,7 +214,11 @@ public final class Workload implements AutoCloseable {
             String target = any(toRemote.keySet());
             Transport transport = any(List.of(Transport.values()));
             Session session = open(client, transport, toRemote.get(target));
-            keep("%s to %s by %s".formatted(client, target, transport), transport, session, "remote");
+            keep(
+                    "%s to %s by %s".formatted(client, target, transport),
+                    transport,
+                    session,
+                    "remote");
         }
     }
 
@@ -253,10 +267,15 @@ public final class Workload implements AutoCloseable {
         try {
             for (String target : targets) {
                 sessions.add(
-                        Session.open(site.namespace(client), transport, toRemote.get(target), sourcePort));
+                        Session.open(
+                                site.namespace(client),
+                                transport,
+                                toRemote.get(target),
+                                sourcePort));
                 for (int i = sessions.size() - 1; i >= 0; i--) {
                     expect(
-                            "%s to %s of %s by %s".formatted(client, targets.get(i), targets, transport),
+                            "%s to %s of %s by %s"
+                                    .formatted(client, targets.get(i), targets, transport),
                             "remote .* sent " + (i + 1) + " bytes",
                             sessions.get(i).call(Session.SMALL, i + 1));
                 }
@@ -268,7 +287,8 @@ public final class Workload implements AutoCloseable {
 
     private void lookUp() throws Exception {
         for (String pod : PODS) {
-            int lost = Session.lookUp(site.namespace(pod), site.service("plain"), SMALL_TABLE, 2000);
+            int lost =
+                    Session.lookUp(site.namespace(pod), site.service("plain"), SMALL_TABLE, 2000);
             expect(pod + " loses lookups", "0", Integer.toString(lost));
         }
     }
@@ -316,7 +336,10 @@ public final class Workload implements AutoCloseable {
         site.setFilter(filter);
         InetSocketAddress filtered = pod("remote", Site.FILTERED_PORT);
         for (String pod : PODS) {
-            await(pod + " meets the filter " + filter, pattern, () -> callOnce(pod, Transport.TCP, filtered));
+            await(
+                    pod + " meets the filter " + filter,
+                    pattern,
+                    () -> callOnce(pod, Transport.TCP, filtered));
         }
     }
 

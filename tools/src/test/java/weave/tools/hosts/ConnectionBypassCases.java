@@ -207,6 +207,8 @@ abstract class ConnectionBypassCases {
             port = direct.sourcePort();
         }
         try (EchoClient translated = new EchoClient(node.client, port, service, SERVICE_PORT)) {
+            // A datagram is lost if the direct flow lasted long enough to count as established.
+            translated.echoesUdp(1_000);
             translated.assertEchoes();
         }
     }

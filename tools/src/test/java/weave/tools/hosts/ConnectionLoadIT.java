@@ -1,24 +1,26 @@
 package weave.tools.hosts;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import weave.testkit.Soak;
-import weave.tools.equivalence.Session;
 import org.junit.jupiter.api.Timeout;
-import weave.tools.equivalence.Server;
-import java.util.List;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import weave.testkit.Privileged;
-import java.util.Map;
-import weave.tools.equivalence.Site;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.util.concurrent.Future;
 import weave.testkit.Await;
-import java.time.Duration;
-import java.net.InetSocketAddress;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
+import weave.testkit.Privileged;
+import weave.testkit.Soak;
+import weave.tools.equivalence.Server;
+import weave.tools.equivalence.Session;
+import weave.tools.equivalence.Site;
+
 /** Connections on one node beside heavy DNS traffic, and beside a pod that fills the table. */
 @Soak
 @Privileged
@@ -48,21 +50,25 @@ class ConnectionLoadIT {
                 List<Future<Integer>> lost =
                         clients.stream()
                                 .map(site::namespace)
-                                .map(pod -> resolvers.submit(() -> Session.lookUp(pod, service, rate * SECONDS, rate)))
+                                .map(pod ->
+                                        resolvers.submit(() ->
+                                                Session.lookUp(pod, service, rate * SECONDS, rate)))
                                 .toList();
                 while (!lost.stream().allMatch(Future::isDone)) {
                     assertAllRespond(pool.subList(0, POOL / 2));
                     Thread.sleep(Duration.ofSeconds(SECONDS_PER_CHECK));
                 }
                 long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
-                System.out.println(seconds + " s:\n" + site.one.weave("status", "dataplane").orFail());
+                System.out.println(
+                        seconds + " s:\n" + site.one.weave("status", "dataplane").orFail());
                 for (Future<Integer> one : lost) {
                     assertEquals(0, one.get(), "lookups lost");
                 }
                 assertTrue(seconds < SECONDS * 1.05, "too slow for this rate: " + seconds + " s");
                 assertAllRespond(pool);
                 try (Session next = Session.pool(site.namespace("near"), service, 1).getFirst()) {
-                    EquivalenceIT.assertDirect(site, List.of(pool.getFirst(), pool.getLast(), next));
+                    EquivalenceIT.assertDirect(
+                            site, List.of(pool.getFirst(), pool.getLast(), next));
                 }
             } finally {
                 pool.forEach(Session::close);
@@ -89,7 +95,8 @@ class ConnectionLoadIT {
 
                 assertEquals(0, Session.lookUp(site.namespace("near"), service, size, 2000));
                 assertAllRespond(neighbour);
-                EquivalenceIT.assertDirect(site, List.of(neighbour.getFirst(), neighbour.getLast()));
+                EquivalenceIT.assertDirect(
+                        site, List.of(neighbour.getFirst(), neighbour.getLast()));
                 assertAllRespond(hog);
             } finally {
                 hog.forEach(Session::close);
@@ -100,6 +107,8 @@ class ConnectionLoadIT {
 
     private static void assertAllRespond(List<Session> pool) {
         Map<String, Integer> results = Session.callAll(pool);
-        assertTrue(results.keySet().stream().allMatch(one -> one.startsWith("remote")), results.toString());
+        assertTrue(
+                results.keySet().stream().allMatch(one -> one.startsWith("remote")),
+                results.toString());
     }
 }

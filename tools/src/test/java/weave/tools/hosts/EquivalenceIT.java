@@ -1,35 +1,37 @@
 package weave.tools.hosts;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import java.util.Optional;
-import java.net.InetAddress;
-import weave.testkit.Soak;
-import weave.tools.equivalence.Session;
 import org.junit.jupiter.api.Timeout;
-import weave.tools.equivalence.Server;
-import java.util.List;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import weave.tools.equivalence.Workload;
-import java.util.concurrent.atomic.AtomicReference;
+import weave.testkit.Await;
 import weave.testkit.Privileged;
 import weave.testkit.Seed;
-import weave.tools.equivalence.Site;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import weave.testkit.Await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.time.Duration;
-import java.net.InetSocketAddress;
-import java.util.stream.Collectors;
+import weave.testkit.Soak;
+import weave.tools.equivalence.Server;
+import weave.tools.equivalence.Session;
 import weave.tools.equivalence.Session.Transport;
+import weave.tools.equivalence.Site;
 import weave.tools.equivalence.Site.Filter;
+import weave.tools.equivalence.Workload;
 
 /** Applications see the same network on weaved as on Linux's bridge, VXLAN and netfilter. */
 @Privileged
 class EquivalenceIT {
     private static final String SMALL_TABLE = "--connection-table-size=" + Workload.SMALL_TABLE;
-    private static final String EVICTED = "weave_connection_table_evictions_total{state=\"finished\"}";
+    private static final String EVICTED =
+            "weave_connection_table_evictions_total{state=\"finished\"}";
 
     /** A crowd leaves its connections' ports to netfilter for some minutes. */
     private static final int ROUNDS_PER_CROWD = 25;
@@ -69,7 +71,9 @@ class EquivalenceIT {
             Await.until(
                     () -> "evictions and a finding in " + site.one.get("/status"),
                     Host.SOON,
-                    () -> WeavedSite.metric(site.one, EVICTED) > 0 && site.one.get("/status").contains("ConnectionTableFull"));
+                    () ->
+                            WeavedSite.metric(site.one, EVICTED) > 0
+                                    && site.one.get("/status").contains("ConnectionTableFull"));
         }
     }
 
@@ -106,7 +110,9 @@ class EquivalenceIT {
 
     /** What conntrack lists of a session of {@code near}, on both hosts. */
     static String tracked(HostSite site, Session session) {
-        String list = "conntrack -L -p tcp -s %s --sport %d".formatted(site.address("near"), session.sourcePort());
+        String list =
+                "conntrack -L -p tcp -s %s --sport %d"
+                        .formatted(site.address("near"), session.sourcePort());
         return site.hosts().stream()
                 .map(host -> host.namespace().run(list.split(" ")).orFail())
                 .collect(Collectors.joining());
@@ -139,7 +145,11 @@ class EquivalenceIT {
                     "the rule rejects " + client,
                     Host.SOON,
                     () -> {
-                        try (Session next = Session.open(site.namespace(client), Transport.TCP, remote(site, Site.FILTERED_PORT))) {
+                        try (Session next =
+                                Session.open(
+                                        site.namespace(client),
+                                        Transport.TCP,
+                                        remote(site, Site.FILTERED_PORT))) {
                             return next.call().equals(Session.REFUSED);
                         }
                     });
@@ -153,7 +163,9 @@ class EquivalenceIT {
 
     /** The backend vanishes without closing its connections, as when its node loses power. */
     private static void verifyNewOwnerOfTheAddress(WeavedSite site, Session open) {
-        site.two.weave("detach", site.address("remote") + "/16", site.namespace("remote").name()).orFail();
+        site.two
+                .weave("detach", site.address("remote") + "/16", site.namespace("remote").name())
+                .orFail();
         site.createPod("remote");
 
         assertEquals(Session.RESET, open.call());
@@ -172,9 +184,14 @@ class EquivalenceIT {
         near.awaitReaches(far, Host.SOON);
         two.kill();
 
-        for (String rule : List.of("bridge forward ip saddr " + near.ip(), "bridge forward ip saddr " + far.ip(), "ip output udp dport 6784")) {
+        for (String rule :
+                List.of(
+                        "bridge forward ip saddr " + near.ip(),
+                        "bridge forward ip saddr " + far.ip(),
+                        "ip output udp dport 6784")) {
             String[] parts = rule.split(" ", 3);
-            String table = "table %1$s ops { chain c { type filter hook %2$s priority 0; %3$s drop; }; }";
+            String table =
+                    "table %1$s ops { chain c { type filter hook %2$s priority 0; %3$s drop; }; }";
             two.namespace().run("nft", table.formatted((Object[]) parts)).orFail();
             near.awaitCutOffFrom(far, Host.SOON);
             two.namespace().run("nft", "delete table " + parts[0] + " ops").orFail();

@@ -1,17 +1,21 @@
 package weave.tools.hosts;
 
-import java.util.SortedMap;
+import static weave.tools.hosts.FlowProbes.PORT;
+import static weave.tools.hosts.KubeProxyRules.SERVICE_PORT;
+
 import java.net.InetAddress;
-import weave.testkit.NetworkNamespace;
-import java.util.Map;
+import java.net.InetSocketAddress;
 import java.util.Collections;
-import weave.tools.equivalence.Site;
-import weave.kernel.tc.Filter;
 import java.util.HashMap;
 import java.util.List;
-import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import weave.kernel.tc.Filter;
+import weave.testkit.NetworkNamespace;
 import weave.tools.equivalence.Router;
+import weave.tools.equivalence.Site;
+
 /**
  * A {@link Site} on two lab hosts. Both have br_netfilter, and iptables rules in the form of
  * kube-proxy's; subclasses supply the overlay.
@@ -48,7 +52,8 @@ abstract class HostSite implements Site {
                     .orFail();
         }
         SERVICES.forEach(service -> endpoints.put(service, Map.of()));
-        List.of("plain", "sticky").forEach(name -> endpoints.put(name, Map.of("remote", State.READY)));
+        List.of("plain", "sticky")
+                .forEach(name -> endpoints.put(name, Map.of("remote", State.READY)));
     }
 
     final List<Host> hosts() {
@@ -154,7 +159,8 @@ abstract class HostSite implements Site {
     private static final String JUMPS =
             """
             *filter
-            -A FORWARD -m conntrack --ctstate NEW -j KUBE-SERVICES
+            -A FORWARD -m conntrack --ctstate NEW \
+            -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
             COMMIT
             *nat
             -I PREROUTING -j KUBE-SERVICES
@@ -169,26 +175,29 @@ abstract class HostSite implements Site {
         chains.append(":KUBE-MARK-MASQ - [0:0]\n");
         StringBuilder nat = new StringBuilder("-A KUBE-MARK-MASQ -j MARK --or-mark 0x4000\n");
         for (String protocol : List.of("tcp", "udp")) {
-            endpoints.forEach(
-                    (service, all) -> {
-                        String chain = "KUBE-SVC-" + service + "-" + protocol;
-                        String match =
-                                "-d %s -p %s --dport %d -m comment --comment \"shop/%s"
-                                        .formatted(clusterIp(service), protocol, SERVICE_PORT, service);
-                        chains.append(":" + chain + " - [0:0]\n");
-                        if (all.isEmpty()) {
-                            filter.append("-A KUBE-SERVICES " + match + " has no endpoints\" -j REJECT\n");
-                        } else {
-                            nat.append(serviceRules(chain, match + " cluster IP\"", protocol, all));
-                        }
-                    });
-            String nodePort = "-A KUBE-SERVICES -m addrtype --dst-type LOCAL -p %s --dport %d -j ".formatted(protocol, NODE_PORT);
-            nat.append(nodePort + "KUBE-MARK-MASQ\n" + nodePort + "KUBE-SVC-plain-" + protocol + "\n");
+            endpoints.forEach((service, all) -> {
+                String chain = "KUBE-SVC-" + service + "-" + protocol;
+                String match =
+                        "-d %s -p %s --dport %d -m comment --comment \"shop/%s"
+                                .formatted(clusterIp(service), protocol, SERVICE_PORT, service);
+                chains.append(":" + chain + " - [0:0]\n");
+                if (all.isEmpty()) {
+                    filter.append("-A KUBE-SERVICES " + match + " has no endpoints\" -j REJECT\n");
+                } else {
+                    nat.append(serviceRules(chain, match + " cluster IP\"", protocol, all));
+                }
+            });
+            String nodePort =
+                    "-A KUBE-SERVICES -m addrtype --dst-type LOCAL -p %s --dport %d -j "
+                            .formatted(protocol, NODE_PORT);
+            nat.append(
+                    nodePort + "KUBE-MARK-MASQ\n" + nodePort + "KUBE-SVC-plain-" + protocol + "\n");
         }
         return filter + "COMMIT\n" + chains + nat + "COMMIT\n";
     }
 
-    private String serviceRules(String chain, String match, String protocol, Map<String, State> all) {
+    private String serviceRules(
+            String chain, String match, String protocol, Map<String, State> all) {
         String backend = Collections.min(all.entrySet(), Map.Entry.comparingByValue()).getKey();
         return """
         -A KUBE-SERVICES %2$s -j %1$s

@@ -1,9 +1,10 @@
 package weave.tools.hosts;
 
-import weave.testkit.NetworkNamespace;
-import java.util.Map;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import weave.testkit.NetworkNamespace;
+
 /** The reference: a bridge and a VXLAN device on each host, and weaved's masquerading rules. */
 final class LinuxSite extends HostSite {
     private final Map<Host, String> gateways = new HashMap<>();

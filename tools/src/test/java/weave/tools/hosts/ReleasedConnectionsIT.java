@@ -1,23 +1,24 @@
 package weave.tools.hosts;
 
-import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import weave.testkit.Soak;
-import weave.tools.equivalence.Session;
-import org.junit.jupiter.api.Tag;
-import weave.tools.equivalence.Server;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Privileged;
-import java.util.Map;
-import weave.tools.equivalence.Site;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.net.InetSocketAddress;
-import org.junit.jupiter.api.AfterEach;
+import weave.testkit.Soak;
+import weave.tools.equivalence.Server;
+import weave.tools.equivalence.Session;
 import weave.tools.equivalence.Session.Transport;
+import weave.tools.equivalence.Site;
 
 /** Direct, translated and kube-proxy's connections through an upgrade and a rollback. */
 @Soak
@@ -54,7 +55,8 @@ class ReleasedConnectionsIT {
 
     private void openMore(WeavedSite site) {
         var pod = new InetSocketAddress(InetAddress.ofLiteral(site.address("remote")), Site.PORT);
-        for (InetSocketAddress target : List.of(pod, site.service("plain"), site.service("sticky"))) {
+        for (InetSocketAddress target :
+                List.of(pod, site.service("plain"), site.service("sticky"))) {
             for (String client : List.of("near", "far")) {
                 for (Transport transport : Transport.values()) {
                     Session session = Session.open(site.namespace(client), transport, target);

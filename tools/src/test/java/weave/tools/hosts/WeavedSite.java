@@ -1,17 +1,18 @@
 package weave.tools.hosts;
 
-import java.util.ArrayList;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.stream.Stream;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import weave.testkit.NetworkNamespace;
 import java.util.Map;
+import java.util.stream.Stream;
 import weave.testkit.Await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import weave.tools.kubernetes.ServiceObjects;
+import weave.testkit.NetworkNamespace;
 import weave.tools.kubernetes.FakePolicyObjects.Kind;
+import weave.tools.kubernetes.ServiceObjects;
 
 /** The site with weaved on both hosts, which learns the services from an API server. */
 final class WeavedSite extends HostSite implements AutoCloseable {
@@ -26,7 +27,7 @@ final class WeavedSite extends HostSite implements AutoCloseable {
      */
     WeavedSite(Lab lab, String program, String... more) throws Exception {
         super(lab);
- firstFlags = List.of(more);
+        firstFlags = List.of(more);
         for (Host host : hosts()) {
             flags.put(
                     host,
@@ -36,7 +37,8 @@ final class WeavedSite extends HostSite implements AutoCloseable {
         }
         for (String name : SERVICES) {
             ObjectNode service = ServiceObjects.service(name, clusterIp(name));
-            service.withObject("/spec").put("sessionAffinity", name.equals("sticky") ? "ClientIP" : "None");
+            service.withObject("/spec")
+                    .put("sessionAffinity", name.equals("sticky") ? "ClientIP" : "None");
             api.lists().put(Kind.SERVICES, service);
         }
         hosts().forEach(host -> host.start(flags(host, more)));
@@ -84,15 +86,18 @@ final class WeavedSite extends HostSite implements AutoCloseable {
     @Override
     void endpointsChanged(String service, Map<String, State> now) {
         List<ObjectNode> endpoints = new ArrayList<>();
-        now.forEach(
-                (pod, state) -> {
-                    ObjectNode endpoint = ServiceObjects.endpoint(address(pod), pod, hostOf(pod).nickname());
-                    endpoint.putObject("conditions")
-                            .put("ready", state == State.READY)
-                            .put("terminating", state == State.DRAINING);
-                    endpoints.add(endpoint);
-                });
-        api.lists().put(Kind.SLICES, ServiceObjects.slice(service, endpoints.toArray(ObjectNode[]::new)));
+        now.forEach((pod, state) -> {
+            ObjectNode endpoint =
+                    ServiceObjects.endpoint(address(pod), pod, hostOf(pod).nickname());
+            endpoint.putObject("conditions")
+                    .put("ready", state == State.READY)
+                    .put("terminating", state == State.DRAINING);
+            endpoints.add(endpoint);
+        });
+        api.lists()
+                .put(
+                        Kind.SLICES,
+                        ServiceObjects.slice(service, endpoints.toArray(ObjectNode[]::new)));
     }
 
     @Override

@@ -78,7 +78,8 @@ final class NatReservation {
 
     /**
      * The connection that had the key first keeps it. The packet is dropped, and its own key is
-     * reserved, so that the port gives its retransmission another source port.
+     * reserved, so that the port gives its retransmission another source port. A UDP exchange that
+     * is over gives the key up.
      */
     private void yieldIfInUse(Label unused, Label open) {
         Label udp = new Label("UDP flow has the key");
@@ -89,6 +90,7 @@ final class NatReservation {
         asm.jump(collision).label(udp);
         pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.BRIDGED, unused);
         Connection.jumpIfEstablished(asm, collision);
+        Connection.jumpIfAnswered(asm, unused);
         Connection.loadIdleTicks(pipeline, R1);
         asm.jumpIf32(R1, SIGNED_GREATER_OR_EQUAL, Connection.IDLE_TICKS, unused)
                 .label(collision)

@@ -4,9 +4,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +58,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private final NeighbourTraffic traffic;
     private final MacEntries macs;
     private final MacRoom room;
-    private final Map<Integer, Link> vxlans = new HashMap<>();
+    private final VxlanDevices vxlans;
     private final Refusals refusals = new Refusals();
     private final PortControls controls;
     private final BridgePorts bridgePorts;
@@ -94,6 +92,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         settings = new SettingsEntry(maps.settings());
         standIn = new StandIn(config, devices, maps.neighbours());
         peers = new PeerEntries(maps, ForwardingSnapshot.alone(config.self()));
+        vxlans = new VxlanDevices(devices, peers, refusals, config.self());
         traffic = new NeighbourTraffic(peers);
         macs = new MacEntries(maps.macs());
         room = new MacRoom(macs, peers, devices.links());
@@ -196,7 +195,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         refusals.attempt(
                 "bypass the bridge for sleeve", () -> devices.attachTap(link(config.bridgeTap())));
         standIn.adopt();
-        vxlan(config.udpPort());
+        vxlans.forPort(config.udpPort());
         uplinks.prepare();
         if (config.hasPassword()) {
             devices.replaceReceivingPrograms(config);
@@ -344,13 +343,9 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
             long peer, InetAddress ip, InetAddress localIp, int udpPort, boolean encrypted) {
         int mark = encrypted ? EspKernel.MARK : 0;
         refusals.attempt(
-                receiving(udpPort),
-                () -> peers.neighbour(peer, ip, localIp, vxlan(udpPort).index(), mark));
+                VxlanDevices.receiving(udpPort),
+                () -> peers.neighbour(peer, ip, localIp, vxlans.forPort(udpPort).index(), mark));
         uplinks.neighbour(peer, ip, localIp, udpPort, encrypted);
-    }
-
-    private static String receiving(int udpPort) {
-        return "receive VXLAN on UDP port " + udpPort;
     }
 
     @Override
@@ -420,13 +415,13 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
 
     @Override
     public KernelDatapathStatus status() {
-        List<String> names = vxlanDevices().values().stream().map(Link::name).toList();
+
         List<String> details = new ArrayList<>(uplinks.list());
         details.addAll(controls.list());
         details.addAll(paths.list());
         List<String> troubles = new ArrayList<>(room.troubles());
         troubles.addAll(refusals.list());
-        return new KernelDatapathStatus(name(), names, macs.count(), details, troubles);
+        return new KernelDatapathStatus(name(), vxlans.names(), macs.count(), details, troubles);
     }
 
     // --- The following runs on the datapath's thread.
@@ -440,46 +435,13 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         bridgePorts.lookAtLinks();
         standIn.keep();
         uplinks.look();
-        vxlanDevices().forEach(this::remakeIfGone);
-    }
-
-    /** Makes a VXLAN device again if somebody has deleted it. */
-    private void remakeIfGone(int udpPort, Link device) {
-        refusals.attempt(
-                receiving(udpPort),
-                () -> {
-                    if (devices.links().byIndex(device.index()).isEmpty()) {
-                        vxlan(udpPort);
-                    }
-                });
+        vxlans.restore();
     }
 
     private void sweep() {
         macs.removeRemoteOlder(nowSeconds() - MAC_SECONDS_MAX);
         room.look();
         lookAtLinks();
-    }
-
-    private Map<Integer, Link> vxlanDevices() {
-        synchronized (vxlans) {
-            return Map.copyOf(vxlans);
-        }
-    }
-
-    /**
-     * Returns the VXLAN device for a UDP port. If it had been deleted and is made anew, all
-     * neighbours that use it are changed over.
-     */
-    private Link vxlan(int udpPort) {
-        synchronized (vxlans) {
-            Link device = devices.vxlan(udpPort, config.self());
-            Link before = vxlans.put(udpPort, device);
-            if (before != null && before.index() != device.index()) {
-                LOG.log(Level.WARNING, "fast datapath: recreated " + device.name());
-                peers.moveDevice(before.index(), device.index());
-            }
-            return device;
-        }
     }
 
     private static int nowSeconds() {

@@ -47,6 +47,13 @@ groups:
     annotations:
       summary: "{{ $labels.reason }} is reported on {{ $value }} node(s)"
       description: Traffic falls back to sleeve, which is slower. `weave status` names the peers and the remedy.
+  - alert: WeavedConnectionTableFull
+    expr: increase(weave_connection_table_overflow_packets_total{job="weave-net"}[10m]) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "New connections on {{ $labels.instance }} find no room in the connection table"
+      description: "`weave status` names the pod with most connections. Raise --connection-table-size if it needs them."
   - alert: WeavedApiServerUnreachable
     expr: weave_kubernetes_api_up{job="weave-net"} == 0
     for: 10m
