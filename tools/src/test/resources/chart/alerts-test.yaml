@@ -88,6 +88,20 @@ tests:
       exp_annotations:
         summary: PathMtuTooSmall is reported on 1 node(s)
         description: Traffic falls back to sleeve, which is slower. `weave status` names the peers and the remedy.
+- name: only a finds no room
+  interval: 1m
+  input_series:
+  - {series: 'weave_connection_table_overflow_packets_total{job="weave-net", instance="a", result="netfilter"}', values: 0+5x12}
+  - {series: 'weave_connection_table_overflow_packets_total{job="weave-net", instance="b", result="netfilter"}', values: 7x12}
+  alert_rule_test:
+  - {alertname: WeavedConnectionTableFull, eval_time: 4m}
+  - alertname: WeavedConnectionTableFull
+    eval_time: 8m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: weave-net, instance: a, result: netfilter}
+      exp_annotations:
+        summary: New connections on a find no room in the connection table
+        description: "`weave status` names the port with most connections. Raise --connection-table-size if its pod needs them."
 - name: b reconnects
   interval: 1m
   input_series:

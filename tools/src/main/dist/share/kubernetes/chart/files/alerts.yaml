@@ -53,7 +53,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "New connections on {{ $labels.instance }} find no room in the connection table"
-      description: "`weave status` names the pod with most connections. Raise --connection-table-size if it needs them."
+      description: "`weave status` names the port with most connections. Raise --connection-table-size if its pod needs them."
   - alert: WeavedApiServerUnreachable
     expr: weave_kubernetes_api_up{job="weave-net"} == 0
     for: 10m
