@@ -23,6 +23,7 @@ import weave.tools.equivalence.Workload;
 @Tag("equivalence")
 @EnabledIf("hasIpv4")
 class ClusterEquivalenceIT {
+    private static final String DIRECT_BYTES = "weave_bypass_received_bytes_total{path=\"direct\"}";
     private static final String TRANSLATED_BYTES = "weave_service_translated_bytes_total";
 
     /** Rounds for about 30 minutes in all. */
@@ -56,14 +57,15 @@ class ClusterEquivalenceIT {
                 daemons.restartWith("EXTRA_ARGS=--no-bypass SOURCE_EXEMPT=" + site.router());
                 List<String> iptables = run(cluster, site, "iptables", rounds);
                 List<String> nftables = run(cluster, site, "nftables", rounds);
-                assertEquals(0, daemons.metric("node1", TRANSLATED_BYTES));
+                assertEquals(0, daemons.metric("node1", DIRECT_BYTES));
 
                 daemons.restartWith(
                         "EXTRA_ARGS=--connection-table-size=" + 8 * Workload.SMALL_TABLE);
                 handsOver = rounds > 1;
                 assertIterableEquals(nftables, run(cluster, site, "nftables", rounds));
                 assertIterableEquals(iptables, run(cluster, site, "iptables", rounds));
-                assertTrue(daemons.metric("node1", TRANSLATED_BYTES) > 0);
+                assertTrue(daemons.metric("node1", DIRECT_BYTES) > 0);
+ assertTrue(daemons.metric("node1", TRANSLATED_BYTES) > 0);
             } finally {
                 daemons.restartWith("EXTRA_ARGS- SOURCE_EXEMPT-");
             }
