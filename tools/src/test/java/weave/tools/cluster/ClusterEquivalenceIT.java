@@ -65,7 +65,7 @@ class ClusterEquivalenceIT {
                 assertIterableEquals(nftables, run(cluster, site, "nftables", rounds));
                 assertIterableEquals(iptables, run(cluster, site, "iptables", rounds));
                 assertTrue(daemons.metric("node1", DIRECT_BYTES) > 0);
- assertTrue(daemons.metric("node1", TRANSLATED_BYTES) > 0);
+                assertTrue(daemons.metric("node1", TRANSLATED_BYTES) > 0);
             } finally {
                 daemons.restartWith("EXTRA_ARGS- SOURCE_EXEMPT-");
             }

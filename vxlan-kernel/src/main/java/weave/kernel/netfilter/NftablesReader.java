@@ -3,14 +3,20 @@ package weave.kernel.netfilter;
 import static weave.linux.netlink.NetfilterConstants.NFNL_SUBSYS_NFTABLES;
 import static weave.linux.netlink.NetfilterConstants.NFTA_RULE_CHAIN;
 import static weave.linux.netlink.NetfilterConstants.NFTA_RULE_TABLE;
+import static weave.linux.netlink.NetfilterConstants.NFTA_SET_DESC;
+import static weave.linux.netlink.NetfilterConstants.NFTA_SET_DESC_SIZE;
 import static weave.linux.netlink.NetfilterConstants.NFTA_SET_ELEM_LIST_ELEMENTS;
 import static weave.linux.netlink.NetfilterConstants.NFTA_SET_ELEM_LIST_SET;
 import static weave.linux.netlink.NetfilterConstants.NFTA_SET_ELEM_LIST_TABLE;
+import static weave.linux.netlink.NetfilterConstants.NFTA_SET_FLAGS;
 import static weave.linux.netlink.NetfilterConstants.NFTA_SET_NAME;
 import static weave.linux.netlink.NetfilterConstants.NFTA_SET_TABLE;
 import static weave.linux.netlink.NetfilterConstants.NFT_MSG_GETRULE;
 import static weave.linux.netlink.NetfilterConstants.NFT_MSG_GETSET;
 import static weave.linux.netlink.NetfilterConstants.NFT_MSG_GETSETELEM;
+import static weave.linux.netlink.NetfilterConstants.NFT_SET_CONSTANT;
+import static weave.linux.netlink.NetfilterConstants.NFT_SET_EVAL;
+import static weave.linux.netlink.NetfilterConstants.NFT_SET_INTERVAL;
 import static weave.linux.netlink.NetlinkConstants.NETLINK_NETFILTER;
 
 import java.util.ArrayList;
@@ -87,26 +93,45 @@ public final class NftablesReader implements AutoCloseable {
     }
 
     /**
-     * The kind of a set or map; {@link NftSetKind#DYNAMIC} if it does not exist.
+     * The flags of a set or map. {@code NFT_SET_EVAL} is also set if rules may add to the set
+     * without that flag, or if it does not exist.
      *
      * @throws LinuxException if the kernel refuses
      */
-    public NftSetKind kind(String set) {
+    public int setFlags(String set) {
         RequestWriter request =
                 request(NFT_MSG_GETSET)
                         .putString(NFTA_SET_TABLE, table)
                         .putString(NFTA_SET_NAME, set);
         try {
             return socket.request("find a set of nftables", request).stream()
-                    .map(answer -> NftSetKind.read(answer.attributes(Nfgenmsg.SIZE)))
+                    .map(answer -> readFlags(answer.attributes(Nfgenmsg.SIZE)))
                     .findFirst()
-                    .orElse(NftSetKind.DYNAMIC);
+                    .orElse(NFT_SET_EVAL);
         } catch (LinuxException refused) {
             if (refused.errno() == Errno.ENOENT) {
-                return NftSetKind.DYNAMIC;
+                return NFT_SET_EVAL;
             }
             throw refused;
         }
+    }
+
+    /** The kernel gives a size to a set that a rule adds to. */
+    private static int readFlags(AttributeReader attributes) {
+        int flags = 0;
+        boolean hasSize = false;
+        while (attributes.next()) {
+            if (attributes.type() == NFTA_SET_FLAGS) {
+                flags = attributes.asNetworkInt();
+            } else if (attributes.type() == NFTA_SET_DESC) {
+                AttributeReader description = attributes.nested();
+                while (description.next()) {
+                    hasSize |= description.type() == NFTA_SET_DESC_SIZE;
+                }
+            }
+        }
+        boolean isFixed = !hasSize || (flags & (NFT_SET_CONSTANT | NFT_SET_INTERVAL)) != 0;
+        return isFixed ? flags : flags | NFT_SET_EVAL;
     }
 
     private RequestWriter request(int message) {

@@ -18,7 +18,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import weave.kernel.netfilter.NftData;
 import weave.kernel.netfilter.NftElement;
-import weave.kernel.netfilter.NftSetKind;
 
 /** Interprets the sets and verdict maps of one nftables table. */
 final class NftSets {

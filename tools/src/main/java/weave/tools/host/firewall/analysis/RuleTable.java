@@ -53,7 +53,8 @@ public final class RuleTable {
 
     /** The reader must stay open while the table is in use. */
     public static RuleTable ofNftables(NftablesReader reader, boolean isIpv6) {
-        NftSets sets = new NftSets(reader::elements, reader::kind, isIpv6);
+        NftSets sets =
+                new NftSets(reader::elements, set -> NftSetKind.of(reader.setFlags(set)), isIpv6);
         Function<String, List<Rule>> decoded =
                 chain -> NftDecoder.decode(reader.rules(chain), sets);
         return new RuleTable(

@@ -13,7 +13,6 @@ import weave.kernel.netfilter.NftData;
 import weave.kernel.netfilter.NftElement;
 import weave.kernel.netfilter.NftExpression;
 import weave.kernel.netfilter.NftRule;
-import weave.kernel.netfilter.NftSetKind;
 
 class NftDecoderTest {
     private static final List<String> NAMES =
