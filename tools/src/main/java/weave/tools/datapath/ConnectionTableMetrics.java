@@ -24,7 +24,7 @@ public final class ConnectionTableMetrics implements MetricGroup {
             Series.counter(
                     "weave_connection_table_evictions_total",
                     "Entries evicted before their timeout, by state: finished, or pending, which"
-                            + " were idle and not established.",
+                            + " were not established.",
                     "state");
     private static final Series OVERFLOW =
             Series.counter(

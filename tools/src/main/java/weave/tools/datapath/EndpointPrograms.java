@@ -361,8 +361,11 @@ final class EndpointPrograms implements AutoCloseable {
         return Optional.ofNullable(enforcer).map(PolicyEnforcer::traffic);
     }
 
+    /** Empty until the programs have taken over a predecessor's connections. */
     synchronized Optional<TablePressure> pressure() {
-        return Optional.ofNullable(enforcer).map(PolicyEnforcer::pressure);
+        return Optional.ofNullable(enforcer)
+                .filter(_ -> isAccelerated)
+                .map(PolicyEnforcer::pressure);
     }
 
     /** Takes no lock, so that reading the table delays no change of services. */

@@ -19,6 +19,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -114,25 +115,32 @@ public final class Session implements AutoCloseable {
      * Sends requests as a resolver does, each once and from a new socket.
      *
      * @param perSecond at most
-     * @return how many got no response
+     * @return the source port and the error of each that got no response
      */
-    public static int lookUp(
+    public static List<String> lookUp(
             NetworkNamespace at, InetSocketAddress server, int count, int perSecond)
             throws Exception {
         return at.call(() -> {
-            int lost = 0;
+            List<String> lost = new ArrayList<>();
             long start = System.nanoTime();
             for (int i = 0; i < count; i++) {
                 long due = start + TimeUnit.SECONDS.toNanos(i) / perSecond;
                 LockSupport.parkNanos(due - System.nanoTime());
                 try (Session lookup = new Session(Transport.UDP, server, 0)) {
-                    lookup.exchange(SMALL, SMALL, TCP_TIMEOUT_MILLIS);
-                } catch (IOException _) {
-                    lost++;
+                    lookup.callOnce().ifPresent(lost::add);
                 }
             }
             return lost;
         });
+    }
+
+    private Optional<String> callOnce() {
+        try {
+            exchange(SMALL, SMALL, TCP_TIMEOUT_MILLIS);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(sourcePort() + " " + describe(e));
+        }
     }
 
     public int sourcePort() {

@@ -134,7 +134,14 @@ public final class Workload implements AutoCloseable {
     private void expect(String what, String pattern, String result) {
         assertTrue(
                 result.matches(pattern) && !result.contains("corrupt"),
-                () -> what + ": " + result + "\nafter:\n" + String.join("\n", transcript));
+                () ->
+                        site
+                                + ": "
+                                + what
+                                + ": "
+                                + result
+                                + "\nafter:\n"
+                                + String.join("\n", transcript));
         transcript.add(what + ": " + result);
     }
 
@@ -287,9 +294,9 @@ public final class Workload implements AutoCloseable {
 
     private void lookUp() throws Exception {
         for (String pod : PODS) {
-            int lost =
+            List<String> lost =
                     Session.lookUp(site.namespace(pod), site.service("plain"), SMALL_TABLE, 2000);
-            expect(pod + " loses lookups", "0", Integer.toString(lost));
+            expect(pod + " loses lookups", Pattern.quote("[]"), lost.toString());
         }
     }
 

@@ -41,13 +41,14 @@ class ConnectionLoadIT {
                 ExecutorService resolvers = Executors.newVirtualThreadPerTaskExecutor()) {
             InetSocketAddress service = site.service("plain");
             EquivalenceIT.connectDirectly(site, service).close();
+            site.one.namespace().run("conntrack", "-F").orFail();
             List<Session> pool = Session.pool(site.namespace("near"), service, POOL);
             try {
                 assertAllRespond(pool);
                 List<String> clients = List.of("near", "hog", "router", "local");
                 int rate = LOOKUPS_PER_SECOND / clients.size();
                 long start = System.nanoTime();
-                List<Future<Integer>> lost =
+                List<Future<List<String>>> lost =
                         clients.stream()
                                 .map(site::namespace)
                                 .map(pod ->
@@ -56,20 +57,22 @@ class ConnectionLoadIT {
                                 .toList();
                 while (!lost.stream().allMatch(Future::isDone)) {
                     assertAllRespond(pool.subList(0, POOL / 2));
+                    assertUntracked(site);
                     Thread.sleep(Duration.ofSeconds(SECONDS_PER_CHECK));
                 }
                 long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
                 System.out.println(
                         seconds + " s:\n" + site.one.weave("status", "dataplane").orFail());
-                for (Future<Integer> one : lost) {
-                    assertEquals(0, one.get(), "lookups lost");
+                for (Future<List<String>> one : lost) {
+                    assertEquals(List.of(), one.get(), "lookups lost");
                 }
                 assertTrue(seconds < SECONDS * 1.05, "too slow for this rate: " + seconds + " s");
                 assertAllRespond(pool);
-                try (Session next = Session.pool(site.namespace("near"), service, 1).getFirst()) {
-                    EquivalenceIT.assertDirect(
-                            site, List.of(pool.getFirst(), pool.getLast(), next));
+                try (Session next =
+                        Session.open(site.namespace("near"), Session.Transport.TCP, service)) {
+                    assertAllRespond(List.of(next));
                 }
+                assertUntracked(site);
             } finally {
                 pool.forEach(Session::close);
             }
@@ -93,7 +96,8 @@ class ConnectionLoadIT {
                         Host.SOON,
                         () -> site.one.get("/status").contains("were left to netfilter"));
 
-                assertEquals(0, Session.lookUp(site.namespace("near"), service, size, 2000));
+                assertEquals(
+                        List.of(), Session.lookUp(site.namespace("near"), service, size, 2000));
                 assertAllRespond(neighbour);
                 EquivalenceIT.assertDirect(
                         site, List.of(neighbour.getFirst(), neighbour.getLast()));
@@ -103,6 +107,12 @@ class ConnectionLoadIT {
                 neighbour.forEach(Session::close);
             }
         }
+    }
+
+    /** With a single backend, a connection that has lost its entry goes on through kube-proxy. */
+    private static void assertUntracked(WeavedSite site) {
+        String list = "conntrack -L -p tcp -s " + site.address("near");
+        assertEquals(0, site.one.namespace().run(list.split(" ")).orFail().lines().count());
     }
 
     private static void assertAllRespond(List<Session> pool) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -171,19 +172,51 @@ class EquivalenceIT {
         assertEquals(Session.RESET, open.call());
     }
 
+    /** No host has rules at first, and only the first has the endpoint programs. */
     @Test
-    void shouldApplyANewRuleWhenNeitherADaemonNorEndpointProgramsRun() throws Exception {
+    void shouldApplyANewRuleWhenNoDaemonRuns() throws Exception {
         Host one = lab.host("one");
         Host two = lab.host("two");
         lab.cable(one, two);
-        one.start("--no-dns", "--flows=false");
+        one.start("--no-dns");
         two.start("--no-dns", "--flows=false", "--peers=" + one.address());
         Container near = lab.attached(one);
         Container far = lab.attached(two);
         one.awaitCarriedBy("fastdp", two);
         near.awaitReaches(far, Host.SOON);
-        two.kill();
+        try (ServerSocket listener = TcpPair.listen(far.namespace(), Site.PORT);
+                TcpPair open = openPastTheBridge(one, near, far, listener)) {
+            one.kill();
+            two.kill();
+            String rule =
+                    "table bridge ops { chain c { type filter hook forward priority 0;"
+                            + " ip protocol tcp drop; }; }";
+            one.namespace().run("nft", rule).orFail();
+            Await.until(
+                    "the rule blocks new connections",
+                    Host.SOON,
+                    () -> !TcpPair.connects(near.namespace(), far.ip(), Site.PORT));
+            assertTrue(open.clientSends() && open.serverSends(), "the open connection is blocked");
+        }
+        verifyRulesWithoutPrograms(two, near, far);
+    }
 
+    private static TcpPair openPastTheBridge(
+            Host host, Container client, Container server, ServerSocket listener) throws Exception {
+        String bridged = "weave_bypass_received_bytes_total{path=\"bridge\"}";
+        Await.until(
+                "a connection bypasses the bridge",
+                Host.SOON,
+                () -> {
+                    double before = WeavedSite.metric(host, bridged);
+                    return before > 0
+                            && TcpPair.connects(client.namespace(), server.ip(), Site.PORT)
+                            && WeavedSite.metric(host, bridged) == before;
+                });
+        return TcpPair.open(client.namespace(), server.ip(), Site.PORT, listener);
+    }
+
+    private static void verifyRulesWithoutPrograms(Host two, Container near, Container far) {
         for (String rule :
                 List.of(
                         "bridge forward ip saddr " + near.ip(),

@@ -51,4 +51,9 @@ final class LinuxSite extends HostSite {
 
     @Override
     public void handOver() {}
+
+    @Override
+    public String toString() {
+        return "Linux";
+    }
 }

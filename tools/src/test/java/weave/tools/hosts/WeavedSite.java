@@ -1,6 +1,7 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static weave.tools.kubernetes.FakePolicyObjects.Kind.SERVICES;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -109,6 +110,11 @@ final class WeavedSite extends HostSite implements AutoCloseable {
         host.handOver(flags(host, more));
         one.awaitCarriedBy("fastdp", two);
         awaitTranslation();
+    }
+
+    @Override
+    public String toString() {
+        return "weaved\n" + one.weave("status", "dataplane").stdout();
     }
 
     @Override

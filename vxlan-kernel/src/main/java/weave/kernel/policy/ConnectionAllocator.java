@@ -37,8 +37,8 @@ import weave.linux.bpf.StackAllocator;
  *   <li>the oldest UDP exchange that was answered and that netfilter does not follow, or any entry
  *       that is not established and that conntrack would have forgotten;
  *   <li>a connection that has closed within this tick, and may still await its last ACK;
- *   <li>an idle entry that is not established, of the initiator with most entries, if that has at
- *       least as many as the new entry's.
+ *   <li>another entry that is not established, and is idle or answered, of the initiator with most
+ *       entries, if that has at least as many as the new entry's.
  * </ol>
  *
  * <p>An established connection is never evicted, so admission keeps the table fair: an initiator
@@ -135,11 +135,19 @@ final class ConnectionAllocator {
 
     /** Charging the initiator keeps a flood at a container from crowding out that container. */
     private void chooseAccount() {
+        Label byOpener = new Label("initiator is known");
+        Label remote = new Label("remote initiator");
         Label chosen = new Label("account chosen");
         asm.load(R2, key.get(ConnectionKey.IFINDEX)).and(R2, REMOTE_ACCOUNTS - 1);
+        // A refused connection must not come back at its server's expense, by a later packet.
+        pipeline.jumpIf(key.get(ConnectionKey.PROTOCOL), NOT_EQUAL, PacketParser.TCP, byOpener);
+        pipeline.jumpIfSet(
+                draft.get(Connection.FLAGS), Connection.BEGUN | Connection.RESERVED, byOpener);
+        pipeline.jumpIfSet(key.get(ConnectionKey.OWN_PORT), ConnectionKey.EPHEMERAL, chosen);
+        asm.jump(remote).label(byOpener);
         pipeline.jumpIf(
                 draft.get(Connection.OPENER), EQUAL, Connection.OPENED_BY_CONTAINER, chosen);
-        asm.mov(R2, 0);
+        asm.label(remote).mov(R2, 0);
         pipeline.hashAddress(draft.get(Connection.PEER));
         asm.shiftRight32(R2, Integer.numberOfLeadingZeros(REMOTE_ACCOUNTS - 1))
                 .or(R2, REMOTE_ACCOUNTS)
@@ -239,12 +247,14 @@ final class ConnectionAllocator {
     private void weigh(Label evict, Label next) {
         Label closed = new Label("closed");
         Label finished = new Label("finished exchange");
+        Label byLoad = new Label("score by the initiator");
         Label scored = new Label("scored");
         Connection.loadIdleTicks(pipeline, R4);
         Connection.jumpIfClosed(asm, closed);
         Connection.jumpIfEstablished(asm, next);
         jumpIfFinished(finished);
-        asm.jumpIf32(R4, SIGNED_LESS, Connection.IDLE_TICKS, next);
+        Connection.jumpIfAnswered(asm, byLoad);
+        asm.jumpIf32(R4, SIGNED_LESS, Connection.IDLE_TICKS, next).label(byLoad);
         findAccount(Connection.ACCOUNT.at(R9), next);
         asm.load(R4, Scalar.VALUE.at(R0))
                 .jump(scored)

@@ -1,5 +1,7 @@
 package weave.kernel.policy;
 
+import static weave.linux.bpf.NetworkOrder.network16;
+
 import weave.linux.bpf.Field;
 import weave.linux.bpf.Struct;
 
@@ -24,6 +26,9 @@ final class ConnectionKey {
 
     /** Both ports; in the entry of a fragmented packet, its identification. */
     static final Field PORTS = new Field(OWN_PORT.offset(), Integer.BYTES);
+
+    /** The bit of a port that marks the upper half of the range, where most clients take theirs. */
+    static final int EPHEMERAL = network16(0x8000);
 
     /** A connection, by its addresses after service translation. */
     static final int CONNECTION = 0;

@@ -93,18 +93,23 @@ final class ConnectionState {
     }
 
     private void findTimeout() {
+        Label closing = new Label("one end has closed");
         Label datagram = new Label("timeout of a datagram");
         Label found = new Label("timeout found");
         asm.mov(R8, Connection.TRANSIENT_TIMEOUT);
         Connection.jumpIfClosed(asm, found);
         pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.TCP, datagram);
         Connection.jumpIfHalfOpen(asm, found);
-        asm.mov(R8, Connection.KEEPALIVE_TIMEOUT)
-                .load(R1, Connection.SENT.at(R9))
+        asm.load(R1, Connection.SENT.at(R9))
                 .load(R2, Connection.RECEIVED.at(R9))
                 .or(R1, R2)
-                .jumpIf(R1, ANY_BIT_OF, Connection.FIN, found)
+                .jumpIf(R1, ANY_BIT_OF, Connection.FIN, closing)
                 .mov(R8, Connection.ESTABLISHED_TIMEOUT)
+                .jump(found)
+                .label(closing);
+        // An entry that has missed the start may have missed the other end's FIN too.
+        pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.BEGUN, found);
+        asm.mov(R8, Connection.KEEPALIVE_TIMEOUT)
                 .jump(found)
                 .label(datagram)
                 .mov(R8, Connection.KEEPALIVE_TIMEOUT)

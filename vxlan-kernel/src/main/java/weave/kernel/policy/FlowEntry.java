@@ -3,7 +3,6 @@ package weave.kernel.policy;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
-import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
@@ -25,9 +24,6 @@ import weave.linux.bpf.StackAllocator;
  * the connection.
  */
 final class FlowEntry implements AutoCloseable {
-    /** Linux and most other systems take client ports from the upper half of the range. */
-    private static final int EPHEMERAL = network16(0x8000);
-
     private static final int UDP_LENGTH_OFFSET = 4;
 
     final Location key;
@@ -70,13 +66,13 @@ final class FlowEntry implements AutoCloseable {
         Label clientFound = new Label("client port found");
         pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.BEGUN, kept);
         pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.TCP, kept);
-        pipeline.jumpIfClear(key.get(CountKey.SERVER_PORT), EPHEMERAL, kept);
+        pipeline.jumpIfClear(key.get(CountKey.SERVER_PORT), ConnectionKey.EPHEMERAL, kept);
         asm.load(R2, connection.get(ConnectionKey.OWN_PORT)).mov(R3, Connection.OPENED_BY_OTHER);
         pipeline.jumpIf(
                 key.get(CountKey.OPENER), EQUAL, Connection.OPENED_BY_CONTAINER, clientFound);
         asm.load(R2, connection.get(ConnectionKey.OTHER_PORT))
                 .mov(R3, Connection.OPENED_BY_CONTAINER);
-        asm.label(clientFound).jumpIf(R2, ANY_BIT_OF, EPHEMERAL, kept);
+        asm.label(clientFound).jumpIf(R2, ANY_BIT_OF, ConnectionKey.EPHEMERAL, kept);
         asm.store(key.get(CountKey.SERVER_PORT), R2)
                 .store(key.get(CountKey.OPENER), R3)
                 .label(kept);

@@ -3,8 +3,9 @@ package weave.kernel.policy;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_prandom_u32;
 import static weave.linux.bpf.Condition.LESS;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
-import static weave.linux.bpf.NetworkOrder.network16;
+import static weave.linux.bpf.Condition.SIGNED_LESS;
 import static weave.linux.bpf.Register.R0;
+import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
@@ -22,9 +23,6 @@ import weave.linux.bpf.StackAllocator;
 final class SourcePorts {
     /** How many random source ports are tried after a collision. */
     private static final int PORT_ATTEMPTS = 8;
-
-    /** Replacement source ports are in the upper half of the range. */
-    private static final int HIGH_PORTS = network16(0x8000);
 
     /** {@link NatReservation} finds collisions at further backends, at the cost of one packet. */
     private static final int BACKENDS_CHECKED = 16;
@@ -51,8 +49,30 @@ final class SourcePorts {
         }
         Connection.jumpIfClosed(asm, next);
         pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.BRIDGED, next);
+        expireIfFinished(pipeline, next);
         asm.store(pipeline.isPortTaken, 1).jump(done);
         asm.label(next).add(R8, 1).jumpIf(R8, LESS, BACKENDS_CHECKED, check).label(done);
+    }
+
+    /**
+     * An answered UDP exchange in R9 gives up its port once it is idle. It does so at once if the
+     * new connection is held, as the table may have no room for another port's entries.
+     */
+    private static void expireIfFinished(Pipeline pipeline, Label expired) {
+        BpfAssembler asm = pipeline.asm;
+        Label answered = new Label("exchange was answered");
+        Label finished = new Label("exchange is over");
+        Label inUse = new Label("port is in use");
+        Connection.jumpIfEstablished(asm, inUse);
+        Connection.jumpIfAnswered(asm, answered);
+        asm.jump(inUse).label(answered);
+        pipeline.jumpIfSet(pipeline.flags, Connection.HELD, finished);
+        Connection.loadIdleTicks(pipeline, R1);
+        asm.jumpIf32(R1, SIGNED_LESS, Connection.IDLE_TICKS, inUse)
+                .label(finished)
+                .store(Connection.EXPIRES.at(R9), 0)
+                .jump(expired)
+                .label(inUse);
     }
 
     /** Changes the source port until no open connection has the pipeline's key. */
@@ -74,7 +94,7 @@ final class SourcePorts {
         ServiceTranslator.jumpUnlessOwnEntry(pipeline, collision);
         asm.jump(free).label(collision).mov(R8, 0).label(attempt);
         asm.call(BPF_FUNC_get_prandom_u32)
-                .or(R0, HIGH_PORTS)
+                .or(R0, ConnectionKey.EPHEMERAL)
                 .store(pipeline.target.get(Translation.OWN_PORT), R0)
                 .store(pipeline.key.get(ConnectionKey.OWN_PORT), R0);
         jumpIfUnused(pipeline, free);

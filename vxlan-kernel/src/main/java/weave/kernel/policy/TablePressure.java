@@ -4,7 +4,7 @@ package weave.kernel.policy;
  * What a lack of room in the connection table has caused since the programs were loaded.
  *
  * @param evictedFinished entries of exchanges that were over
- * @param evictedPending entries that were idle and not established
+ * @param evictedPending other entries that were not established
  * @param untracked packets that were left to netfilter, because their connection got no entry
  * @param refused packets that were dropped, because their connection needs an entry
  */

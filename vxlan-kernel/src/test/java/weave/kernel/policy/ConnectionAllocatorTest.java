@@ -155,6 +155,37 @@ class ConnectionAllocatorTest {
     }
 
     @Test
+    void shouldKeepAClientsShareWhenItsServerSpeaksOnConnectionsWithoutAnEntry() {
+        for (int from = 40_000; from < 40_000 + 4 * SIZE; from++) {
+            port.send(ip(OWN, SERVER, TCP, tcp(from, 80, SYN)));
+            port.receive(ip(SERVER, OWN, TCP, tcp(80, from, SYN | ACK)));
+            port.send(ip(OWN, SERVER, TCP, tcp(from, 80, ACK)));
+        }
+
+        int entries = port.enforcer.connections().entries();
+        assertTrue(entries < SIZE * 9 / 10, entries + " entries");
+    }
+
+    @Test
+    void shouldExpireSoonWhenAnEntryHasSeenOnlyTheEndOfAConnection() {
+        port.receive(ip(SERVER, OWN, TCP, tcp(80, 40_000, Packets.FIN | ACK)));
+        port.send(ip(OWN, SERVER, TCP, tcp(40_000, 80, ACK)));
+
+        assertTrue(secondsLeft(TCP) < 130, secondsLeft(TCP) + " s");
+    }
+
+    @Test
+    void shouldTrackEveryLookupWhenKubeProxyServesThemFasterThanTheyAge() {
+        port.enforce(CLOSED, OPEN);
+        port.enforcer.leaseServices(-3);
+
+        for (int from = 1000; from < 1000 + 5 * SIZE; from++) {
+            assertTrue(port.send(ip(OWN, SERVICE, UDP, udp(from, 80))).passed(), "port " + from);
+            assertTrue(port.receive(ip(SERVICE, OWN, UDP, udp(80, from))).passed());
+        }
+    }
+
+    @Test
     void shouldBreakNoEstablishedConnectionWhenRandomTrafficOverflowsTheTable() {
         port.enforce(OPEN, CLOSED);
         Random random = new Random(1);
