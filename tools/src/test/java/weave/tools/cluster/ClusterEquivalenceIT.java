@@ -26,7 +26,6 @@ class ClusterEquivalenceIT {
     private static final String DIRECT_BYTES = "weave_bypass_received_bytes_total{path=\"direct\"}";
     private static final String TRANSLATED_BYTES = "weave_service_translated_bytes_total";
 
-    /** Rounds for about 30 minutes in all. */
     private static final int SOAK_ROUNDS = 8;
 
     private final long seed = Seed.next(ClusterEquivalenceIT.class);

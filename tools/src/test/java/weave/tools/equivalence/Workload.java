@@ -40,6 +40,7 @@ public final class Workload implements AutoCloseable {
     private static final List<Integer> SIZES = List.of(Session.SMALL, 1200, 1380, 9000, 300_000);
 
     private static final int CALLS = 60;
+    private static final int OVERFLOWS = 2;
     private static final int POOL_MAX = 48;
 
     private final Site site;
@@ -77,7 +78,7 @@ public final class Workload implements AutoCloseable {
                                 this::callAtRandom,
                                 this::callAtRandom,
                                 this::shareSourcePorts,
-                                this::lookUp,
+                                () -> lookUp("plain"),
                                 this::changeEndpoints,
                                 this::filter,
                                 site::handOver));
@@ -91,16 +92,24 @@ public final class Workload implements AutoCloseable {
         return List.copyOf(transcript);
     }
 
-    /** One pod opens more connections than a small table holds, and the others go on. */
+    /**
+     * Overflows a small table, first with lookups that kube-proxy serves, then with one pod's
+     * connections. Everything else goes on.
+     */
     public List<String> crowd() throws Exception {
         transcript.clear();
+        for (int i = 0; i < OVERFLOWS; i++) {
+            lookUp("sticky");
+            growPool();
+            shareSourcePorts();
+        }
         List<Session> crowd =
                 Session.pool(site.namespace("hog"), site.service("plain"), SMALL_TABLE);
         try {
             String all = "\\{remote got [^=]*=" + crowd.size() + "}";
             expect("hog connects", all, Session.callAll(crowd).toString());
             callAtRandom();
-            lookUp();
+            lookUp("plain");
             expect("hog calls again", all, Session.callAll(crowd).toString());
             usePool(/* includesIdle= */ true);
         } finally {
@@ -292,10 +301,10 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    private void lookUp() throws Exception {
+    private void lookUp(String service) throws Exception {
         for (String pod : PODS) {
             List<String> lost =
-                    Session.lookUp(site.namespace(pod), site.service("plain"), SMALL_TABLE, 2000);
+                    Session.lookUp(site.namespace(pod), site.service(service), SMALL_TABLE, 2000);
             expect(pod + " loses lookups", Pattern.quote("[]"), lost.toString());
         }
     }

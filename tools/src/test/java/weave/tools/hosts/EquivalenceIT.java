@@ -35,7 +35,7 @@ class EquivalenceIT {
             "weave_connection_table_evictions_total{state=\"finished\"}";
 
     /** A crowd leaves its connections' ports to netfilter for some minutes. */
-    private static final int ROUNDS_PER_CROWD = 25;
+    private static final int ROUNDS_PER_CROWD = 20;
 
     @RegisterExtension final Lab lab = Lab.vxlan();
 

@@ -107,6 +107,9 @@ final class Connection {
     /** A flag: a netfilter rule may apply, whatever path the packets take. Implies BRIDGED. */
     static final int HELD = 32;
 
+    /** A flag beside RESERVED: netfilter has translated the key into one that is in use. */
+    static final int COLLIDED = 64;
+
     static final int FIN = 0x01;
     static final int RST = 0x04;
     static final int ACK = 0x10;

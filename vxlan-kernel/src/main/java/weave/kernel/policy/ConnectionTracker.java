@@ -60,15 +60,29 @@ final class ConnectionTracker {
      */
     private void findOutbound() {
         Label alias = new Label("try an alias");
+        Label noAlias = new Label("no alias");
         pipeline.findLive(pipeline.key, alias);
         pipeline.jumpIfSet(
                 Connection.FLAGS.at(R9), Connection.TRANSLATED | Connection.RESERVED, alias);
         reopenIfEchoRequest();
         pipeline.jumpIf(pipeline.opens, EQUAL, 0, known);
         asm.jump(fresh).label(alias);
-        ServiceTranslator.followAlias(pipeline, fresh);
+        ServiceTranslator.followAlias(pipeline, noAlias);
         pipeline.findLive(pipeline.key, chosen);
         ServiceTranslator.jumpUnlessOwnEntry(pipeline, chosen);
+        asm.jump(known).label(noAlias);
+        shareReservation();
+    }
+
+    /**
+     * A packet without a SYN may be the reply of a connection that has lost its entry, whose port
+     * must not change. So it crosses the bridge by the reservation, and conntrack decides.
+     */
+    private void shareReservation() {
+        pipeline.jumpIf(pipeline.opens, NOT_EQUAL, 0, fresh);
+        pipeline.findLive(pipeline.key, fresh);
+        pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.RESERVED, fresh);
+        pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.COLLIDED, fresh);
     }
 
     private void findInbound() {

@@ -19,8 +19,9 @@ import weave.linux.bpf.StackAllocator;
  * Conntrack does not know the connections that bypass it, so the port resolves all such collisions.
  *
  * <p>A connection that netfilter translates gets a second entry, keyed by its real destination and
- * flagged {@link Connection#RESERVED}. It returns replies to the bridge, and makes a later
- * connection with that key take another source port. Its {@link Translation} names the first entry.
+ * flagged {@link Connection#RESERVED}. It returns replies to the bridge. A later connection with
+ * that key takes another source port, from {@link SourcePorts} or from conntrack. Its {@link
+ * Translation} names the first entry.
  */
 final class NatReservation {
     private final Pipeline pipeline;
@@ -94,7 +95,9 @@ final class NatReservation {
         Connection.loadIdleTicks(pipeline, R1);
         asm.jumpIf32(R1, SIGNED_GREATER_OR_EQUAL, Connection.IDLE_TICKS, unused)
                 .label(collision)
-                .store(Connection.FLAGS.at(R8), Connection.RESERVED | Connection.BRIDGED)
+                .store(
+                        Connection.FLAGS.at(R8),
+                        Connection.COLLIDED | Connection.RESERVED | Connection.BRIDGED)
                 .jump(pipeline.drop);
     }
 

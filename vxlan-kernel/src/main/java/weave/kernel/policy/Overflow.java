@@ -1,5 +1,6 @@
 package weave.kernel.policy;
 
+import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.LESS_OR_EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
@@ -91,13 +92,19 @@ final class Overflow {
     }
 
     /**
-     * Keeps a new connection on the bridge if its port is marked. After an eviction that is only
-     * UDP, and a request to a service may still be translated.
+     * Keeps a new connection on the bridge if its port is marked; after an eviction, only UDP. For
+     * a frame that cannot return there, the local sender's port has decided.
      */
     static void holdIfMarked(Pipeline pipeline) {
         BpfAssembler asm = pipeline.asm;
         Label held = new Label("port has untracked connections");
         Label done = new Label("marks checked");
+        if (!pipeline.isOutbound) {
+            Label either = new Label("frame can cross the bridge");
+            pipeline.jumpIf(pipeline.isDirect, EQUAL, 0, either);
+            pipeline.jumpIf(pipeline.bridgeEntry, EQUAL, 0, done);
+            asm.label(either);
+        }
         findMarks(pipeline, pipeline.wire.get(ConnectionKey.IFINDEX), done);
         asm.load(R3, pipeline.now)
                 .load(R1, Marks.UNTRACKED.at(R0))
@@ -105,10 +112,6 @@ final class Overflow {
                 .load(R1, Marks.EVICTED.at(R0))
                 .jumpIf32(R1, LESS_OR_EQUAL, R3, done);
         pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, done);
-        if (pipeline.isOutbound) {
-            ServiceTranslator.findFrontend(pipeline, held);
-            asm.jump(done);
-        }
         asm.label(held);
         pipeline.setBits(pipeline.flags, Connection.HELD | Connection.BRIDGED);
         asm.label(done);

@@ -100,7 +100,7 @@ final class ServiceTranslator {
     }
 
     /** R7 is then the id of the destination's backend list, and R8 the number of choices. */
-    static void findFrontend(Pipeline pipeline, Label none) {
+    private static void findFrontend(Pipeline pipeline, Label none) {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location key = pipeline.stack.allocate(FrontendKey.LAYOUT);
             pipeline.copy(key.get(FrontendKey.ADDRESS), pipeline.destination());
