@@ -560,6 +560,7 @@ static void print_linux_bpf(void)
     CONSTANT(BPF_FUNC_skb_change_head);
     CONSTANT(BPF_FUNC_skb_adjust_room);
     CONSTANT(BPF_FUNC_xdp_adjust_head);
+    CONSTANT(BPF_FUNC_get_socket_cookie);
     CONSTANT(BPF_FUNC_set_hash);
     CONSTANT(BPF_FUNC_redirect_map);
     CONSTANT(BPF_FUNC_sk_lookup_udp);

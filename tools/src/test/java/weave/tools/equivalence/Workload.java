@@ -32,6 +32,7 @@ public final class Workload implements AutoCloseable {
     public static final int SMALL_TABLE = 1024;
 
     private static final Duration SETTLING = Duration.ofSeconds(90);
+    private static final Duration UDP_ESTABLISHED = Duration.ofMillis(3500);
     private static final List<String> PODS = List.of("near", "far");
     private static final List<String> CLIENTS = List.of("near", "far", "laptop", "node1");
     private static final List<String> BACKENDS = List.of("local", "remote");
@@ -319,6 +320,7 @@ public final class Workload implements AutoCloseable {
         keep(client + " to moving", Transport.TCP, open(client, Transport.TCP, moving), old);
         try (Session flow = open(client, Transport.UDP, moving)) {
             expect("a UDP session begins", old + " .*", flow.call());
+            establish(flow, old + " .*");
             setEndpoints(Map.of(old, State.DRAINING, next, State.READY), next + " .*");
             expect("its backend drains", old + " .*", flow.call());
             setEndpoints(Map.of(next, State.READY), next + " .*");
@@ -326,6 +328,16 @@ public final class Workload implements AutoCloseable {
         }
         setEndpoints(Map.of(next, State.DRAINING), next + " .*");
         setEndpoints(Map.of(), Session.REFUSED);
+    }
+
+    /** A full table may evict a UDP flow that has not lasted, in conntrack and in the programs. */
+    private void establish(Session flow, String pattern) {
+        long start = System.nanoTime();
+        Await.until(
+                () -> "the UDP session is established",
+                SETTLING,
+                () -> System.nanoTime() - start > UDP_ESTABLISHED.toNanos());
+        expect("it goes on", pattern, flow.call());
     }
 
     private void setEndpoints(Map<String, State> endpoints, String pattern) {

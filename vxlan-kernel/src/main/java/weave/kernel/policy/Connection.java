@@ -76,6 +76,10 @@ final class Connection {
     /** The tick of the last packet; 0 in an entry that a release without this field has made. */
     static final Field LAST_SEEN = new Field(FLOW_STATE.offset() + Short.BYTES, Integer.BYTES);
 
+    /** Part of the cookie of the socket that uses a UDP flow. Only aliases need a MAC there. */
+    static final Field SOCKET =
+            new Field(TRANSLATION.offset() + Translation.MAC.offset(), Integer.BYTES);
+
     /** What an alias or a reservation shares with its connection. */
     static final List<Field> STATE = List.of(EXPIRES, LAST_SEEN, SENT, RECEIVED);
 
@@ -117,7 +121,13 @@ final class Connection {
     /** A state: a packet of another protocol than TCP has passed. */
     static final int DATAGRAM = 0x40;
 
-    /** A state: the flow has gone on after its first exchange, and counts as established. */
+    /**
+     * A state: a UDP flow to the container has gone on after its first exchange. It may as well be
+     * a client's next lookup from the same port, and the next request would restore the entry.
+     */
+    static final int REPEATED = 0x20;
+
+    /** A state: any other flow has gone on after its first exchange, and counts as established. */
     static final int STREAM = 0x80;
 
     /** After this time an exchange is no longer in progress. Conntrack takes 2 s too. */
@@ -168,6 +178,12 @@ final class Connection {
         asm.load(R1, SENT.at(R9)).load(R2, RECEIVED.at(R9));
         asm.mov(R3, R1).or(R3, R2).and(R3, STREAM);
         asm.and(R1, R2).and(R1, ACK).or(R1, R3).jumpIf(R1, NOT_EQUAL, 0, established);
+    }
+
+    /** Jumps if either end of the entry in R9 has one of these states. Changes R1 and R2. */
+    static void jumpIfEither(BpfAssembler asm, int states, Label target) {
+        asm.load(R1, SENT.at(R9)).load(R2, RECEIVED.at(R9));
+        asm.or(R1, R2).jumpIf(R1, ANY_BIT_OF, states, target);
     }
 
     /** Jumps if both ends of the entry in R9 have sent a datagram. Changes R1 and R2. */

@@ -273,7 +273,8 @@ final class ConnectionAllocator {
 
     /** R4 is how long the entry in R9 has been idle. */
     private void jumpIfFinished(Label finished) {
-        Label followed = new Label("netfilter may follow it");
+        Label followed = new Label("more packets may come");
+        Connection.jumpIfEither(asm, Connection.REPEATED, followed);
         asm.jumpIf32(R4, SIGNED_GREATER_OR_EQUAL, Connection.EXCHANGE_TIMEOUT, finished);
         pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.BRIDGED, followed);
         Connection.jumpIfAnswered(asm, finished);

@@ -1,11 +1,13 @@
 package weave.kernel.policy;
 
-import static weave.linux.bpf.Condition.ANY_BIT_OF;
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_socket_cookie;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Condition.SIGNED_LESS;
+import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
+import static weave.linux.bpf.Register.R6;
 import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
@@ -45,6 +47,9 @@ final class ConnectionState {
         Label unchanged = new Label("entry unchanged");
         Label sameState = new Label("state unchanged");
         Location state = (pipeline.isOutbound ? Connection.SENT : Connection.RECEIVED).at(R9);
+        if (pipeline.isOutbound && pipeline.knowsSockets) {
+            restartForAnotherSocket();
+        }
         loadPacketState();
         // A reset that the receiver has ignored is undone by the next packet of its alleged sender.
         asm.load(R1, state)
@@ -71,12 +76,29 @@ final class ConnectionState {
         asm.label(unchanged);
     }
 
+    /** A busy resolver reuses its ports within seconds, which must not make them streams. */
+    private void restartForAnotherSocket() {
+        Label done = new Label("socket compared");
+        pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, done);
+        pipeline.jumpIf(Connection.OPENER.at(R9), NOT_EQUAL, Connection.OPENED_BY_CONTAINER, done);
+        asm.mov(R1, R6)
+                .call(BPF_FUNC_get_socket_cookie)
+                .load(R1, Connection.SOCKET.at(R9))
+                .jumpIf32(R1, EQUAL, R0, done)
+                .store(Connection.SOCKET.at(R9), R0)
+                .store(Connection.SENT.at(R9), 0)
+                .store(Connection.RECEIVED.at(R9), 0);
+        pipeline.copy(Connection.SEQUENCE.at(R9), pipeline.now);
+        asm.label(done);
+    }
+
     /**
      * R8 is then the packet's contribution. As in conntrack, an answered flow becomes a stream if
      * it goes on after the first exchange.
      */
     private void loadPacketState() {
         Label answered = new Label("flow was answered");
+        Label stream = new Label("flow is a stream");
         Label done = new Label("packet state loaded");
         asm.load(R8, pipeline.stateFlags);
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, done);
@@ -87,9 +109,11 @@ final class ConnectionState {
                 .load(R1, pipeline.now)
                 .load(R2, Connection.SEQUENCE.at(R9))
                 .sub32(R1, R2)
-                .jumpIf32(R1, SIGNED_LESS, Connection.IDLE_TICKS, done)
-                .or(R8, Connection.STREAM)
-                .label(done);
+                .jumpIf32(R1, SIGNED_LESS, Connection.IDLE_TICKS, done);
+        pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, stream);
+        pipeline.jumpIf(Connection.OPENER.at(R9), EQUAL, Connection.OPENED_BY_CONTAINER, stream);
+        asm.or(R8, Connection.REPEATED).jump(done);
+        asm.label(stream).or(R8, Connection.STREAM).label(done);
     }
 
     private void findTimeout() {
@@ -100,13 +124,8 @@ final class ConnectionState {
         Connection.jumpIfClosed(asm, found);
         pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.TCP, datagram);
         Connection.jumpIfHalfOpen(asm, found);
-        asm.load(R1, Connection.SENT.at(R9))
-                .load(R2, Connection.RECEIVED.at(R9))
-                .or(R1, R2)
-                .jumpIf(R1, ANY_BIT_OF, Connection.FIN, closing)
-                .mov(R8, Connection.ESTABLISHED_TIMEOUT)
-                .jump(found)
-                .label(closing);
+        Connection.jumpIfEither(asm, Connection.FIN, closing);
+        asm.mov(R8, Connection.ESTABLISHED_TIMEOUT).jump(found).label(closing);
         // An entry that has missed the start may have missed the other end's FIN too.
         pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.BEGUN, found);
         asm.mov(R8, Connection.KEEPALIVE_TIMEOUT)
@@ -116,7 +135,7 @@ final class ConnectionState {
                 .jumpIf32(R1, EQUAL, PacketParser.SCTP, found)
                 .mov(R8, Connection.DATAGRAM_TIMEOUT);
         pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.BRIDGED, found);
-        Connection.jumpIfEstablished(asm, found);
+        Connection.jumpIfEither(asm, Connection.STREAM | Connection.REPEATED, found);
         asm.mov(R8, Connection.EXCHANGE_TIMEOUT).label(found);
     }
 }

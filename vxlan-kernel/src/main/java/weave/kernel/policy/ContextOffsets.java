@@ -7,8 +7,9 @@ import weave.linux.bpf.SkBuff;
  *
  * @param arrival of the interface that a frame arrived by
  * @param tag of {@code tc_index}
+ * @param hasSocket false if a frame's socket means nothing, as each test run has a new one
  */
-record ContextOffsets(int arrival, int tag) {
+record ContextOffsets(int arrival, int tag, boolean hasSocket) {
     static final ContextOffsets REAL =
-            new ContextOffsets(SkBuff.INGRESS_IFINDEX_OFFSET, SkBuff.TC_INDEX_OFFSET);
+            new ContextOffsets(SkBuff.INGRESS_IFINDEX_OFFSET, SkBuff.TC_INDEX_OFFSET, true);
 }

@@ -45,7 +45,7 @@ final class EndpointProgram {
 
     private EndpointProgram(
             EndpointMaps maps, ProgramHook hook, HostIdentity host, ContextOffsets offsets) {
-        this.pipeline = new Pipeline(maps, hook);
+        this.pipeline = new Pipeline(maps, hook, offsets.hasSocket());
         this.asm = pipeline.asm;
         this.hook = hook;
         this.host = host;

@@ -26,6 +26,7 @@ final class Pipeline extends ProgramWriter {
     final boolean isOutbound;
     final boolean hasPolicy;
     final boolean countsFlows;
+    final boolean knowsSockets;
 
     /** The key as it is in the packet; for an ICMP error, as in the quoted packet. */
     final Location wire = stack.allocate(ConnectionKey.LAYOUT);
@@ -113,9 +114,10 @@ final class Pipeline extends ProgramWriter {
     /** Returns the frame to the bridge, because netfilter must see it. */
     final Label returnToBridge = new Label("return to the bridge");
 
-    Pipeline(EndpointMaps maps, ProgramHook hook) {
+    Pipeline(EndpointMaps maps, ProgramHook hook, boolean knowsSockets) {
         super(maps);
         this.hook = hook;
+        this.knowsSockets = knowsSockets;
         this.isOutbound = hook.isOutbound();
         this.hasPolicy = maps.has(Table.SUBJECTS);
         this.countsFlows = maps.has(Table.FLOW_COUNTS);

@@ -4,6 +4,7 @@ import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_prandom_u32;
 import static weave.linux.bpf.Condition.LESS;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Condition.SIGNED_LESS;
+import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
@@ -23,6 +24,9 @@ import weave.linux.bpf.StackAllocator;
 final class SourcePorts {
     /** How many random source ports are tried after a collision. */
     private static final int PORT_ATTEMPTS = 8;
+
+    /** Replacements are from here to 32767, below the ports that the container's kernel chooses. */
+    private static final int FIRST_PORT = 0x4000;
 
     /** {@link NatReservation} finds collisions at further backends, at the cost of one packet. */
     private static final int BACKENDS_CHECKED = 16;
@@ -94,7 +98,8 @@ final class SourcePorts {
         ServiceTranslator.jumpUnlessOwnEntry(pipeline, collision);
         asm.jump(free).label(collision).mov(R8, 0).label(attempt);
         asm.call(BPF_FUNC_get_prandom_u32)
-                .or(R0, ConnectionKey.EPHEMERAL)
+                .and(R0, network16(FIRST_PORT - 1))
+                .or(R0, network16(FIRST_PORT))
                 .store(pipeline.target.get(Translation.OWN_PORT), R0)
                 .store(pipeline.key.get(ConnectionKey.OWN_PORT), R0);
         jumpIfUnused(pipeline, free);

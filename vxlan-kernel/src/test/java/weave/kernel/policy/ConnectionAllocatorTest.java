@@ -186,6 +186,19 @@ class ConnectionAllocatorTest {
     }
 
     @Test
+    void shouldAnswerEveryLookupWhenABusyClientReusesItsPorts() {
+        port.enforce(OPEN, CLOSED);
+
+        for (int round = 0; round < 6; round++) {
+            for (int from = 1000; from < 1000 + SIZE / 3 * round; from++) {
+                assertTrue(port.receive(ip(HOG, OWN, UDP, udp(from, 53))).passed());
+                assertTrue(port.send(ip(OWN, HOG, UDP, udp(53, from))).passed());
+            }
+            port.age(3);
+        }
+    }
+
+    @Test
     void shouldBreakNoEstablishedConnectionWhenRandomTrafficOverflowsTheTable() {
         port.enforce(OPEN, CLOSED);
         Random random = new Random(1);

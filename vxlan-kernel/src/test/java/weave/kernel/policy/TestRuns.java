@@ -14,7 +14,8 @@ final class TestRuns {
     /** No test run can set {@code tc_index}, so the last word of {@code cb} stands in. */
     static final int TAG_OFFSET = SkBuff.CB_OFFSET + 4 * Integer.BYTES;
 
-    private static final ContextOffsets OFFSETS = new ContextOffsets(ARRIVAL_OFFSET, TAG_OFFSET);
+    private static final ContextOffsets OFFSETS =
+            new ContextOffsets(ARRIVAL_OFFSET, TAG_OFFSET, false);
 
     private TestRuns() {}
 
