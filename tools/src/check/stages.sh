@@ -33,7 +33,7 @@ serial_tests() { [ "$hosts" = no ] || run_tests -Pprivileged failsafe:integratio
 
 # The module tools depends on all others, so their tests can run while it is being compiled.
 unit_tests_of_libraries() {
-    until grep -qs 'Building weaved tools' "$work"/maven.*.log; do sleep 1; done
+    until [ -e "$work/compiled" ] || grep -qs 'Building weaved tools' "$work"/maven.*.log; do sleep 1; done
     unit_tests -Pprivileged -pl '!tools'
 }
 
@@ -174,6 +174,7 @@ build_and_unit_tests() {
         cancel_jobs
         return 1
     fi
+    touch "$work/compiled"
     stage "unit tests, and the distribution"
     if [ "$named" = yes ]; then
         build_distribution && unit_tests -Pprivileged
