@@ -252,7 +252,7 @@ class ConnectionAllocatorTest {
                         expiries.accept((int) Connection.EXPIRES.get(entry));
                     }
                 });
-        long ticks = expiries.getMin() - Clock.now();
+        long ticks = (long) expiries.getMin() - Clock.now();
         return (int) TimeUnit.NANOSECONDS.toSeconds(ticks << Clock.SHIFT);
     }
 
