@@ -107,7 +107,7 @@ public final class DirectoryService implements Service, WorkloadListener {
                         && mesh.peers().all().stream().map(Peer::name).allMatch(this::hasReported);
             }
 
-            /** A neighbour sends all that it knows when it connects. */
+            // A neighbour sends all that it knows when it connects.
             private boolean hasReported(PeerName peer) {
                 return peer.equals(self)
                         || answered.contains(peer)

@@ -158,13 +158,13 @@ class GeneratedRulesTest {
         int choice = random.nextInt(chain == CHAINS - 1 ? 0 : -4, 4);
         String next = "c" + (chain + 1);
         if (choice < 0) {
-            String map = "ip daddr vmap { %s : jump %s, 10.9.9.9 : return }";
             return isNft
                     ? pick(
                             List.of(
                                     "jump " + next,
                                     "goto " + next,
-                                    map.formatted(pick(RIGHT), next)))
+                                    "ip daddr vmap { %s : jump %s, 10.9.9.9 : return }"
+                                            .formatted(pick(RIGHT), next)))
                     : pick(List.of("-j ", "-g ")) + next;
         }
         if (choice == 0) {
