@@ -224,8 +224,9 @@ class EquivalenceIT {
                         "ip output udp dport 6784")) {
             String[] parts = rule.split(" ", 3);
             String table =
-                    "table %1$s ops { chain c { type filter hook %2$s priority 0; %3$s drop; }; }";
-            two.namespace().run("nft", table.formatted((Object[]) parts)).orFail();
+                    "table %1$s ops { chain c { type filter hook %2$s priority 0; %3$s drop; }; }"
+                            .formatted(parts[0], parts[1], parts[2]);
+            two.namespace().run("nft", table).orFail();
             near.awaitCutOffFrom(far, Host.SOON);
             two.namespace().run("nft", "delete table " + parts[0] + " ops").orFail();
             near.awaitReaches(far, Host.SOON);
