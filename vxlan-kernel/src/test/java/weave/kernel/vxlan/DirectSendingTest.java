@@ -106,6 +106,7 @@ class DirectSendingTest {
 
     /** What the packet is afterwards; the frame itself if it goes by the device. */
     private byte[] run(byte[] frame) {
+        BypassLease.renew(maps);
         MemorySegment packet = arena.allocateFrom(JAVA_BYTE, frame);
         BpfProgram.TestRun run = program.testRun(packet, after);
         assertEquals(REDIRECTED, run.result());

@@ -98,6 +98,11 @@ class OutboundProgramTest {
     }
 
     private int run(BpfProgram program, long destination, long source) {
+        BypassLease.renew(maps);
+        return runWithoutRenewal(program, destination, source);
+    }
+
+    private int runWithoutRenewal(BpfProgram program, long destination, long source) {
         MemorySegment frame = arena.allocate(FRAME_LENGTH, Long.BYTES);
         for (int i = 0; i < 6; i++) {
             int shift = 8 * (5 - i);
@@ -120,6 +125,12 @@ class OutboundProgramTest {
         assertEquals(2, sent().datagramsSent());
         assertEquals(2 * FRAME_LENGTH, sent().bytesSent());
         assertEquals(0, sent().datagramsReceived());
+    }
+
+    @Test
+    void shouldSendOnlyWhatHasCrossedTheBridgeWhenThereIsNoLease() {
+        assertEquals(PASSED, runWithoutRenewal(fromPort, THERE, HERE));
+        assertEquals(REDIRECTED, runWithoutRenewal(fromBridge, THERE, HERE));
     }
 
     @Test

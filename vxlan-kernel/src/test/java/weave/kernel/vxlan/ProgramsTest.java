@@ -26,12 +26,12 @@ class ProgramsTest {
                 TapBypass tap = new TapBypass();
                 GuardCall guard = new GuardCall()) {
             assertEquals(
-                    11,
+                    12,
                     mapsOf(OutboundProgram.assembleForPort(maps, daemon, tap, guard, keyLength)));
-            assertEquals(10, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
-            assertEquals(10, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
+            assertEquals(11, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
+            assertEquals(11, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
             assertEquals(
-                    15, mapsOf(InboundProgram.assemble(maps, daemon, guard, UDP_PORT, keyLength)));
+                    16, mapsOf(InboundProgram.assemble(maps, daemon, guard, UDP_PORT, keyLength)));
         }
     }
 
@@ -44,7 +44,7 @@ class ProgramsTest {
                     load(SteeringProgram.assemble(maps, daemon, guard, UDP_PORT))) {
                 assertEquals(3, program.description().mapIds().size());
             }
-            assertEquals(13, mapsOf(DeliveryProgram.assemble(maps, daemon, guard, KEY_LENGTH)));
+            assertEquals(15, mapsOf(DeliveryProgram.assemble(maps, daemon, guard, KEY_LENGTH)));
         }
     }
 
