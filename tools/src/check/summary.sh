@@ -10,11 +10,22 @@ reports() {
 
 # Prints the classes that started and did not finish. When Maven ignores failures, it says nothing of a
 # JVM that died or hung, and that JVM's other classes are missing from the sum.
+# The output of parallel JVMs can run into any line of the log, so a class with a report has finished.
 unfinished_classes() {
-    find "$work" -maxdepth 1 -name 'maven.*.log' -exec cat {} + | awk '
+    {
+        reports ! -path '*/kernel-lab-reports/*' | sed 's|.*/TEST-\(.*\)\.xml$|reported-class \1|'
+        find "$work" -maxdepth 1 -name 'maven.*.log' -exec cat {} +
+    } | awk '
+        $1 == "reported-class" { reported[$2] }
         /^\[INFO\] Running / { started[$3]++ }
         /^\[[A-Z]+\] .*Tests run: .* in / { started[$NF]-- }
-        END { for (name in started) if (started[name] > 0) print name }'
+        END {
+            for (name in started) {
+                if (started[name] <= 0) continue
+                for (class in reported) if (index(name, class) == 1) started[name] = 0
+                if (started[name] > 0) print name
+            }
+        }'
 }
 
 # tests_with ELEMENT: prints the tests whose report has such an XML element, given as a regular expression.
