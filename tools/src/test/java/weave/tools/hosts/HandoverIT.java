@@ -114,7 +114,7 @@ class HandoverIT {
         one.awaitCarriedBy("fastdp", two);
         requireAllUnaffected();
 
-        // Nobody can tell the next daemon of the other host's workloads.
+        // No peer can send the other host's workloads to the next daemon.
         one.kill();
         two.kill();
         two.start(flags);

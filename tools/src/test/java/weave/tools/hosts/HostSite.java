@@ -66,7 +66,7 @@ abstract class HostSite implements Site {
     /** The host's address on the overlay. */
     abstract String gateway(Host host);
 
-    /** Tells whoever else follows the services. */
+    /** Notifies other consumers of the endpoints, such as an API server. */
     void endpointsChanged(String service, Map<String, State> now) {}
 
     /** Adds the pods and the rules, once the overlay runs. */

@@ -17,7 +17,7 @@ record Rule(List<Match> matches, Target target, String comment, String text) {
         return matches.contains(kind);
     }
 
-    /** Whether the rule can tell a connection that conntrack has translated from any other. */
+    /** Whether the rule can distinguish a connection that conntrack has translated. */
     boolean testsTranslation() {
         return has(Match.Kind.TRANSLATED) || has(Match.Kind.CONNECTION_TUPLE);
     }
