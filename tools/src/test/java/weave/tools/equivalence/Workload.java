@@ -311,7 +311,7 @@ public final class Workload implements AutoCloseable {
     }
 
     /** A backend drains and vanishes, then the service has no endpoints, and one returns. */
-    private void changeEndpoints() {
+    private void changeEndpoints() throws InterruptedException {
         String old = any(BACKENDS);
         String next = BACKENDS.get(1 - BACKENDS.indexOf(old));
         InetSocketAddress moving = site.service("moving");
@@ -320,7 +320,9 @@ public final class Workload implements AutoCloseable {
         keep(client + " to moving", Transport.TCP, open(client, Transport.TCP, moving), old);
         try (Session flow = open(client, Transport.UDP, moving)) {
             expect("a UDP session begins", old + " .*", flow.call());
-            establish(flow, old + " .*");
+            // A full table may evict a UDP flow until it has lasted this long, as conntrack's does.
+            Thread.sleep(UDP_ESTABLISHED);
+            expect("it goes on", old + " .*", flow.call());
             setEndpoints(Map.of(old, State.DRAINING, next, State.READY), next + " .*");
             expect("its backend drains", old + " .*", flow.call());
             setEndpoints(Map.of(next, State.READY), next + " .*");
@@ -328,16 +330,6 @@ public final class Workload implements AutoCloseable {
         }
         setEndpoints(Map.of(next, State.DRAINING), next + " .*");
         setEndpoints(Map.of(), Session.REFUSED);
-    }
-
-    /** A full table may evict a UDP flow that has not lasted, in conntrack and in the programs. */
-    private void establish(Session flow, String pattern) {
-        long start = System.nanoTime();
-        Await.until(
-                () -> "the UDP session is established",
-                SETTLING,
-                () -> System.nanoTime() - start > UDP_ESTABLISHED.toNanos());
-        expect("it goes on", pattern, flow.call());
     }
 
     private void setEndpoints(Map<String, State> endpoints, String pattern) {

@@ -191,6 +191,7 @@ class ConnectionTrackerTest {
             assertTrue(open.deliversDirectly(in(80, 1000, SYN | ACK)));
             assertTrue(open.send(frame(0x88CC, new byte[50])).passed());
             assertEquals(1, open.enforcer.connections().open());
+            assertEquals(0, open.enforcer.connections().translated());
         }
     }
 

@@ -173,6 +173,10 @@ class StandardRulesTest {
                     change);
             assertFalse(held.translated(POD, "10.96.0.1", "10.40.0.2"), change);
         }
+        String logging = "add rule ip kube-proxy mark-for-masquerade log";
+        host.nft(FLUSH + resource(KUBE_NFT) + logging + "\n");
+        FilterVerdict logged = host.bridgeVerdict();
+        assertTrue(new Held(logged).translated(POD, "10.96.138.139", "10.40.0.2"), "" + logged);
     }
 
     @Test
