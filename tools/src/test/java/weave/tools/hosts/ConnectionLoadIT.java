@@ -69,7 +69,7 @@ class ConnectionLoadIT {
                 assertTrue(seconds < SECONDS * 1.05, "too slow for this rate: " + seconds + " s");
                 assertAllRespond(pool);
                 String established = "weave_connection_table_entries{state=\"established\"}";
-                assertEquals(2 * POOL, WeavedSite.metric(site.one, established));
+                assertEquals(2 * POOL, site.one.metric(established));
                 try (Session next =
                         Session.open(site.namespace("near"), Session.Transport.TCP, service)) {
                     assertAllRespond(List.of(next));

@@ -63,12 +63,7 @@ final class DirectHosts {
     }
 
     static double routedBytes(Host host, String direction) {
-        String series = "weave_direct_routing_bytes_total{direction=\"" + direction + "\"} ";
-        return host.get("/metrics")
-                .lines()
-                .filter(line -> line.startsWith(series))
-                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
-                .sum();
+        return host.metric("weave_direct_routing_bytes_total{direction=\"" + direction + "\"}");
     }
 
     static String shell(NetworkNamespace namespace, String command) {

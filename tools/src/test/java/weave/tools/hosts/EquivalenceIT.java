@@ -68,12 +68,12 @@ class EquivalenceIT {
                     System.out.println(round + " rounds agree with Linux");
                 }
             }
-            assertTrue(WeavedSite.metric(site.one, "weave_service_translated_bytes_total") > 0);
+            assertTrue(site.one.metric("weave_service_translated_bytes_total") > 0);
             Await.until(
                     () -> "evictions and a finding in " + site.one.get("/status"),
                     Host.SOON,
                     () ->
-                            WeavedSite.metric(site.one, EVICTED) > 0
+                            site.one.metric(EVICTED) > 0
                                     && site.one.get("/status").contains("ConnectionTableFull"));
         }
     }
@@ -208,10 +208,10 @@ class EquivalenceIT {
                 "a connection bypasses the bridge",
                 Host.SOON,
                 () -> {
-                    double before = WeavedSite.metric(host, bridged);
+                    double before = host.metric(bridged);
                     return before > 0
                             && TcpPair.connects(client.namespace(), server.ip(), Site.PORT)
-                            && WeavedSite.metric(host, bridged) == before;
+                            && host.metric(bridged) == before;
                 });
         return TcpPair.open(client.namespace(), server.ip(), Site.PORT, listener);
     }

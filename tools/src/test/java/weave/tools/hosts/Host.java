@@ -306,6 +306,15 @@ final class Host implements AutoCloseable {
         return http("GET", path, "").body();
     }
 
+    /** The value of a series, which is given with its labels; 0 if it is missing. */
+    double metric(String series) {
+        return get("/metrics")
+                .lines()
+                .filter(line -> line.startsWith(series + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .sum();
+    }
+
     HttpAnswer http(String method, String path, String form) {
         try {
             return namespace.call(() -> HttpAnswer.ask(HTTP_PORT, method, path, form));

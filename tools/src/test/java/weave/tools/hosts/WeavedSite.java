@@ -59,17 +59,8 @@ final class WeavedSite extends HostSite implements AutoCloseable {
             Await.until(
                     () -> "translation in " + host.get("/status"),
                     Host.SOON,
-                    () -> metric(host, "weave_services_translated") > 0);
+                    () -> host.metric("weave_services_translated") > 0);
         }
-    }
-
-    /** The value of a series, which is given with its labels; 0 if it is missing. */
-    static double metric(Host host, String series) {
-        return host.get("/metrics")
-                .lines()
-                .filter(line -> line.startsWith(series + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
-                .sum();
     }
 
     @Override
