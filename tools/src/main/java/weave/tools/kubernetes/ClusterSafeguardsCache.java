@@ -5,11 +5,11 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import weave.tools.host.FallbackFile;
+import weave.tools.support.AtomicFile;
 import weave.tools.support.FileTrouble;
 
 /**
@@ -85,17 +85,13 @@ public final class ClusterSafeguardsCache {
 
     private static void replace(Path target, String text) throws IOException {
         Files.createDirectories(target.getParent());
-        Path next = target.resolveSibling(target.getFileName() + ".new");
-        try {
-            Files.writeString(
-                    next,
-                    text,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.SYNC);
-            Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(next);
-        }
+        AtomicFile.replace(
+                target,
+                next ->
+                        Files.writeString(
+                                next,
+                                text,
+                                StandardOpenOption.CREATE_NEW,
+                                StandardOpenOption.SYNC));
     }
 }

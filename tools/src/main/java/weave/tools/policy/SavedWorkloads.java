@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -26,6 +26,7 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
+import weave.tools.support.AtomicFile;
 import weave.tools.workload.Workload;
 import weave.tools.workload.Workload.Interface;
 import weave.tools.workload.Workload.Source;
@@ -44,6 +45,8 @@ final class SavedWorkloads {
 
     private static final Logger LOG = System.getLogger("weaved.policy");
     private static final int FORMAT = 1;
+    private static final FileAttribute<?> PRIVATE =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     /** In place of a time: the workload was current for as long as the daemon ran. */
     private static final long CURRENT = 0;
@@ -147,14 +150,9 @@ final class SavedWorkloads {
     synchronized void write(long version, List<Entry> entries) {
         try {
             if (version > writtenVersion) {
-                Path next = file.resolveSibling(file.getFileName() + ".new");
-                Files.deleteIfExists(next);
-                Files.createFile(
-                        next,
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
-                Files.write(next, encode(entries));
-                Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+                AtomicFile.replace(
+                        file,
+                        next -> Files.write(Files.createFile(next, PRIVATE), encode(entries)));
                 writtenVersion = version;
             }
             Files.setLastModifiedTime(file, FileTime.from(clock.instant()));

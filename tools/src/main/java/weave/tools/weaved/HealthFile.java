@@ -5,10 +5,10 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import weave.tools.support.AtomicFile;
 
 /**
  * {@code --health-file}: one line with the state, the system's uptime in seconds and the process
@@ -75,7 +75,6 @@ final class HealthFile {
                         state.name().toLowerCase(Locale.ROOT),
                         uptime.substring(0, uptime.indexOf('.')),
                         Long.toString(ProcessHandle.current().pid()));
-        Path next = Files.writeString(Path.of(file + ".new"), line + "\n");
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.replace(file, line + "\n");
     }
 }

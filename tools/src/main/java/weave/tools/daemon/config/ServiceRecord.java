@@ -3,10 +3,10 @@ package weave.tools.daemon.config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import weave.tools.support.AtomicFile;
 
 /**
  * Where the daemon that runs with the installed configuration listens. Every user can read this
@@ -55,10 +55,13 @@ public record ServiceRecord(String address, String namespace, long pid) {
 
     /** Replaces the file atomically. */
     public void write(Path file) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        Files.write(temporary, List.of(address, namespace, Long.toString(pid)));
-        Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.replace(
+                file,
+                next -> {
+                    Files.write(next, List.of(address, namespace, Long.toString(pid)));
+                    Files.setPosixFilePermissions(
+                            next, PosixFilePermissions.fromString("rw-r--r--"));
+                });
     }
 
     /** False for the record of a daemon that was killed. */

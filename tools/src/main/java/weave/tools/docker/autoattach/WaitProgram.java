@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.stream.Stream;
+import weave.tools.support.AtomicFile;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.HostException;
 
@@ -52,11 +52,14 @@ final class WaitProgram {
             Files.createDirectories(folder);
             // Containers may run as any user.
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-            Path next = folder.resolve(NAME + ".new");
-            Files.copy(program, next, StandardCopyOption.REPLACE_EXISTING);
-            Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x"));
             // Waiting containers may be executing the old file.
-            Files.move(next, installed, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.replace(
+                    installed,
+                    next -> {
+                        Files.copy(program, next);
+                        Files.setPosixFilePermissions(
+                                next, PosixFilePermissions.fromString("rwxr-xr-x"));
+                    });
             return folder.toRealPath();
         } catch (IOException e) {
             throw new HostException(

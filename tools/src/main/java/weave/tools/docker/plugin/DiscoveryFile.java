@@ -5,11 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
+import weave.tools.support.AtomicFile;
 import weave.tools.support.FileTrouble;
 
 /**
@@ -59,9 +58,7 @@ public final class DiscoveryFile {
         try {
             Files.createDirectories(FOLDER);
             // A file that a crash has truncated would make dockerd wait again.
-            Path temporary = file.resolveSibling(file.getFileName() + ".new");
-            Files.writeString(temporary, content, StandardCharsets.UTF_8);
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.replace(file, content);
         } catch (IOException refused) {
             LOG.log(
                     Level.INFO,

@@ -7,7 +7,6 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -21,6 +20,7 @@ import weave.gossip.mesh.AddressText;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.tools.host.InterfaceSettings;
+import weave.tools.support.AtomicFile;
 import weave.tools.support.FileTrouble;
 
 /**
@@ -198,8 +198,7 @@ public final class PublishedPorts {
                 Files.deleteIfExists(file);
             } else {
                 wanted.forEach(family -> backends.get(family).select());
-                Path next = file.resolveSibling(file.getFileName() + ".new");
-                Files.move(Files.write(next, entries), file, StandardCopyOption.ATOMIC_MOVE);
+                AtomicFile.replace(file, next -> Files.write(next, entries));
                 wanted.forEach(this::install);
                 setRouteLocalnet(installed.contains(IpFamily.IPV4));
             }
