@@ -23,6 +23,9 @@ final class ConnectionTableMonitor {
     /** The interval while connections find no room. */
     private static final Duration SHORT_INTERVAL = Duration.ofSeconds(5);
 
+    /** The pause after a count is at least this many times its duration. */
+    private static final int PAUSE_PER_COUNT = 20;
+
     /** How long the finding outlasts the last connection that found no room. */
     private static final Duration FINDING_TIME = Duration.ofMinutes(5);
 
@@ -38,6 +41,7 @@ final class ConnectionTableMonitor {
     private Optional<Long> untrackedNanos = Optional.empty();
     private ConnectionCounts counts;
     private long countedNanos;
+    private long pauseNanos;
     private String heaviest = "";
 
     /**
@@ -73,8 +77,9 @@ final class ConnectionTableMonitor {
         }
         boolean isShort = isRecent(refusedNanos) || isRecent(untrackedNanos);
         Duration interval = (isShort ? SHORT_INTERVAL : COUNT_INTERVAL).dividedBy(timeScale);
-        if (counts == null || now - countedNanos >= interval.toNanos()) {
+        if (counts == null || now - countedNanos >= Math.max(interval.toNanos(), pauseNanos)) {
             census.get().ifPresent(this::counted);
+            pauseNanos = PAUSE_PER_COUNT * (nanoTime.getAsLong() - now);
         }
         if (counts != null) {
             reading = Optional.of(new ConnectionTableMetrics.Reading(counts, pressure));

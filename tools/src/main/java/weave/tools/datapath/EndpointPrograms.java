@@ -133,7 +133,7 @@ final class EndpointPrograms implements AutoCloseable {
 
     private void use(PolicyEnforcer opened) {
         try {
-            opened.leaseBypass(BridgeBypass.LEASE_SECONDS);
+            opened.renewLease(BridgeBypass.LEASE_SECONDS);
             opened.workloadMacs(macs);
             held.writeTo(Optional.of(opened));
         } catch (LinuxException refused) {
@@ -171,19 +171,16 @@ final class EndpointPrograms implements AutoCloseable {
     }
 
     /** Lets new connections bypass the bridge and use the services for some more seconds. */
-    synchronized void renewLeases() {
+    synchronized void renewLease() {
         if (enforcer != null) {
-            enforcer.leaseBypass(BridgeBypass.LEASE_SECONDS);
-            if (!frontends.isEmpty()) {
-                enforcer.leaseServices(BridgeBypass.LEASE_SECONDS);
-            }
+            enforcer.renewLease(BridgeBypass.LEASE_SECONDS);
         }
     }
 
     private void writeFrontends() {
         boolean mayTranslate = bypass.state().translationObstacle().isEmpty();
         if (enforcer != null && !writtenAsTranslated.equals(Optional.of(mayTranslate))) {
-            renewLeases();
+            renewLease();
             enforcer.services(
                     mayTranslate
                             ? frontends
@@ -331,7 +328,7 @@ final class EndpointPrograms implements AutoCloseable {
         if (removalNanos.filter(due -> due - now > 0).isPresent()) {
             return false;
         }
-        if (removalNanos.isEmpty() || enforcer.connections().translated() > 0) {
+        if (removalNanos.isEmpty() || enforcer.connections(this::renewLease).translated() > 0) {
             removalNanos = Optional.of(now + linger.toNanos());
             return false;
         }
@@ -373,6 +370,11 @@ final class EndpointPrograms implements AutoCloseable {
         return Optional.ofNullable(enforcer).map(PolicyEnforcer::connections);
     }
 
+    /** For the thread that renews the lease, which would expire while a large table is read. */
+    Optional<ConnectionCounts> connectionsWhileRenewing() {
+        return Optional.ofNullable(enforcer).map(open -> open.connections(this::renewLease));
+    }
+
     private void closeEnforcer() {
         if (enforcer != null) {
             held.writeTo(Optional.empty());
@@ -387,7 +389,7 @@ final class EndpointPrograms implements AutoCloseable {
         isClosed = true;
         try {
             // A successor gets the whole lease for its start.
-            renewLeases();
+            renewLease();
         } finally {
             closeEnforcer();
         }

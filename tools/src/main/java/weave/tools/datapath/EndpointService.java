@@ -127,7 +127,7 @@ public final class EndpointService implements Service {
         programs.workloadMacs(macs);
     }
 
-    /** Renews the leases and reads the table's counters, while the programs are in use. */
+    /** Renews the lease and reads the table's counters, while the programs are in use. */
     private void scheduleUpkeep() {
         if (programs.areInUse() && upkeep == null) {
             upkeep =
@@ -142,8 +142,9 @@ public final class EndpointService implements Service {
 
     private void upkeep() {
         try {
-            programs.renewLeases();
-            programs.pressure().ifPresent(now -> table.update(now, programs::connections));
+            programs.renewLease();
+            programs.pressure()
+                    .ifPresent(now -> table.update(now, programs::connectionsWhileRenewing));
         } catch (RuntimeException failure) {
             // Netfilter takes new connections until a renewal succeeds.
             LOG.log(Level.DEBUG, "cannot update the endpoint programs: {0}", failure.toString());

@@ -111,6 +111,8 @@ final class Connection {
     /** A flag: a netfilter rule may apply, whatever path the packets take. Implies BRIDGED. */
     static final int HELD = 32;
 
+    static final int HELD_ON_BRIDGE = HELD | BRIDGED;
+
     /** A flag beside RESERVED: netfilter has translated the key into one that is in use. */
     static final int COLLIDED = 64;
 

@@ -7,11 +7,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import weave.kernel.link.Links;
 import weave.linux.bpf.BpfMap;
 
 /** Reads the whole connection table, and expires the entries of ports that no longer exist. */
 final class ConnectionCensus {
+    /** The number of parts of a full table, between which the caller may do urgent work. */
+    private static final int PARTS = 32;
+
     private final int now = Clock.now();
     private final Map<Integer, Integer> established = new HashMap<>();
     private int open;
@@ -21,13 +26,13 @@ final class ConnectionCensus {
     private ConnectionCensus() {}
 
     /** Uses a handle of its own, so that it delays no other thread. */
-    static ConnectionCounts take(int tableId) {
+    static ConnectionCounts take(int tableId, Runnable betweenParts) {
         try (BpfMap table = BpfMap.ofId(tableId)) {
-            ConnectionCensus census = of(table);
+            ConnectionCensus census = of(table, betweenParts);
             Set<Integer> gone = census.vanishedPorts();
             if (!gone.isEmpty()) {
-                expire(table, gone);
-                census = of(table);
+                expire(table, gone, betweenParts);
+                census = of(table, betweenParts);
             }
             return new ConnectionCounts(
                     census.open,
@@ -38,15 +43,27 @@ final class ConnectionCensus {
         }
     }
 
-    private static ConnectionCensus of(BpfMap table) {
+    private static ConnectionCensus of(BpfMap table, Runnable betweenParts) {
         ConnectionCensus census = new ConnectionCensus();
-        table.forEach(census::add);
+        visit(table, census::add, betweenParts);
         return census;
+    }
+
+    private static void visit(
+            BpfMap table, BiConsumer<MemorySegment, MemorySegment> visitor, Runnable betweenParts) {
+        int partSize = table.description().entriesMax() / PARTS;
+        AtomicInteger visited = new AtomicInteger();
+        table.forEach((key, entry) -> {
+            visitor.accept(key, entry);
+            if (visited.incrementAndGet() % partSize == 0) {
+                betweenParts.run();
+            }
+        });
     }
 
     /** The entries that are neither closed nor expired. */
     static int entries(BpfMap table) {
-        return of(table).entries;
+        return of(table, () -> {}).entries;
     }
 
     private void add(MemorySegment key, MemorySegment entry) {
@@ -76,13 +93,16 @@ final class ConnectionCensus {
     }
 
     /** Only the programs delete entries, because that frees a slot and changes an account. */
-    private static void expire(BpfMap table, Set<Integer> ports) {
-        table.forEach((key, entry) -> {
-            if (ports.contains((int) ConnectionKey.IFINDEX.get(key))) {
-                Connection.EXPIRES.set(entry, 0);
-                // This fails if a program has evicted the entry meanwhile.
-                var _ = table.update(key.address(), entry.address(), BPF_EXIST);
-            }
-        });
+    private static void expire(BpfMap table, Set<Integer> ports, Runnable betweenParts) {
+        visit(
+                table,
+                (key, entry) -> {
+                    if (ports.contains((int) ConnectionKey.IFINDEX.get(key))) {
+                        Connection.EXPIRES.set(entry, 0);
+                        // This fails if a program has evicted the entry meanwhile.
+                        var _ = table.update(key.address(), entry.address(), BPF_EXIST);
+                    }
+                },
+                betweenParts);
     }
 }

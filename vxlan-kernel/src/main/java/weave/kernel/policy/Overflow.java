@@ -113,7 +113,7 @@ final class Overflow {
                 .jumpIf32(R1, LESS_OR_EQUAL, R3, done);
         pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, done);
         asm.label(held);
-        pipeline.setBits(pipeline.flags, Connection.HELD | Connection.BRIDGED);
+        pipeline.setBits(pipeline.flags, Connection.HELD_ON_BRIDGE);
         asm.label(done);
     }
 

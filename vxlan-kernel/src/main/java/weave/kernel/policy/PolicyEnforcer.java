@@ -266,11 +266,12 @@ public final class PolicyEnforcer implements AutoCloseable {
     }
 
     /**
-     * Limits how long the services are used, so that they do not outlive a process that is killed
-     * or hangs. Before the first call there is no limit.
+     * Limits how long new connections use the services and bypass the bridge, because nobody
+     * watches the services or the netfilter rules once this process has ended or hangs. Before the
+     * first call there is no limit.
      */
-    public synchronized void leaseServices(int seconds) {
-        services.renewLease(seconds);
+    public synchronized void renewLease(int seconds) {
+        Lease.renew(maps, seconds);
     }
 
     /** Sets the workloads' MAC addresses, which translated connections follow. */
@@ -288,14 +289,6 @@ public final class PolicyEnforcer implements AutoCloseable {
         if (rules.write(addresses, includesOpen)) {
             publishNextGeneration();
         }
-    }
-
-    /**
-     * Limits how long new connections may bypass the bridge, because nobody watches the netfilter
-     * rules once this process has ended or hangs. Before the first call there is no limit.
-     */
-    public synchronized void leaseBypass(int seconds) {
-        rules.renewLease(seconds);
     }
 
     /** The most recent kinds of blocked packets; empty without policy. */
@@ -317,11 +310,16 @@ public final class PolicyEnforcer implements AutoCloseable {
     }
 
     /**
-     * Reads the whole connection table, which can take 100 ms, without delaying other calls. The
-     * entries of ports that no longer exist expire.
+     * Reads the whole connection table without delaying other calls. That can take 100 ms with the
+     * default size, and seconds with the largest. The entries of ports that no longer exist expire.
      */
     public ConnectionCounts connections() {
-        return ConnectionCensus.take(maps.of(Table.CONNECTIONS).description().id());
+        return connections(() -> {});
+    }
+
+    /** The same for a thread with urgent work, which runs between small parts of the table. */
+    public ConnectionCounts connections(Runnable betweenParts) {
+        return ConnectionCensus.take(maps.of(Table.CONNECTIONS).description().id(), betweenParts);
     }
 
     /** The number of entries that the connection table has room for. */

@@ -1,10 +1,8 @@
 package weave.kernel.policy;
 
 import static weave.linux.bpf.Condition.EQUAL;
-import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R9;
 
@@ -23,18 +21,15 @@ import weave.linux.bpf.StackAllocator;
  * rule decides by address ({@link AddressRoles}), or no daemon watches the rules. It changes R7.
  */
 final class RuleCheck {
-    private static final int HOLD = Connection.HELD | Connection.BRIDGED;
-
     private RuleCheck() {}
 
     /** Holds a new connection if the lease has expired. */
     static void holdIfUnwatched(Pipeline pipeline) {
         Label watched = new Label("rules are watched");
-        load(pipeline, RuleState.WATCHED_UNTIL)
-                .jumpIf(R1, EQUAL, 0, watched)
-                .load(R2, pipeline.now)
-                .jumpIf32(R1, GREATER, R2, watched);
-        pipeline.setBits(pipeline.flags, HOLD);
+        Label expired = new Label("rules are not watched");
+        Lease.jumpIfExpired(pipeline, 0, expired);
+        pipeline.asm.jump(watched).label(expired);
+        pipeline.setBits(pipeline.flags, Connection.HELD_ON_BRIDGE);
         pipeline.asm.label(watched);
     }
 
@@ -43,7 +38,7 @@ final class RuleCheck {
         Label done = new Label("new connection checked");
         Location server = pipeline.isOutbound ? pipeline.peer : pipeline.destination();
         jumpUnlessAffected(pipeline, pipeline.source(), server, done);
-        pipeline.setBits(pipeline.flags, HOLD);
+        pipeline.setBits(pipeline.flags, Connection.HELD_ON_BRIDGE);
         pipeline.asm.label(done);
     }
 
@@ -59,7 +54,7 @@ final class RuleCheck {
         pipeline.asm.jump(affected).label(reverse);
         jumpUnlessAffected(pipeline, other, own, done);
         pipeline.asm.label(affected);
-        pipeline.setBits(Connection.FLAGS.at(R9), HOLD);
+        pipeline.setBits(Connection.FLAGS.at(R9), Connection.HELD_ON_BRIDGE);
         pipeline.returnIfPossible();
         pipeline.asm.label(done);
     }

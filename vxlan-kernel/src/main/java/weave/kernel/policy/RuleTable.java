@@ -21,9 +21,6 @@ final class RuleTable {
         /** 0 if no rule decides by address. */
         static final Field EPOCH = LAYOUT.u32();
 
-        /** In ticks of {@link Clock}; 0 if there is no limit. */
-        static final Field WATCHED_UNTIL = LAYOUT.u32();
-
         /** 1 if connections that already bypass the bridge must be checked too. */
         static final Field APPLIES_TO_OPEN = LAYOUT.u32();
 
@@ -44,7 +41,6 @@ final class RuleTable {
     private Map<AddressPrefix, AddressRoles> written = Map.of();
     private boolean appliesToOpen;
     private int epoch;
-    private int watchedUntil;
 
     /** The previous epoch's keys, which packets may still be reading. */
     private Set<AddressPrefix> retired = Set.of();
@@ -86,17 +82,11 @@ final class RuleTable {
         return true;
     }
 
-    void renewLease(int seconds) {
-        watchedUntil = Clock.now() + Clock.ticks(seconds);
-        publish();
-    }
-
     private void publish() {
         MapEntries.setFirst(
                 maps.of(Table.RULE_STATE),
                 state -> {
                     RuleState.EPOCH.set(state, written.isEmpty() ? 0 : epoch);
-                    RuleState.WATCHED_UNTIL.set(state, watchedUntil);
                     RuleState.APPLIES_TO_OPEN.set(state, appliesToOpen ? 1 : 0);
                 });
     }

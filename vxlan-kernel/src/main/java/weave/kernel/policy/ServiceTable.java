@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Protocol;
-import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.linux.LinuxException;
 import weave.linux.bpf.Field;
 import weave.linux.bpf.Struct;
@@ -104,12 +103,6 @@ final class ServiceTable {
         } finally {
             removeLists(replaced);
         }
-    }
-
-    /** Has the programs stop choosing backends after this time, unless it is called again. */
-    void renewLease(int seconds) {
-        int expires = Clock.now() + Clock.ticks(seconds);
-        MapEntries.setFirst(maps.of(Table.LEASE), value -> Scalar.VALUE.set(value, expires));
     }
 
     private void put(Map<Name, Written> changed) {

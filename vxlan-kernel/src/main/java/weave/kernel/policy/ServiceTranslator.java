@@ -2,16 +2,13 @@ package weave.kernel.policy;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_prandom_u32;
 import static weave.linux.bpf.Condition.EQUAL;
-import static weave.linux.bpf.Condition.LESS_OR_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 
-import weave.kernel.policy.PolicyLayouts.Scalar;
 import weave.kernel.policy.ServiceTable.BackendKey;
 import weave.kernel.policy.ServiceTable.Choices;
 import weave.kernel.policy.ServiceTable.FrontendKey;
@@ -79,24 +76,11 @@ final class ServiceTranslator {
         Label listed = new Label("backend listed");
         pipeline.jumpIfDifferent(backend, pipeline.destination(), ofService);
         pipeline.asm.jump(listed).label(ofService);
-        requireLease(pipeline, Clock.ticks(FLOW_GRACE_SECONDS), removed);
+        Lease.jumpIfExpired(pipeline, Clock.ticks(FLOW_GRACE_SECONDS), removed);
         findFrontend(pipeline, removed);
         pipeline.asm.load(R3, translation.get(Translation.OTHER_PORT));
         findMember(pipeline, backend, removed);
         pipeline.asm.label(listed);
-    }
-
-    /** Jumps if the table's lease has been over for {@code graceTicks}. */
-    private static void requireLease(Pipeline pipeline, int graceTicks, Label stale) {
-        Label valid = new Label("lease valid");
-        pipeline.asm
-                .loadMapValue(R1, pipeline.maps.of(Table.LEASE), 0)
-                .load(R1, Scalar.VALUE.at(R1))
-                .jumpIf(R1, EQUAL, 0, valid)
-                .add32(R1, graceTicks)
-                .load(R2, pipeline.now)
-                .jumpIf32(R1, LESS_OR_EQUAL, R2, stale)
-                .label(valid);
     }
 
     /** R7 is then the id of the destination's backend list, and R8 the number of choices. */
@@ -159,7 +143,7 @@ final class ServiceTranslator {
         pipeline.jumpIf(pipeline.opens, EQUAL, 0, done);
         asm.label(starts).jumpIf(R8, EQUAL, 0, toKubeProxy);
         pipeline.jumpIfSet(pipeline.flags, Connection.HELD, toKubeProxy);
-        requireLease(pipeline, 0, toKubeProxy);
+        Lease.jumpIfExpired(pipeline, 0, toKubeProxy);
         asm.mov(R3, 0);
         findMember(pipeline, pipeline.source(), notBackend);
         asm.jump(toKubeProxy).label(notBackend).call(BPF_FUNC_get_prandom_u32).mod32(R0, R8);

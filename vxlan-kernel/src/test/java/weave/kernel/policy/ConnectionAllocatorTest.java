@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -136,6 +137,16 @@ class ConnectionAllocatorTest {
     }
 
     @Test
+    void shouldLetTheCallerRenewTheLeaseWhenItCountsTheTable() {
+        port.enforce(OPEN, CLOSED);
+        IntStream.range(0, SIZE / 2).forEach(i -> accept(HOG, i));
+        AtomicInteger renewals = new AtomicInteger();
+
+        assertEquals(SIZE / 2, port.enforcer.connections(renewals::incrementAndGet).entries());
+        assertEquals(16, renewals.get(), "after each 32nd of the table's size");
+    }
+
+    @Test
     void shouldLeaveConnectionsToNetfilterWhenTheTableIsFullAndNoPolicyNeedsThem() {
         int from = 1000;
         while (connect(port, from)) {
@@ -177,7 +188,7 @@ class ConnectionAllocatorTest {
     @Test
     void shouldTrackEveryLookupWhenKubeProxyServesThemFasterThanTheyAge() {
         port.enforce(CLOSED, OPEN);
-        port.enforcer.leaseServices(-3);
+        port.enforcer.renewLease(-3);
 
         for (int from = 1000; from < 1000 + 5 * SIZE; from++) {
             assertTrue(port.send(ip(OWN, SERVICE, UDP, udp(from, 80))).passed(), "port " + from);

@@ -109,10 +109,10 @@ class RuleCheckTest {
     @ParameterizedTest
     @ValueSource(ints = {TCP, UDP})
     void shouldHoldOnlyNewConnectionsWhenTheLeaseHasExpired(int protocol) {
-        port.enforcer.leaseBypass(60);
+        port.enforcer.renewLease(60);
         assertTrue(bypasses(protocol, FREE, SYN));
 
-        port.enforcer.leaseBypass(-3);
+        port.enforcer.renewLease(-3);
 
         assertTrue(bypasses(protocol, FREE, ACK));
         assertTrue(port.deliversDirectly(packet(protocol, FREE, OWN, ACK)));

@@ -330,11 +330,11 @@ class ServiceTranslatorTest {
     @Test
     void shouldLeaveNewConnectionsToKubeProxyWhenTheLeaseHasExpired() {
         serve(true, first);
-        port.enforcer.leaseServices(60);
+        port.enforcer.renewLease(60);
         assertEquals(first.address(), destination(call(TCP, 1000, SYN)));
         assertEquals(first.address(), destination(call(UDP, 1000, 0)));
 
-        port.enforcer.leaseServices(-3);
+        port.enforcer.renewLease(-3);
         for (int protocol : new int[] {TCP, UDP}) {
             assertEquals(first.address(), destination(call(protocol, 1000, ACK)));
             TestPort.Result opened = call(protocol, 1001, SYN);
@@ -342,11 +342,11 @@ class ServiceTranslatorTest {
             assertFalse(opened.mayBypass());
         }
 
-        port.enforcer.leaseServices(-3 - ServiceTranslator.FLOW_GRACE_SECONDS);
+        port.enforcer.renewLease(-3 - ServiceTranslator.FLOW_GRACE_SECONDS);
         assertEquals(first.address(), destination(call(TCP, 1000, ACK)));
         assertEquals(service, destination(call(UDP, 1000, 0)));
 
-        port.enforcer.leaseServices(60);
+        port.enforcer.renewLease(60);
         assertEquals(first.address(), destination(call(TCP, 1002, SYN)));
     }
 }
