@@ -123,7 +123,10 @@ class EquivalenceIT {
         for (Session session : sessions) {
             String result = session.call();
             assertTrue(result.startsWith("remote"), result);
-            assertEquals("", tracked(site, session));
+            assertEquals(
+                    "",
+                    tracked(site, session),
+                    () -> site.one.weave("status", "dataplane").stdout());
         }
     }
 

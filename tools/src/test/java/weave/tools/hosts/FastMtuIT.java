@@ -1,5 +1,7 @@
 package weave.tools.hosts;
 
+import java.util.stream.Stream;
+import weave.testkit.InKernelLab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -85,11 +87,30 @@ class FastMtuIT {
     @CsvSource({"IPV4, 1438", "IPV6, 1418"})
     void shouldKeepTheFastDatapathWhenTheKernelCachesTheOverlaysMtu(Lab.Stack stack, int sleeveMtu)
             throws Exception {
+        verifyCachedMtu(stack, sleeveMtu);
+    }
+
+    @Soak
+    @InKernelLab
+    @ParameterizedTest
+    @CsvSource({
+        "--datapath=vxlan --password=unbreakable, 1422",
+        "--datapath=odp, 1438",
+        "--datapath=odp --password=unbreakable, 1422"
+    })
+    void shouldKeepEspAndOpenVSwitchWhenTheKernelCachesTheOverlaysMtu(String flags, int sleeveMtu)
+            throws Exception {
+        verifyCachedMtu(Lab.Stack.IPV4, sleeveMtu, flags.split(" "));
+    }
+
+    private void verifyCachedMtu(Lab.Stack stack, int sleeveMtu, String... flags) throws Exception {
         Host one = lab.host("one", stack);
         Host two = lab.host("two", stack);
         lab.network(Lab.ETHERNET_MTU, one, two);
-        one.start();
-        two.start(one.address());
+        String[] joining =
+                Stream.concat(Stream.of(flags), Stream.of(one.address())).toArray(String[]::new);
+        one.start(flags);
+        two.start(joining);
         one.awaitCarriedBy("fastdp", two);
         Container left = lab.container(one);
         Container right = lab.container(two);
@@ -99,7 +120,7 @@ class FastMtuIT {
         assertUndisturbed(two, right, left, FastMtu.DEFAULT, sleeveMtu);
 
         two.terminate();
-        two.start(one.address());
+        two.start(joining);
         one.awaitCarriedBy("fastdp", two);
         assertUndisturbed(two, right, left, FastMtu.DEFAULT, sleeveMtu);
 
@@ -150,7 +171,7 @@ class FastMtuIT {
         local.awaitEcho(remote.ipv6(), "do", mtu - 48);
         Traffic.tcpBothWays(local, remote, TRANSFER_BYTES);
         String status = host.get("/status/connections");
-        assertTrue(status.contains("established fastdp"), status);
+        assertTrue(status.matches("(?s).*established( encrypted)? +fastdp.*"), status);
         String report = host.get("/report");
         assertTrue(!report.contains("PathMtuTooSmall"), report);
         String last =
