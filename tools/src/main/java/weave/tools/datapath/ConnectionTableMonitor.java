@@ -1,5 +1,7 @@
 package weave.tools.datapath;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import weave.tools.daemon.findings.Finding;
 final class ConnectionTableMonitor {
     static final String REASON = "ConnectionTableFull";
 
+    private static final Logger LOG = System.getLogger("weaved");
     private static final Duration COUNT_INTERVAL = Duration.ofSeconds(30);
 
     /** The interval while connections find no room. */
@@ -83,8 +86,19 @@ final class ConnectionTableMonitor {
         }
         if (counts != null) {
             reading = Optional.of(new ConnectionTableMetrics.Reading(counts, pressure));
-            findings = finding().stream().toList();
+            publish(finding());
         }
+    }
+
+    /** Logs the finding when it begins, changes its severity or ends. */
+    private void publish(Optional<Finding> next) {
+        if (!next.map(Finding::severity)
+                .equals(findings.stream().findAny().map(Finding::severity))) {
+            next.ifPresentOrElse(
+                    one -> LOG.log(Level.WARNING, one.message() + "; " + one.remedy()),
+                    () -> LOG.log(Level.INFO, "the connection table has room again"));
+        }
+        findings = next.stream().toList();
     }
 
     /** The programs are no longer in use. */
