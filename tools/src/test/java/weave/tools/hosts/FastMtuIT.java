@@ -94,9 +94,9 @@ class FastMtuIT {
     @InKernelLab
     @ParameterizedTest
     @CsvSource({
-        "--datapath=vxlan --password=unbreakable, 1422",
+        "--datapath=vxlan --password=unbreakable, 1398",
         "--datapath=odp, 1438",
-        "--datapath=odp --password=unbreakable, 1422"
+        "--datapath=odp --password=unbreakable, 1398"
     })
     void shouldKeepEspAndOpenVSwitchWhenTheKernelCachesTheOverlaysMtu(String flags, int sleeveMtu)
             throws Exception {
