@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,14 +39,17 @@ class KeyLogIT {
         Container left = lab.attached(one);
         Container right = lab.attached(two);
 
-        left.awaitReaches(right, Host.SOON);
-
         String asked = "[one > two] Echo (ping) request";
         String answered = "[two > one] Echo (ping) reply";
         Await.until(
                 () -> "both are in " + read(capture, keys, "icmp"),
                 Host.SOON,
-                () -> Stream.of(asked, answered).allMatch(read(capture, keys, "icmp")::contains));
+                () -> {
+                    // A packet's summary names only the last frame of its datagram.
+                    left.awaitReaches(right, Host.SOON);
+                    String shown = read(capture, keys, "icmp");
+                    return shown.contains(asked) && shown.contains(answered);
+                });
         String said = read(capture, keys, "weave");
         assertTrue(said.contains("features of two"), said);
         assertTrue(said.contains("gossip topology from one"), said);
