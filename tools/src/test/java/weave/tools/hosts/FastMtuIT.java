@@ -1,7 +1,5 @@
 package weave.tools.hosts;
 
-import java.util.stream.Stream;
-import weave.testkit.InKernelLab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,12 +8,14 @@ import java.net.DatagramSocket;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import weave.core.fastdp.FastMtu;
 import weave.testkit.Await;
+import weave.testkit.InKernelLab;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
 
