@@ -97,6 +97,7 @@ soak_kernels() {
     kernel_tests --kernel process --soak --tests
     kernel_tests --kernel process --no-ipv6 --tests weave.tools.hosts.WithoutIpv6IT
     kernel_tests --kernel backports --tests
+    kernel_tests --kernel zero-copy --programs
     kernel_tests --kernel stable --programs
     kernel_tests --kernel oldest --programs
     kernel_tests --kernel oldest --tests weave.tools.hosts.BandwidthIT

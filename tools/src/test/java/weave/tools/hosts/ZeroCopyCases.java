@@ -34,6 +34,7 @@ import weave.testkit.Await;
 import weave.testkit.Privileged;
 import weave.testkit.Seed;
 import weave.testkit.Soak;
+import weave.testkit.VerifierBudget;
 
 /**
  * A daemon with AF_XDP on a real NIC driver in an emulated machine, and one with default flags at
@@ -130,6 +131,8 @@ abstract class ZeroCopyCases {
         assertHostReceivesFramesUpTo(Lab.ETHERNET_MTU);
         assertContainersExchangeTraffic();
         assertNoStepDown();
+        // This is the newest kernel of the gate.
+        VerifierBudget.assertKept(guest.run("cat /proc/$(cat /run/weaved.pid)/fdinfo/*").stdout());
     }
 
     @Soak

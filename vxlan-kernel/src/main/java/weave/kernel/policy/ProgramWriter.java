@@ -19,6 +19,7 @@ import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Condition;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
+import weave.linux.bpf.SkBuff;
 import weave.linux.bpf.StackAllocator;
 
 /**
@@ -28,8 +29,6 @@ import weave.linux.bpf.StackAllocator;
 class ProgramWriter {
     /** The factor of a multiplicative hash, whose upper bits are the best. */
     static final int GOLDEN_RATIO = 0x9E37_79B1;
-
-    private static final int INVALID_FLAGS = -1;
 
     final BpfAssembler asm = new BpfAssembler();
     final StackAllocator stack = new StackAllocator();
@@ -102,17 +101,19 @@ class ProgramWriter {
 
     /**
      * Makes the verifier forget what it knows about a part of the stack, all of which must be
-     * initialised. Linux 5.10 and 6.1 tell a spilled register, a zero and other bytes apart, and
-     * would verify the rest of the program for each combination of them. It assumes that a helper
-     * changes the memory that it is given; this call fails at once on its flags.
+     * initialised. It would otherwise verify the rest of the program for each combination of
+     * values. This rewrites the first byte, at an offset that is always 0 but that the verifier
+     * takes for any within the part. Changes R1 to R3.
      */
     final void mergeStates(Location used) {
-        asm.mov(R1, R6)
-                .mov(R2, 0)
+        asm.load(R1, context(SkBuff.PKT_TYPE_OFFSET))
+                .mul(R1, used.size())
+                .shiftRight(R1, Integer.SIZE)
+                .load(R2, used.slice(0, Byte.BYTES))
+                .or(R2, R1)
                 .address(R3, used)
-                .mov(R4, used.size())
-                .mov(R5, INVALID_FLAGS)
-                .call(BPF_FUNC_skb_store_bytes);
+                .add(R3, R1)
+                .store8(R3, 0, R2);
     }
 
     /** Looks up a key; R0 then points to the value. */

@@ -2,28 +2,29 @@ package weave.kernel.vxlan;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.kernel.policy.PolicyEnforcer;
+import weave.kernel.policy.PolicyEnforcer.Stage;
 import weave.testkit.Privileged;
+import weave.testkit.VerifierBudget;
 
 /** The running kernel's verifier accepts the endpoint programs and those of the VXLAN datapath. */
 @Privileged
 class DatapathProgramLoadTest {
     @ParameterizedTest(name = "policy: {0}")
     @ValueSource(booleans = {true, false})
-    void shouldLoadTheEndpointProgramsWhenOpened(boolean hasPolicy) {
+    void shouldLoadTheEndpointProgramsWhenOpened(boolean hasPolicy) throws IOException {
         String bridge = "absent";
         (hasPolicy ? PolicyEnforcer.open(bridge) : PolicyEnforcer.openWithoutPolicy(bridge))
                 .close();
-        PolicyEnforcer.open(
-                        bridge,
-                        hasPolicy
-                                ? Set.of(PolicyEnforcer.Stage.values())
-                                : Set.of(PolicyEnforcer.Stage.FLOWS))
-                .close();
+        Set<Stage> stages = hasPolicy ? Set.of(Stage.values()) : Set.of(Stage.FLOWS);
+        try (PolicyEnforcer _ = PolicyEnforcer.open(bridge, stages)) {
+            VerifierBudget.assertKeptByThisProcess();
+        }
     }
 
     @Test
