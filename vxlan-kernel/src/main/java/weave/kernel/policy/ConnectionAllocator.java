@@ -3,8 +3,9 @@ package weave.kernel.policy;
 import static weave.linux.bpf.BpfConstants.BPF_NOEXIST;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_prandom_u32;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_delete_elem;
+import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
-import static weave.linux.bpf.Condition.GREATER_OR_EQUAL;
+import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.LESS;
 import static weave.linux.bpf.Condition.LESS_OR_EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
@@ -44,6 +45,7 @@ import weave.linux.bpf.StackAllocator;
  * <p>An established connection is never evicted, so admission keeps the table fair: an initiator
  * with n entries may not use the last n / 2 slots. The heaviest is thus refused first, and later
  * samples concentrate on the end of an initiator's slots, where the heavier ones have left room.
+ * Past that end it may only replace its own entries, which it stored while it had fewer.
  *
  * <p>No lock is needed: the CPU whose deletion of an entry succeeds owns that entry's slot.
  */
@@ -173,15 +175,22 @@ final class ConnectionAllocator {
         Label next = new Label("next sample");
         Label searched = new Label("search ended");
         Label evict = new Label("evict");
+        Label unused = new Label("slot is unused");
+        Label usable = new Label("initiator may use the slot");
         Label claimed = new Label("slot claimed");
         startSearch(noRoom);
         asm.mov(R8, 0).label(sample);
         pickSlot();
-        findOwner(claimed, next);
+        findOwner(unused, next);
+        jumpIfWithinLimit(usable);
+        pipeline.jumpIfDifferent(Connection.ACCOUNT.at(R9), draft.get(Connection.ACCOUNT), next);
+        asm.label(usable);
         pipeline.jumpIfExpired(evict);
         weigh(evict, next);
+        asm.jump(next).label(unused);
+        jumpIfWithinLimit(claimed);
         asm.label(next).add(R8, 1).jumpIf(R8, LESS, SAMPLES_FOR_EXCHANGE, sample);
-        pipeline.jumpIf(score, GREATER_OR_EQUAL, FINISHED + Connection.IDLE_TICKS, searched);
+        pipeline.jumpIf(score, GREATER, FINISHED + Connection.IDLE_TICKS, searched);
         asm.jumpIf(R8, LESS, SAMPLES, sample).label(searched);
         pipeline.copy(slot, victim);
         findOwner(claimed, noRoom);
@@ -220,7 +229,14 @@ final class ConnectionAllocator {
         pipeline.mergeStates(victim);
     }
 
+    private void jumpIfWithinLimit(Label within) {
+        asm.load(R1, slot).load(R2, limit).jumpIf32(R1, LESS, R2, within);
+    }
+
+    /** Every other sample is mirrored at the limit, if the table reaches that far. */
     private void pickSlot() {
+        Label below = new Label("sample below the limit");
+        Label picked = new Label("slot picked");
         asm.call(BPF_FUNC_get_prandom_u32)
                 .load(R1, limit)
                 .mov(R2, R8)
@@ -228,9 +244,16 @@ final class ConnectionAllocator {
                 .mov(R3, R1)
                 .shiftRight(R3, R2)
                 .mod32(R0, R3)
-                .sub32(R1, R0)
-                .sub32(R1, 1)
-                .store(slot, R1);
+                .mov(R2, R0)
+                .add32(R2, R1)
+                .jumpIf(R8, ANY_BIT_OF, 1, below)
+                .jumpIf32(R2, LESS, pipeline.maps.tableSize(), picked)
+                .label(below)
+                .mov(R2, R1)
+                .sub32(R2, R0)
+                .sub32(R2, 1)
+                .label(picked)
+                .store(slot, R2);
     }
 
     /** R7 then points to the draft's slot, and R9 to the entry that owns it. */
@@ -243,7 +266,10 @@ final class ConnectionAllocator {
         pipeline.jumpIfDifferent(Connection.SLOT.at(R9), slot, busy);
     }
 
-    /** Makes the live entry in R9 the victim if its score, in R4, is high enough. */
+    /**
+     * Makes the live entry in R9 the victim if its score, in R4, is high enough. The first of equal
+     * ones wins, so that the slots near the limit stay in reserve.
+     */
     private void weigh(Label evict, Label next) {
         Label closed = new Label("closed");
         Label finished = new Label("finished exchange");
@@ -267,6 +293,7 @@ final class ConnectionAllocator {
                 .label(scored)
                 .load(R1, score)
                 .jumpIf32(R4, SIGNED_LESS, R1, next)
+                .add32(R4, 1)
                 .store(score, R4);
         pipeline.copy(victim, slot);
     }

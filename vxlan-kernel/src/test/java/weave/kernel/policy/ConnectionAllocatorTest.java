@@ -86,10 +86,10 @@ class ConnectionAllocatorTest {
     }
 
     /** With the container's egress closed, only a connection with an entry gets through. */
-    private boolean accept(AddressPrefix client, int from) {
-        return port.receive(ip(client, OWN, TCP, tcp(from, 80, SYN))).passed()
-                && port.send(ip(OWN, client, TCP, tcp(80, from, SYN | ACK))).passed()
-                && port.receive(ip(client, OWN, TCP, tcp(from, 80, ACK))).passed();
+    private static boolean accept(TestPort at, AddressPrefix client, int from) {
+        return at.receive(ip(client, OWN, TCP, tcp(from, 80, SYN))).passed()
+                && at.send(ip(OWN, client, TCP, tcp(80, from, SYN | ACK))).passed()
+                && at.receive(ip(client, OWN, TCP, tcp(from, 80, ACK))).passed();
     }
 
     private boolean canReply(AddressPrefix client, int from) {
@@ -124,22 +124,40 @@ class ConnectionAllocatorTest {
     void shouldRefuseTheHeaviestClientAndServeOthersWhenConnectionsFillTheTable() {
         port.enforce(OPEN, CLOSED);
         List<Integer> accepted =
-                IntStream.range(0, 2 * SIZE).filter(i -> accept(HOG, i)).boxed().toList();
+                IntStream.range(0, 2 * SIZE).filter(i -> accept(port, HOG, i)).boxed().toList();
 
         assertTrue(
                 accepted.size() > SIZE / 2 && accepted.size() < SIZE * 9 / 10,
                 "" + accepted.size());
         assertEquals(2L * SIZE - accepted.size(), port.enforcer.pressure().refused());
         assertEquals(accepted.size(), port.enforcer.connections().establishedEntries());
-        IntStream.range(0, 30).forEach(i -> assertTrue(accept(SERVER, i), "connection " + i));
+        IntStream.range(0, 30).forEach(i -> assertTrue(accept(port, SERVER, i), "connection " + i));
         accepted.forEach(i -> assertTrue(canReply(HOG, i), "connection " + i));
         assertEquals(List.of(), port.enforcer.drops(), "no policy is to blame");
     }
 
     @Test
+    void shouldGiveAClientItsShareWhenItsOwnLookupsHoldTheRestOfTheTable() {
+        int size = 8 * SIZE;
+        try (TestPort large = open(size)) {
+            large.enforce(OPEN, CLOSED);
+            long hog = IntStream.range(0, 6 * size).filter(i -> accept(large, HOG, i)).count();
+            for (int from = 0; from < size; from++) {
+                large.receive(ip(SERVER, OWN, UDP, udp(from, 53)));
+                large.send(ip(OWN, SERVER, UDP, udp(53, from)));
+            }
+
+            long accepted =
+                    IntStream.range(0, size).takeWhile(i -> accept(large, SERVER, i)).count();
+
+            assertTrue(accepted > (size - hog) / 3, accepted + " beside " + hog);
+        }
+    }
+
+    @Test
     void shouldLetTheCallerRenewTheLeaseWhenItCountsTheTable() {
         port.enforce(OPEN, CLOSED);
-        IntStream.range(0, SIZE / 2).forEach(i -> accept(HOG, i));
+        IntStream.range(0, SIZE / 2).forEach(i -> accept(port, HOG, i));
         AtomicInteger renewals = new AtomicInteger();
 
         assertEquals(SIZE / 2, port.enforcer.connections(renewals::incrementAndGet).entries());
@@ -218,7 +236,7 @@ class ConnectionAllocatorTest {
             AddressPrefix client =
                     AddressPrefix.ofIpv4(0x0A21_0000 + (random.nextInt(200) >> random.nextInt(8)));
             switch (random.nextInt(6)) {
-                case 0 -> established.put(accept(client, from) ? from : 0, client);
+                case 0 -> established.put(accept(port, client, from) ? from : 0, client);
                 case 1 -> port.receive(ip(client, OWN, TCP, tcp(from, 80, SYN)));
                 case 2 -> port.receive(ip(client, OWN, UDP, udp(from, 53)));
                 case 3 ->
