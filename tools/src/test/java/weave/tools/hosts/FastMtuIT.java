@@ -69,7 +69,7 @@ class FastMtuIT {
         assertTrue(!one.weave("check").stdout().contains("--mtu="));
 
         lowerCachedMtu(one, late, two, ADVISED);
-        assertUndisturbed(two, other, late, ADVISED, UNDERLAY - SLEEVE_OVERHEAD);
+        assertUndisturbed(two, other, late, ADVISED, UNDERLAY - SLEEVE_OVERHEAD, "fastdp");
         long before = two.counter("FramesCaptured");
         Traffic.tcpBothWays(late, other, TRANSFER_BYTES);
         assertTrue(two.counter("FramesCaptured") - before < 20, "frames stay in the kernel");
@@ -79,7 +79,7 @@ class FastMtuIT {
                 "direct sending ends",
                 Host.SOON,
                 () -> !two.get("/report").contains("from containers straight to"));
-        assertUndisturbed(two, other, late, ADVISED, UNDERLAY - SLEEVE_OVERHEAD);
+        assertUndisturbed(two, other, late, ADVISED, UNDERLAY - SLEEVE_OVERHEAD, "fastdp");
     }
 
     @Soak
@@ -109,6 +109,8 @@ class FastMtuIT {
         lab.network(Lab.ETHERNET_MTU, one, two);
         String[] joining =
                 Stream.concat(Stream.of(flags), Stream.of(one.address())).toArray(String[]::new);
+        boolean isEncrypted = Stream.of(flags).anyMatch(flag -> flag.startsWith("--password"));
+        String path = isEncrypted ? "encrypted   fastdp" : "fastdp";
         one.start(flags);
         two.start(joining);
         one.awaitCarriedBy("fastdp", two);
@@ -117,12 +119,12 @@ class FastMtuIT {
         left.awaitReaches(right, Host.SOON);
 
         lowerCachedMtu(one, left, two, FastMtu.DEFAULT);
-        assertUndisturbed(two, right, left, FastMtu.DEFAULT, sleeveMtu);
+        assertUndisturbed(two, right, left, FastMtu.DEFAULT, sleeveMtu, path);
 
         two.terminate();
         two.start(joining);
         one.awaitCarriedBy("fastdp", two);
-        assertUndisturbed(two, right, left, FastMtu.DEFAULT, sleeveMtu);
+        assertUndisturbed(two, right, left, FastMtu.DEFAULT, sleeveMtu, path);
 
         Internet.shell(two.namespace(), "ip route flush cache; ip -6 route flush cache");
         two.awaitLog("the kernel's path MTU is 1500", Host.SOON);
@@ -166,12 +168,13 @@ class FastMtuIT {
     }
 
     private static void assertUndisturbed(
-            Host host, Container local, Container remote, int mtu, int sleeveMtu) throws Exception {
+            Host host, Container local, Container remote, int mtu, int sleeveMtu, String path)
+            throws Exception {
         local.awaitEcho(remote.ip(), "do", mtu - 28);
         local.awaitEcho(remote.ipv6(), "do", mtu - 48);
         Traffic.tcpBothWays(local, remote, TRANSFER_BYTES);
         String status = host.get("/status/connections");
-        assertTrue(status.matches("(?s).*established( encrypted)? +fastdp.*"), status);
+        assertTrue(status.contains("established " + path), status);
         String report = host.get("/report");
         assertTrue(!report.contains("PathMtuTooSmall"), report);
         String last =
