@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -19,6 +18,7 @@ import java.util.regex.Pattern;
 import weave.tools.cni.CniFiles;
 import weave.tools.host.firewall.Commands;
 import weave.tools.host.firewall.FirewallException;
+import weave.tools.support.AtomicFile;
 
 /**
  * Installs the netavark plugin and Podman's network {@code weave}, and checks that Podman can use
@@ -91,8 +91,7 @@ record PodmanSetup(Path plugins, Optional<Path> networks, Consumer<String> say) 
             return;
         }
         Files.createDirectories(folder);
-        Path next = Files.writeString(folder.resolve("." + NAME + ".new"), definition());
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.replace(file, definition());
         say.accept(CniFiles.written(file));
     }
 

@@ -8,7 +8,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import weave.tools.support.AtomicFile;
 import weave.tools.support.FileTrouble;
 
 /**
@@ -77,13 +77,18 @@ public final class CniFiles {
      * @throws FileSystemException that names the file; nothing is then left of the attempt
      */
     private static void replace(Path file, byte[] content, String mode) throws IOException {
-        Path next = file.resolveSibling("." + file.getFileName() + ".new");
         try {
             Files.createDirectories(file.toAbsolutePath().getParent());
-            Files.deleteIfExists(next);
-            Files.write(next, content, StandardOpenOption.CREATE_NEW, StandardOpenOption.DSYNC);
-            Files.setPosixFilePermissions(next, PosixFilePermissions.fromString(mode));
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.replace(
+                    file,
+                    next -> {
+                        Files.write(
+                                next,
+                                content,
+                                StandardOpenOption.CREATE_NEW,
+                                StandardOpenOption.DSYNC);
+                        Files.setPosixFilePermissions(next, PosixFilePermissions.fromString(mode));
+                    });
         } catch (IOException failed) {
             String reason =
                     failed instanceof FileAlreadyExistsException obstacle
@@ -91,11 +96,6 @@ public final class CniFiles {
                             : FileTrouble.reason(failed);
             FileSystemException named = new FileSystemException(file.toString(), null, reason);
             named.initCause(failed);
-            try {
-                Files.deleteIfExists(next);
-            } catch (IOException alsoFailed) {
-                named.addSuppressed(alsoFailed);
-            }
             throw named;
         }
     }

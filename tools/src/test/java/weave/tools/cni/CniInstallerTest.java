@@ -46,7 +46,7 @@ class CniInstallerTest {
 
     /** Makes writes of a file fail, also for root. Deleting the result ends that. */
     private static Path obstruct(Path file) throws IOException {
-        return Files.createDirectories(file.resolveSibling("." + file.getFileName() + ".new/x"));
+        return Files.createDirectories(file.resolveSibling(file.getFileName() + ".new/x"));
     }
 
     private String findingsAfterRun() {
