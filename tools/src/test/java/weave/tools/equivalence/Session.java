@@ -143,6 +143,14 @@ public final class Session implements AutoCloseable {
         }
     }
 
+    Transport transport() {
+        return stream != null ? Transport.TCP : Transport.UDP;
+    }
+
+    InetSocketAddress target() {
+        return target;
+    }
+
     public int sourcePort() {
         return stream != null ? stream.getLocalPort() : datagrams.getLocalPort();
     }

@@ -43,6 +43,7 @@ public final class Workload implements AutoCloseable {
     private static final int CALLS = 60;
     private static final int OVERFLOWS = 2;
     private static final int POOL_MAX = 48;
+    private static final int LINES_SHOWN = 12;
 
     private final Site site;
     private final Random random;
@@ -53,7 +54,7 @@ public final class Workload implements AutoCloseable {
     private int sourcePort = 20_000;
 
     /** A session that must keep the result of its first call. */
-    private record Pooled(String name, Transport transport, Session session, String first) {}
+    private record Pooled(String name, String client, Session session, String first) {}
 
     public Workload(Site site, long seed) throws Exception {
         this.site = site;
@@ -142,16 +143,27 @@ public final class Workload implements AutoCloseable {
     }
 
     private void expect(String what, String pattern, String result) {
+        expect(what, pattern, result, () -> "");
+    }
+
+    /**
+     * @param evidence collected only after a failure
+     */
+    private void expect(String what, String pattern, String result, Supplier<String> evidence) {
+        int firstShown = Math.max(0, transcript.size() - LINES_SHOWN);
         assertTrue(
                 result.matches(pattern) && !result.contains("corrupt"),
                 () ->
-                        site
-                                + ": "
-                                + what
-                                + ": "
-                                + result
-                                + "\nafter:\n"
-                                + String.join("\n", transcript));
+                        "%s: %s: %s\n%safter:\n%s"
+                                .formatted(
+                                        site,
+                                        what,
+                                        result,
+                                        evidence.get(),
+                                        String.join(
+                                                "\n",
+                                                transcript.subList(
+                                                        firstShown, transcript.size()))));
         transcript.add(what + ": " + result);
     }
 
@@ -231,17 +243,13 @@ public final class Workload implements AutoCloseable {
             String target = any(toRemote.keySet());
             Transport transport = any(List.of(Transport.values()));
             Session session = open(client, transport, toRemote.get(target));
-            keep(
-                    "%s to %s by %s".formatted(client, target, transport),
-                    transport,
-                    session,
-                    "remote");
+            keep("%s to %s by %s".formatted(client, target, transport), client, session, "remote");
         }
     }
 
-    private void keep(String name, Transport transport, Session session, String server) {
+    private void keep(String name, String client, Session session, String server) {
         String first = session.call();
-        pool.add(new Pooled(name, transport, session, first));
+        pool.add(new Pooled(name, client, session, first));
         expect("opened " + name, server + " .*", first);
         if (pool.size() > POOL_MAX) {
             // The oldest stay for the whole run.
@@ -253,14 +261,30 @@ public final class Workload implements AutoCloseable {
     private void usePool(boolean includesIdle) {
         for (int i = 0; i < pool.size(); i++) {
             Pooled one = pool.get(i);
-            boolean isIdle = one.transport() == Transport.TCP && i % 2 == 0;
+            boolean isIdle = one.session().transport() == Transport.TCP && i % 2 == 0;
             if (isIdle && includesIdle) {
                 expect("idle " + one.name(), "pushed", one.session().receivePush(servers));
             }
             if (!isIdle || includesIdle) {
-                expect("pooled " + one.name(), Pattern.quote(one.first()), one.session().call());
+                expect(
+                        "pooled " + one.name(),
+                        Pattern.quote(one.first()),
+                        one.session().call(),
+                        () -> diagnose(one));
             }
         }
+    }
+
+    /** Tells a broken connection from a broken path, and from a server that has stalled. */
+    private String diagnose(Pooled one) {
+        Session session = one.session();
+        String sockets = "ss -Htunio sport = :" + session.sourcePort();
+        String entries = "conntrack -L | grep 'sport=%d '".formatted(session.sourcePort());
+        return site.namespace(one.client()).run("sh", "-c", sockets + "; ip neighbour").stdout()
+                + site.namespace("node1").run("sh", "-c", entries + "; ip route").stdout()
+                + "a new session: "
+                + callOnce(one.client(), session.transport(), session.target())
+                + "\n";
     }
 
     /** One source port for the backend, and for two services that lead to it. */
@@ -317,7 +341,7 @@ public final class Workload implements AutoCloseable {
         InetSocketAddress moving = site.service("moving");
         setEndpoints(Map.of(old, State.READY), old + " .*");
         String client = any(PODS);
-        keep(client + " to moving", Transport.TCP, open(client, Transport.TCP, moving), old);
+        keep(client + " to moving", client, open(client, Transport.TCP, moving), old);
         try (Session flow = open(client, Transport.UDP, moving)) {
             expect("a UDP session begins", old + " .*", flow.call());
             // A full table may evict a UDP flow until it has lasted this long, as conntrack's does.
