@@ -77,16 +77,25 @@ final class FlowCounter {
         }
         Label fresh = new Label("count a connection");
         Label accepted = new Label("server has accepted");
+        Label unusual = new Label("count in the table");
+        Label established = new Label("connection is answered");
         Location state = Connection.FLOW_STATE.at(R9);
         try (FlowEntry flow = new FlowEntry(pipeline, pipeline.key)) {
+            pipeline.jumpIfSet(state, NEW | WAITING, unusual);
+            pipeline.jumpIf(pipeline.isFirstFragment, NOT_EQUAL, 0, unusual);
+            FlowCache.count(pipeline, flow.key, flow.done);
+            pipeline.asm.label(unusual);
             flow.find();
             flow.addPacket(1);
             pipeline.jumpIfSet(state, NEW, fresh);
+            pipeline.jumpIfClear(state, WAITING, established);
             jumpUnlessFirstResponse(pipeline, flow.done);
             pipeline.jumpIfClear(pipeline.stateFlags, Connection.RST, accepted);
             flow.add(Counts.REFUSED, 1);
             pipeline.asm.label(accepted);
             countResponse(pipeline, flow);
+            pipeline.asm.jump(flow.done).label(established);
+            FlowCache.claim(pipeline, flow.key);
             pipeline.asm.jump(flow.done).label(fresh).store(state, WAITING | MOVABLE);
             pipeline.copy(Connection.FLOW_INTERVAL.at(R9), flow.key.get(CountKey.INTERVAL));
             countConnection(pipeline, flow, 1);

@@ -1,11 +1,14 @@
 package weave.kernel.endpoint;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static weave.linux.bpf.Register.R1;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import weave.kernel.endpoint.FlowLayouts.CountKey;
@@ -16,6 +19,7 @@ import weave.kernel.endpoint.FlowSample.Target;
 import weave.kernel.endpoint.FlowSample.Totals;
 import weave.kernel.endpoint.PolicyLayouts.Scalar;
 import weave.linux.bpf.BpfMap;
+import weave.linux.bpf.Field;
 
 /**
  * Reads and resets the flow counters. Each key has the number of an interval. The reader starts the
@@ -80,17 +84,37 @@ final class FlowTable {
     }
 
     private List<FlowSample> takeAllBut(byte interval) {
-        List<FlowSample> samples = new ArrayList<>();
-        List<MemorySegment> taken = new ArrayList<>();
+        Map<ByteBuffer, MemorySegment> taken = new LinkedHashMap<>();
         counts.forEach((key, value) -> {
             if ((byte) CountKey.INTERVAL.get(key) != interval) {
-                samples.add(sample(key, value));
-                taken.add(MemorySegment.ofArray(new byte[counts.keyLength()]).copyFrom(key));
+                taken.put(copyOf(key), MemorySegment.ofBuffer(copyOf(value)));
             }
         });
-        MapEntries.remove(counts, taken, MemorySegment::copyFrom);
-        samples.removeIf(sample -> sample.totals().equals(NOTHING));
-        return samples;
+        MapEntries.remove(
+                counts, taken.keySet(), (to, key) -> to.copyFrom(MemorySegment.ofBuffer(key)));
+        FlowCache.drain(
+                maps.of(Table.FLOW_CACHE),
+                interval,
+                (key, cached) ->
+                        taken.merge(
+                                copyOf(key),
+                                MemorySegment.ofBuffer(copyOf(cached)),
+                                FlowTable::addPackets));
+        return taken.entrySet().stream()
+                .map(flow -> sample(MemorySegment.ofBuffer(flow.getKey()), flow.getValue()))
+                .filter(sample -> !sample.totals().equals(NOTHING))
+                .toList();
+    }
+
+    private static ByteBuffer copyOf(MemorySegment struct) {
+        return ByteBuffer.wrap(struct.toArray(JAVA_BYTE));
+    }
+
+    private static MemorySegment addPackets(MemorySegment sum, MemorySegment more) {
+        for (Field field : List.of(Counts.PACKETS, Counts.BYTES, Counts.HAS_SENT)) {
+            field.set(sum, field.get(sum) + field.get(more));
+        }
+        return sum;
     }
 
     private int lostPackets() {

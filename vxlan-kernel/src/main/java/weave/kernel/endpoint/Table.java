@@ -61,6 +61,7 @@ enum Table {
             FlowLayouts.CountKey.LAYOUT,
             FlowLayouts.Counts.LAYOUT,
             FlowAllocator.ENTRIES),
+    FLOW_CACHE(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, FlowCache.LAYOUT, FlowCache.ENTRIES),
     FLOW_CLOCK(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
     FLOW_QUOTAS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, FlowLayouts.Quota.LAYOUT, FlowAllocator.QUOTAS),
     FLOW_DENIALS(BPF_MAP_TYPE_LRU_HASH, ConnectionKey.LAYOUT, FlowLayouts.Denial.LAYOUT, 8192),
