@@ -52,6 +52,7 @@ local m = {
 }
 local s = {
     sender = ProtoField.ether("weave_sleeve.sender", "Sender"),
+    lane = ProtoField.uint8("weave_sleeve.lane", "Lane"),
     sequence = ProtoField.uint64("weave_sleeve.sequence", "Sequence field", base.HEX),
     df = ProtoField.uint8("weave_sleeve.df", "Must not be fragmented", base.DEC, YES_NO),
     number = ProtoField.uint64("weave_sleeve.number", "Number"),
@@ -479,6 +480,46 @@ local function epoch_secret(session, cipher, sender, receiver, epoch)
     return secrets[epoch]
 end
 
+-- The sender field of a peer's further lane: see docs/protocol/sleeve.md.
+local function lane_name(name, lane)
+    local factor, product = { 0x9e, 0x37, 0x79, 0xb9, 0x7f, 0x4b }, {}
+    local carry = 0
+    for place = 0, NAME_LENGTH - 1 do
+        for i = 0, place do
+            carry = carry + name:byte(NAME_LENGTH - i) * factor[NAME_LENGTH - (place - i)]
+        end
+        product[NAME_LENGTH - place], carry = carry % 256, math.floor(carry / 256)
+    end
+    product[1] = product[1] - product[1] % 2 + 1
+    product[NAME_LENGTH] = product[NAME_LENGTH] - product[NAME_LENGTH] % 16 + lane
+    return string.char(unpack_words(product))
+end
+
+local function lane_of(field)
+    return field:byte(1) % 2 == 1 and field:byte(NAME_LENGTH) % 16 or 0
+end
+
+-- A lane is a session of its own. Its `fields` are the sender fields of the two peers.
+local function lane_session(session, lane)
+    if lane == 0 then
+        return session
+    end
+    local name = "lane " .. lane
+    if not session[name] then
+        local secret = hmac(hmac("weaved lanes", session.key), "\0\1")
+        local dialler, acceptor = session.dialler, session.acceptor
+        session[name] = {
+            key = hmac(secret, string.char(lane) .. "\1"), dialler = dialler, acceptor = acceptor, secrets = {},
+            fields = { [dialler] = lane_name(dialler, lane), [acceptor] = lane_name(acceptor, lane) },
+        }
+    end
+    return session[name]
+end
+
+local function field_of(session, name)
+    return session.fields and session.fields[name] or name
+end
+
 -- The key material of the epoch in a sequence field, 64 bytes; nil if the epoch is too far ahead.
 local function epoch_key(session, cipher, sender, receiver, sequence)
     local epoch = Struct.unpack(">I2", sequence) % 0x8000
@@ -517,8 +558,8 @@ function seals.aegis(session, sender, receiver, sequence, text)
     if not key then
         return ""
     end
-    return open_aegis(key.material:sub(1, 16), nonce_of(key.material:sub(17, 32), sequence), sender .. sequence,
-        text:sub(AEGIS_TAG_LENGTH - TAG_LENGTH + 1))
+    return open_aegis(key.material:sub(1, 16), nonce_of(key.material:sub(17, 32), sequence),
+        field_of(session, sender) .. sequence, text:sub(AEGIS_TAG_LENGTH - TAG_LENGTH + 1))
 end
 
 function seals.box(session, sender, _, sequence, text)
@@ -538,17 +579,21 @@ local function is_between(start, sender, receiver)
 end
 
 -- The session and the seal of a datagram; nil if no key of the log fits.
-local function find_seal(sender, sequence, text)
+local function find_seal(field, sequence, text)
     local start = text:sub(1, AEGIS_TAG_LENGTH - TAG_LENGTH + 2 * NAME_LENGTH)
     for i = #sessions, 1, -1 do
-        local session = sessions[i]
-        local receiver = sender == session.dialler and session.acceptor
-            or sender == session.acceptor and session.dialler
-        if receiver then
+        local session = lane_session(sessions[i], lane_of(field))
+        local sender, receiver = session.dialler, session.acceptor
+        if field ~= field_of(session, sender) then
+            sender, receiver = receiver, sender
+        end
+        if field == field_of(session, sender) then
             for _, seal in pairs(seals) do
                 if is_between(seal(session, sender, receiver, sequence, start), sender, receiver) then
                     local tag_length = seal == seals.aegis and AEGIS_TAG_LENGTH or TAG_LENGTH
-                    return { session = session, receiver = receiver, open = seal, tag_length = tag_length }
+                    return {
+                        session = session, sender = sender, receiver = receiver, open = seal, tag_length = tag_length,
+                    }
                 end
             end
         end
@@ -1375,10 +1420,10 @@ end
 -- The records of a datagram that is encrypted; nil without the key. The way it came tells the last key,
 -- which is tried first; datagrams that are passed on for others are found by it alone.
 local function open_datagram(buffer, flow)
-    local sender, sequence = buffer(0, NAME_LENGTH):raw(), buffer(NAME_LENGTH, 8):raw()
+    local field, sequence = buffer(0, NAME_LENGTH):raw(), buffer(NAME_LENGTH, 8):raw()
     local text = buffer(BOX_OFFSET + TAG_LENGTH):raw()
     local last = seal_of[flow]
-    local plain = last and last.open(last.session, sender, last.receiver, sequence, text) or ""
+    local plain = last and last.open(last.session, last.sender, last.receiver, sequence, text) or ""
     if plain ~= "" then
         local opened = as_buffer(plain, "Decrypted frames")
         if has_records(opened, 0, buffer:reported_len() - BOX_OFFSET - last.tag_length) then
@@ -1386,10 +1431,10 @@ local function open_datagram(buffer, flow)
         end
     end
     read_keys()
-    local seal = find_seal(sender, sequence, text)
+    local seal = find_seal(field, sequence, text)
     if seal then
         seal_of[flow] = seal
-        return as_buffer(seal.open(seal.session, sender, seal.receiver, sequence, text), "Decrypted frames")
+        return as_buffer(seal.open(seal.session, seal.sender, seal.receiver, sequence, text), "Decrypted frames")
     end
     return nil
 end
@@ -1418,6 +1463,10 @@ function sleeve.dissector(buffer, pinfo, tree)
     pinfo.cols.protocol = "Sleeve"
     local item = tree:add(sleeve, buffer())
     local sender = add_peer(item, s.sender, buffer(0, NAME_LENGTH))
+    local lane = lane_of(buffer(0, NAME_LENGTH):raw())
+    if lane > 0 then
+        item:add(s.lane, buffer(NAME_LENGTH - 1, 1), lane)
+    end
     local flow = tostring(pinfo.src) .. " " .. pinfo.src_port .. " " .. tostring(pinfo.dst) .. " " .. pinfo.dst_port
     local is_clear = has_records(buffer, NAME_LENGTH, buffer:reported_len())
     local opened = (seal_of[flow] or not is_clear) and length > BOX_OFFSET + TAG_LENGTH and open_datagram(buffer, flow)
@@ -1425,7 +1474,7 @@ function sleeve.dissector(buffer, pinfo, tree)
         add_records(buffer, NAME_LENGTH, pinfo, item)
         return length
     end
-    pinfo.cols.info = "[" .. short_shown(sender) .. "] encrypted"
+    pinfo.cols.info = "[" .. (lane > 0 and "lane " .. lane or short_shown(sender)) .. "] encrypted"
     if length >= BOX_OFFSET then
         add_seal(buffer, pinfo, item, opened and seal_of[flow].tag_length or TAG_LENGTH)
     end

@@ -63,6 +63,7 @@ final class ConductedConnection
     /** {@code null} unless the neighbour exchanges counts. */
     private CountExchange counts;
 
+    private Optional<ConductedLanes> lanes = Optional.empty();
     private long specialsReceived;
     private boolean isCarrying;
 
@@ -90,7 +91,7 @@ final class ConductedConnection
         connectionUid = request.connectionUid();
         logName = "sleeve ->[" + request.remotePeer() + "(" + request.nickName() + ")]: ";
         InetSocketAddress remote = request.sleeveAddress();
-        sleeve.publishRemoteAddress(UdpAddress.of(remote));
+        sleeve.path().publishRemoteAddress(UdpAddress.of(remote));
         int tagLength = cipher == null ? 0 : cipher.sealer().tagLength();
         link = new SleeveLink(this, connectionUid, remote, sleeve.isIpv6(), tagLength, timeScale);
         boolean renews = cipher != null && cipher.renewsKeys();
@@ -107,6 +108,16 @@ final class ConductedConnection
         counts = new CountExchange(this);
     }
 
+    /** To be called before anything else, for a neighbour that has lanes. */
+    void useLanes(LaneFactory factory) {
+        lanes = Optional.of(new ConductedLanes(factory, this::trafficSent));
+    }
+
+    /** See {@link ConductedLanes#status}. May be called on any thread. */
+    String laneStatus() {
+        return lanes.map(ConductedLanes::status).orElse("");
+    }
+
     /** See {@link LossAverage#perMille}. May be called on any thread. */
     int lossPerMille(long nowNanos) {
         return counts == null ? OverlayStatus.LOSS_UNKNOWN : counts.lossPerMille(nowNanos);
@@ -115,7 +126,7 @@ final class ConductedConnection
     /** Without special frames, because MTU probes are meant to be lost. */
     @Override
     public Optional<CountExchange.Counts> counts() {
-        long received = Math.max(0, datagramsReceived() - specialsReceived);
+        long received = Math.max(0, sleeve.counters().datagramsReceived() - specialsReceived);
         FrameCounts datagrams =
                 new FrameCounts(trafficSent(), received, sleeve.counters().bytesReceived());
         return Optional.of(new CountExchange.Counts(datagrams, 0, 0));
@@ -155,7 +166,7 @@ final class ConductedConnection
     }
 
     void repeatHeartbeat() {
-        if (!established && !stopped && !sleeve.remoteAddress().isNone()) {
+        if (!established && !stopped && !sleeve.path().remoteAddress().isNone()) {
             sendHeartbeat();
         }
     }
@@ -168,6 +179,7 @@ final class ConductedConnection
         if (counts != null) {
             counts.control(tag, payload, nowNanos);
         }
+        lanes.ifPresent(own -> own.control(tag, payload, nowNanos));
     }
 
     void carry(boolean carries, long nowNanos) {
@@ -175,6 +187,11 @@ final class ConductedConnection
         if (delivery != null) {
             delivery.carry(carries, nowNanos);
         }
+        allowLanes();
+    }
+
+    private void allowLanes() {
+        lanes.ifPresent(own -> own.allow(isCarrying && tunnelCheck == null, System.nanoTime()));
     }
 
     void checkDelivery(long nowNanos) {
@@ -186,6 +203,7 @@ final class ConductedConnection
     void tunnelOpened(Runnable check) {
         tunnelCheck = check;
         link.persist(true);
+        allowLanes();
         tunnelEnded();
     }
 
@@ -198,6 +216,7 @@ final class ConductedConnection
     void tunnelClosed() {
         tunnelCheck = null;
         link.persist(false);
+        allowLanes();
     }
 
     void heartbeat(long uid, UdpAddress from, long nowNanos) {
@@ -227,6 +246,7 @@ final class ConductedConnection
 
     void longDatagramSent() {
         link.longDatagramSent(System.nanoTime());
+        lanes.ifPresent(own -> own.longDatagramSent(System.nanoTime()));
     }
 
     /**
@@ -240,6 +260,7 @@ final class ConductedConnection
     @Override
     public long deadlineNanos() {
         long own = Math.min(renewKeyAtNanos, delivery == null ? NEVER : delivery.deadlineNanos());
+        own = Math.min(own, lanes.isPresent() ? lanes.get().deadlineNanos() : NEVER);
         boolean isDue = tooBig || counts != null && counts.isAsked();
         return isDue ? Long.MIN_VALUE : Math.min(link.nextDeadlineNanos(), own);
     }
@@ -265,16 +286,18 @@ final class ConductedConnection
         if (delivery != null) {
             delivery.onTimer(nowNanos);
         }
+        lanes.ifPresent(own -> own.onTimer(nowNanos));
     }
 
     private void renewKey(long nowNanos) {
         boolean asked = queue.specials().offerNewKey(sleeve.id());
         queue.egressDoorbell().ring(state);
+        lanes.filter(_ -> asked).ifPresent(ConductedLanes::renewKeys);
         renewKeyAtNanos = nowNanos + (asked ? keyRenewalNanos : KEY_RENEWAL_AGAIN_NANOS);
     }
 
     private void askPathMtu(long nowNanos) {
-        int pathMtu = PathMtu.ofLink(state, sleeve.remoteAddress());
+        int pathMtu = PathMtu.ofLink(state, sleeve.path().remoteAddress());
         if (pathMtu > 0) {
             link.pathMtu(pathMtu, nowNanos);
         } else {
@@ -286,6 +309,7 @@ final class ConductedConnection
         if (!stopped) {
             stopped = true;
             link.stop();
+            lanes.ifPresent(ConductedLanes::close);
             sleeve.counters().close();
         }
     }
@@ -309,12 +333,12 @@ final class ConductedConnection
 
     @Override
     public int reportedPathMtu() {
-        return PathMtu.reported(state, sleeve.remoteAddress());
+        return PathMtu.reported(state, sleeve.path().remoteAddress());
     }
 
     @Override
     public void awaitLongDatagram() {
-        sleeve.awaitLongDatagram();
+        sleeve.path().awaitLongDatagram();
     }
 
     @Override
@@ -327,9 +351,10 @@ final class ConductedConnection
         return sleeve.counters().datagramsSent() - specialsSent;
     }
 
+    /** Of lane 0, which the echoes test: other lanes must not vouch for it. */
     @Override
     public long datagramsReceived() {
-        return sleeve.counters().datagramsReceived();
+        return sleeve.datagramsReceived();
     }
 
     @Override
@@ -363,10 +388,11 @@ final class ConductedConnection
     @Override
     public void remoteAddress(InetSocketAddress address) {
         UdpAddress next = UdpAddress.of(address);
-        if (!sleeve.remoteAddress().isNone()) {
+        if (!sleeve.path().remoteAddress().isNone()) {
             LOG.log(Level.INFO, logName + "peer UDP address changed to " + next);
         }
-        sleeve.publishRemoteAddress(next);
+        sleeve.path().publishRemoteAddress(next);
+        lanes.ifPresent(ConductedLanes::remoteAddressChanged);
     }
 
     @Override
@@ -375,11 +401,12 @@ final class ConductedConnection
             loggedMtu = innerMtu;
             LOG.log(Level.INFO, logName + "effective MTU is " + innerMtu);
         }
-        sleeve.publishPathLimits(innerMtu, maxPayload);
+        sleeve.path().publishLimits(innerMtu, maxPayload);
+        lanes.ifPresent(own -> own.update(System.nanoTime()));
     }
 
     @Override
     public void fragmentationWorks(boolean works) {
-        sleeve.publishFragments(works);
+        sleeve.path().publishFragments(works);
     }
 }

@@ -3,7 +3,9 @@ package weave.core.conductor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.agrona.concurrent.status.CountersManager;
 import weave.core.engine.ConnectionCounters;
 import weave.core.engine.Engine;
@@ -20,6 +22,7 @@ import weave.core.overlay.OverlayRequest;
 import weave.core.overlay.OverlaySwitch;
 import weave.core.peer.PeerName;
 import weave.core.policy.AddressPrefix;
+import weave.core.tuning.Tuning;
 import weave.core.udp.UdpAddress;
 import weave.linux.call.CallState;
 
@@ -28,6 +31,9 @@ import weave.linux.call.CallState;
  * the conductor and the agents. See docs/protocol/sleeve.md.
  */
 public final class SleeveOverlay implements Overlay {
+    /** The key of the lanes in use in a connection's details. */
+    public static final String LANES_DETAIL = "lanes";
+
     /** The feature in which weaved peers announce what they leave to each other's kernels. */
     private static final String OFFLOADS = "WeavedOffloads";
 
@@ -40,10 +46,14 @@ public final class SleeveOverlay implements Overlay {
     private static final String ECN = "ecn";
     private static final String COUNTS = "datagram-counts";
 
+    /** The feature that has the most lanes that a peer allows. */
+    private static final String LANES = "WeavedLanes";
+
     private final CallState state = new CallState();
     private final PeerName self;
     private final int timeScale;
     private final boolean offloads;
+    private final int lanes;
     private final Engine engine;
     private final Conductor conductor;
     private final ConnectionIds ids;
@@ -56,13 +66,12 @@ public final class SleeveOverlay implements Overlay {
 
     /**
      * @param timeScale divides every timer of the protocol
-     * @param offloads whether TCP checksums may be left to the neighbour's kernel
      * @param control runs what listeners are told: the control thread
      */
     public SleeveOverlay(
             PeerName self,
             int timeScale,
-            boolean offloads,
+            Tuning tuning,
             Engine engine,
             Conductor conductor,
             ConnectionIds ids,
@@ -71,7 +80,8 @@ public final class SleeveOverlay implements Overlay {
             Executor control) {
         this.self = self;
         this.timeScale = timeScale;
-        this.offloads = offloads;
+        offloads = tuning.offloads();
+        lanes = tuning.lanes();
         this.engine = engine;
         this.conductor = conductor;
         this.ids = ids;
@@ -97,6 +107,9 @@ public final class SleeveOverlay implements Overlay {
     public Map<String, String> features() {
         Map<String, String> features = new HashMap<>(ciphers.features());
         features.put(EXTENSIONS, String.join(" ", ECHO, ECN, COUNTS));
+        if (lanes > 1) {
+            features.put(LANES, Integer.toString(lanes));
+        }
         if (offloads) {
             features.put(OFFLOADS, PARTIAL_CHECKSUM);
         }
@@ -122,15 +135,35 @@ public final class SleeveOverlay implements Overlay {
         ControlMessenger messenger = new ControlMessenger(control, listener);
         ConductedConnection conducted =
                 new ConductedConnection(sleeve, request, cipher, timeScale, queue, messenger);
+        ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);
         // Without the list of overlays, the tags of the count messages would be those of gossip.
         if (request.offers(EXTENSIONS, ECHO) && request.offers(OverlaySwitch.FEATURE, name())) {
             conducted.watchDelivery();
             if (request.offers(EXTENSIONS, COUNTS)) {
                 conducted.measureLoss();
             }
+            int count = laneCount(request);
+            laneCiphers(request, count)
+                    .map(own ->
+                            new LaneFactory(sleeve, count, own, engine, ids, messenger, commands))
+                    .ifPresent(conducted::useLanes);
         }
-        ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);
         return new SleeveOverlayConnection(commands, conducted, cipher);
+    }
+
+    private int laneCount(OverlayRequest request) {
+        String offered = request.features().getOrDefault(LANES, "");
+        return offered.matches("[0-9]{1,4}") ? Math.min(Integer.parseInt(offered), lanes) : 1;
+    }
+
+    /** Empty if the connection keeps one lane. */
+    private Optional<Supplier<List<FrameCipher>>> laneCiphers(OverlayRequest request, int count) {
+        if (count <= 1) {
+            return Optional.empty();
+        }
+        return request.sessionKey() == null
+                ? Optional.of(List::of)
+                : ciphers.prepareLanes(self, request, engine.crewThreads(), count - 1);
     }
 
     /**

@@ -72,7 +72,7 @@ final class SleeveOverlayConnection implements OverlayConnection {
     public int underlayMtu() {
         boolean isKnown = conducted.isEstablished();
         int headers = SleeveLayout.udpOverhead(conducted.sleeve().isIpv6());
-        return isKnown ? conducted.sleeve().maxPayload() + headers : 0;
+        return isKnown ? conducted.sleeve().path().maxPayload() + headers : 0;
     }
 
     @Override
@@ -82,7 +82,7 @@ final class SleeveOverlayConnection implements OverlayConnection {
 
     @Override
     public Optional<InetSocketAddress> udpAddress() {
-        return Optional.ofNullable(conducted.sleeve().remoteAddress().toSocketAddress());
+        return Optional.ofNullable(conducted.sleeve().path().remoteAddress().toSocketAddress());
     }
 
     @Override
@@ -95,18 +95,22 @@ final class SleeveOverlayConnection implements OverlayConnection {
     public OverlayStatus status() {
         SleeveConnection sleeve = conducted.sleeve();
         Map<String, String> details = new LinkedHashMap<>();
-        UdpAddress remote = sleeve.remoteAddress();
+        UdpAddress remote = sleeve.path().remoteAddress();
         if (!remote.isNone()) {
             details.put("udp", remote.toString());
         }
         if (cipher != null) {
             details.put("cipher", cipher.name());
         }
+        String lanes = conducted.laneStatus();
+        if (!lanes.isEmpty()) {
+            details.put(SleeveOverlay.LANES_DETAIL, lanes);
+        }
         OverlayStatus status =
                 new OverlayStatus(
                         "sleeve",
                         conducted.isEstablished(),
-                        sleeve.mtu(),
+                        sleeve.path().mtu(),
                         cipher != null,
                         traffic(sleeve.counters()),
                         details);

@@ -328,7 +328,7 @@ public final class Dataplane implements AutoCloseable {
         return new SleeveOverlay(
                 config.self(),
                 config.timeScale(),
-                config.tuning().offloads(),
+                config.tuning(),
                 engine,
                 conductor,
                 connectionIds,

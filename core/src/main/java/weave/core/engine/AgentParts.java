@@ -21,6 +21,7 @@ import weave.linux.call.CallState;
  * @param sender sends egress's datagrams, calling the kernel with {@code egressState}
  * @param neighbours limits what the sockets queue for each neighbour
  * @param connections the connections of sleeve that belong to this queue
+ * @param connectionsOfAll the same for each queue
  * @param fastPaths the connections of the fast datapath that belong to this queue
  * @param fastPathsOfAll the connections of the fast datapath, for each queue those that belong to
  *     it
@@ -44,6 +45,7 @@ record AgentParts(
         NeighbourSockets neighbours,
         ForwardingTable routes,
         Connections<SleeveConnection> connections,
+        List<Connections<SleeveConnection>> connectionsOfAll,
         Connections<FastPath> fastPaths,
         List<Connections<FastPath>> fastPathsOfAll,
         MacTables macs,

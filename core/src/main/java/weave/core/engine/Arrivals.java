@@ -29,6 +29,7 @@ final class Arrivals {
     private final MacTables macs;
     private final ArpTables arps;
     private final HandOver handOver;
+    private final LaneSelector lanes;
     private final EventRing events;
     private final Doorbell conductor;
     private final CallState state;
@@ -54,6 +55,7 @@ final class Arrivals {
         macs = parts.macs();
         arps = parts.arps();
         handOver = parts.fromIngress();
+        lanes = new LaneSelector(parts.connectionsOfAll());
         events = parts.events();
         conductor = parts.conductorDoorbell();
         state = parts.ingressState();
@@ -72,6 +74,7 @@ final class Arrivals {
     void begin(ForwardingSnapshot current, long nanos) {
         snapshot = current;
         nowNanos = nanos;
+        lanes.begin();
     }
 
     /**
@@ -170,7 +173,7 @@ final class Arrivals {
 
     private void relay(
             long sourcePeer, long destinationPeer, DirectBuffer from, int offset, int length) {
-        long hop = snapshot.nextHop(destinationPeer);
+        long hop = lanes.select(snapshot.nextHop(destinationPeer), from, offset, length);
         count(handOver.relay(sourcePeer, destinationPeer, hop, from, offset, length));
     }
 

@@ -24,10 +24,16 @@ public final class ConnectionCounters implements AutoCloseable {
         bytesReceived = manager.newCounter(prefix + "BYTES_RECEIVED");
     }
 
-    /** Counts a datagram that egress has handed over. */
+    /** Counts a datagram that the only egress has handed over. */
     void datagramSent(int length) {
         datagramsSent.incrementRelease();
         bytesSent.getAndAddRelease(length);
+    }
+
+    /** Counts datagrams that the egress of any lane has handed over, of {@code bytes} together. */
+    void datagramsSent(int count, long bytes) {
+        datagramsSent.getAndAdd(count);
+        bytesSent.getAndAdd(bytes);
     }
 
     /** Counts a datagram that ingress has received and could open. */
@@ -36,10 +42,10 @@ public final class ConnectionCounters implements AutoCloseable {
         bytesReceived.getAndAddRelease(length);
     }
 
-    /** Counts several such datagrams, of {@code bytes} together. */
+    /** Counts datagrams that the ingress of any lane has received and could open. */
     void datagramsReceived(int count, int bytes) {
-        datagramsReceived.getAndAddRelease(count);
-        bytesReceived.getAndAddRelease(bytes);
+        datagramsReceived.getAndAdd(count);
+        bytesReceived.getAndAdd(bytes);
     }
 
     public long datagramsSent() {

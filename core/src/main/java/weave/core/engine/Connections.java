@@ -38,7 +38,7 @@ public final class Connections<C extends NeighbourConnection> {
          */
         private final List<C> all = new ArrayList<>();
 
-        /** The connection to a neighbour, or {@code null}. */
+        /** The connection with this {@link NeighbourConnection#key}, or {@code null}. */
         public C byNeighbour(long peer) {
             return byNeighbour.get(peer);
         }
@@ -75,7 +75,7 @@ public final class Connections<C extends NeighbourConnection> {
     public void add(C connection) {
         Table<C> next = currentAcquire().copy();
         next.byId.put(connection.id(), connection);
-        next.byNeighbour.put(connection.remotePeer(), connection);
+        next.byNeighbour.put(connection.key(), connection);
         next.all.addAll(next.byId.values());
         CURRENT.setRelease(this, next);
     }
@@ -87,8 +87,8 @@ public final class Connections<C extends NeighbourConnection> {
     public void remove(C connection) {
         Table<C> next = currentAcquire().copy();
         next.byId.remove(connection.id());
-        if (next.byNeighbour.get(connection.remotePeer()) == connection) {
-            next.byNeighbour.remove(connection.remotePeer());
+        if (next.byNeighbour.get(connection.key()) == connection) {
+            next.byNeighbour.remove(connection.key());
         }
         next.all.addAll(next.byId.values());
         CURRENT.setRelease(this, next);

@@ -9,6 +9,7 @@ public enum DataplaneCounter {
     BYTES_CAPTURED("bytes read from the local bridge; a GSO frame counts as one frame"),
     FRAMES_SENT("frames sent to neighbours, after segmentation"),
     DATAGRAMS_SENT("datagrams accepted by the kernel for sending"),
+    DATAGRAMS_SENT_ON_LANES("datagrams with container frames on further lanes"),
     BYTES_SENT("bytes of sent datagrams"),
     FRAMES_SENT_FAST("frames sent as VXLAN from user space, for lack of a kernel forwarding entry"),
     FRAMES_RELAYED("frames relayed for other peers"),

@@ -47,6 +47,7 @@ public final class EgressAgent implements Agent {
     private final Doorbell conductor;
     private final DataplaneCounters counters;
     private final Transmitter transmitter;
+    private final LaneSelector lanes;
 
     // The state of this duty cycle.
     private ForwardingSnapshot snapshot;
@@ -70,6 +71,7 @@ public final class EgressAgent implements Agent {
         conductor = parts.conductorDoorbell();
         counters = parts.counters();
         transmitter = new Transmitter(parts);
+        lanes = new LaneSelector(parts.connectionsOfAll());
         snapshot = routes.currentAcquire();
         sweptNanos = System.nanoTime();
     }
@@ -79,6 +81,7 @@ public final class EgressAgent implements Agent {
         nowNanos = System.nanoTime();
         snapshot = routes.currentAcquire();
         transmitter.begin(snapshot);
+        lanes.begin();
         int workCount = specials.drain(onSpecial);
         workCount += takeHandedOver();
         captured.clear();
@@ -111,7 +114,7 @@ public final class EgressAgent implements Agent {
     private void forward(int offset, int length) {
         counters.increment(DataplaneCounter.FRAMES_CAPTURED);
         counters.add(DataplaneCounter.BYTES_CAPTURED, length);
-        if (length < Ethernet.HEADER_LENGTH) {
+        if (length < Ethernet.HEADER_LENGTH || length > Limits.FRAME_LENGTH_MAX) {
             counters.increment(DataplaneCounter.CAPTURED_MALFORMED);
             return;
         }
@@ -151,7 +154,7 @@ public final class EgressAgent implements Agent {
     }
 
     private void unicast(long peer, int offset, int length) {
-        long hop = snapshot.nextHop(peer);
+        long hop = lanes.select(snapshot.nextHop(peer), memory.buffer(), offset, length);
         if (handOver.isOwn(hop)) {
             transmitter.captured(peer, hop, memory, offset, length, false);
             return;

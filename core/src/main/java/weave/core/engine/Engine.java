@@ -12,16 +12,19 @@ import weave.core.frame.PageKind;
 import weave.core.port.FramePort;
 import weave.core.tuning.Tuning;
 import weave.core.udp.Endpoint;
+import weave.core.udp.LaneSockets;
 import weave.core.udp.PeerQueues;
 import weave.core.udp.SocketFamily;
 import weave.core.udp.Uplink;
 
 /**
- * The queues of the dataplane, wired to all that they share. Every connection belongs to one queue,
- * which its neighbour's name selects ({@link PeerQueues}).
+ * The queues of the dataplane, wired to all that they share. Each lane of a connection belongs to
+ * one queue, which its {@link NeighbourConnection#key} selects ({@link PeerQueues}).
  */
 public final class Engine implements AutoCloseable {
     private final SocketFamily family;
+    private final int port;
+    private final LaneSockets laneSockets;
     private final EventRing events = new EventRing();
     private final Doorbell conductorDoorbell = new Doorbell();
     private final HandOverRings rings;
@@ -47,6 +50,8 @@ public final class Engine implements AutoCloseable {
             ForwardingTable routes,
             CountersManager countersManager) {
         family = endpoints.getFirst().family();
+        port = endpoints.getFirst().port();
+        laneSockets = new LaneSockets(endpoints.getFirst());
         int count = ports.size();
         assert endpoints.size() == count : endpoints.size();
         // Only then do datagrams come to other queues than their neighbours': a card deals out
@@ -58,7 +63,9 @@ public final class Engine implements AutoCloseable {
         MacTables[] macs = MacTables.ofQueues(count, self, Limits.MACS_MAX, Limits.MAC_MOVE_NANOS);
         ArpTables[] arps = ArpTables.ofQueues(count, Limits.ARPS_MAX, Limits.ARP_AGE_NANOS_MAX);
         List<Connections<FastPath>> fastPaths = new ArrayList<>();
+        List<Connections<SleeveConnection>> sleeves = new ArrayList<>();
         for (int i = 0; i < count; i++) {
+            sleeves.add(new Connections<>());
             fastPaths.add(new Connections<>());
         }
         QueueDoorbells doorbells = QueueDoorbells.of(count, tuning.threads());
@@ -73,6 +80,7 @@ public final class Engine implements AutoCloseable {
                             endpoints.get(i),
                             uplinks.isEmpty() ? null : uplinks.get(i),
                             routes,
+                            List.copyOf(sleeves),
                             List.copyOf(fastPaths),
                             macs[i],
                             arps[i],
@@ -116,14 +124,14 @@ public final class Engine implements AutoCloseable {
 
     /** Lets a connection send and receive from now on. Called by the conductor. */
     public void add(SleeveConnection connection) {
-        queueOf(connection.remotePeer()).connections().add(connection);
+        queueOf(connection.key()).connections().add(connection);
     }
 
     /**
      * Takes a connection out, which neither sends nor receives any more. Called by the conductor.
      */
     public void remove(SleeveConnection connection) {
-        queueOf(connection.remotePeer()).connections().remove(connection);
+        queueOf(connection.key()).connections().remove(connection);
     }
 
     /**
@@ -178,6 +186,16 @@ public final class Engine implements AutoCloseable {
         return sum;
     }
 
+    /** The UDP port on which sleeve is received. */
+    public int port() {
+        return port;
+    }
+
+    /** Used by the conductor. */
+    public LaneSockets laneSockets() {
+        return laneSockets;
+    }
+
     /** The IP versions of the outer sockets. */
     public SocketFamily family() {
         return family;
@@ -189,6 +207,7 @@ public final class Engine implements AutoCloseable {
         for (EngineQueue queue : queues) {
             queue.close();
         }
+        laneSockets.close();
         heartbeats.close();
         rings.close();
         helpers.close();

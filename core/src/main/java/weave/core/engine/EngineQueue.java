@@ -33,7 +33,7 @@ public final class EngineQueue implements AutoCloseable {
     private static final int NO_BLOCK = 0;
 
     private final SpecialRing specials = new SpecialRing();
-    private final Connections<SleeveConnection> connections = new Connections<>();
+    private final Connections<SleeveConnection> connections;
     private final Connections<FastPath> fastPaths;
     private final FramePort port;
     private final VxlanIntake vxlan;
@@ -78,6 +78,7 @@ public final class EngineQueue implements AutoCloseable {
             Endpoint endpoint,
             Uplink uplink,
             ForwardingTable routes,
+            List<Connections<SleeveConnection>> connectionsOfAll,
             List<Connections<FastPath>> fastPathsOfAll,
             MacTables macs,
             ArpTables arps,
@@ -93,6 +94,7 @@ public final class EngineQueue implements AutoCloseable {
         this.vxlan = vxlan;
         this.endpoint = endpoint;
         this.uplink = uplink;
+        connections = connectionsOfAll.get(number);
         fastPaths = fastPathsOfAll.get(number);
         this.macs = macs;
         this.counters = counters;
@@ -130,6 +132,7 @@ public final class EngineQueue implements AutoCloseable {
                         kernel.neighbours(),
                         routes,
                         connections,
+                        connectionsOfAll,
                         fastPaths,
                         fastPathsOfAll,
                         macs,

@@ -7,11 +7,11 @@ import weave.core.udp.SourceAddress;
 import weave.linux.call.CallState;
 
 /**
- * One agent's way to the agents of other queues. A connection has one encoder and one nonce
- * counter, so only one egress sends to a neighbour: that of the queue which the neighbour's name
- * selects. Any other agent with a frame for the neighbour hands it over to that egress.
+ * One agent's way to the agents of other queues. A lane has one encoder and one nonce counter, so
+ * only one egress sends on it: that of the queue which the lane's name selects. Any other agent
+ * with a frame for it hands that over. Next hops here may be such names.
  *
- * <p>A connection also has one decoder and one window of nonces. So where the kernel does not steer
+ * <p>A lane also has one decoder and one window of nonces. So where the kernel does not steer
  * datagrams to the right ingress, each ingress has a second {@code HandOver}, to the other
  * ingresses.
  */

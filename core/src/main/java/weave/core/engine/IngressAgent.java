@@ -81,6 +81,7 @@ public final class IngressAgent implements Agent, RecordHandler {
     private SleeveConnection connection;
     private final SourceAddress source = new SourceAddress();
     private int outerClass;
+    private boolean isLaneProbe;
 
     IngressAgent(AgentParts parts) {
         state = parts.ingressState();
@@ -238,13 +239,14 @@ public final class IngressAgent implements Agent, RecordHandler {
             return;
         }
         long sender = SleeveLayout.senderName(buffer, offset);
-        if (connection == null || connection.remotePeer() != sender) {
+        if (connection == null || connection.key() != sender) {
             connection = table.byNeighbour(sender);
         }
         if (connection == null || !connection.receivesFrom(source)) {
             counters.increment(DataplaneCounter.RECEIVE_NO_CONNECTION);
             return;
         }
+        isLaneProbe = false;
         SleeveDecoder decoder = connection.decoder();
         int result = decoder.open(buffer, offset, length);
         if (result != SleeveDecoder.OK) {
@@ -259,8 +261,20 @@ public final class IngressAgent implements Agent, RecordHandler {
             case SleeveDecoder.TOO_SHORT -> counters.increment(DataplaneCounter.RECEIVE_TOO_SHORT);
             case SleeveDecoder.FORGED -> counters.increment(DataplaneCounter.RECEIVE_FORGED);
             case SleeveDecoder.REPLAYED -> counters.increment(DataplaneCounter.RECEIVE_REPLAYED);
-            case SleeveDecoder.OK -> connection.countReceived(1, length);
+            case SleeveDecoder.OK -> count(length);
             default -> counters.increment(DataplaneCounter.RECEIVE_MALFORMED);
+        }
+    }
+
+    /** A lane is proved only by datagrams from its own port whose frames would be accepted. */
+    private void count(int length) {
+        if (!isLaneProbe) {
+            connection.countReceived(1, length);
+        }
+        if (connection.lane() != null
+                && source.port() != connection.path().remoteAddress().port()
+                && connection.acceptsFramesFrom(source)) {
+            connection.lane().received(length);
         }
     }
 
@@ -298,6 +312,11 @@ public final class IngressAgent implements Agent, RecordHandler {
                 || destinationPeer != snapshot.self()
                 || source.isNone()) {
             counters.increment(DataplaneCounter.RECEIVE_BAD_SPECIAL);
+            return;
+        }
+        // Whatever its length, so that no lane moves the neighbour's address or proves lane 0.
+        isLaneProbe = connection.lane() != null;
+        if (isLaneProbe) {
             return;
         }
         boolean offered =

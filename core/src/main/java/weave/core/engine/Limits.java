@@ -7,6 +7,12 @@ public final class Limits {
     /** Room for a super-frame of 64 KB with its vnet header, Ethernet header and VLAN tags. */
     public static final int FRAME_SLOT_LENGTH = 66 * 1024;
 
+    /**
+     * The longest frame from the TAP: 64 KB behind an Ethernet header and two VLAN tags. Some
+     * kernels before 6.7 also pass on BIG TCP's packets, which would be read truncated.
+     */
+    static final int FRAME_LENGTH_MAX = 64 * 1024 + 22;
+
     /** Datagrams under construction or waiting to be sent, in bytes: several super-frames. */
     public static final int SEND_BLOCK_LENGTH = 4 * 1024 * 1024;
 

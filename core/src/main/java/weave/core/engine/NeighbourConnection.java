@@ -10,4 +10,9 @@ public interface NeighbourConnection {
 
     /** The neighbour's name. */
     long remotePeer();
+
+    /** By which it is looked up and assigned to a queue: the neighbour's name, or its lane's. */
+    default long key() {
+        return remotePeer();
+    }
 }

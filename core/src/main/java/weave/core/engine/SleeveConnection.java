@@ -1,31 +1,32 @@
 package weave.core.engine;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import weave.core.frame.FlowHash;
 import weave.core.frame.TrafficClass;
 import weave.core.overlay.FrameOpener;
 import weave.core.overlay.FrameSealer;
 import weave.core.sleeve.DatagramSink;
+import weave.core.sleeve.LaneNames;
 import weave.core.sleeve.SleeveDecoder;
 import weave.core.sleeve.SleeveEncoder;
 import weave.core.sleeve.SleeveLayout;
 import weave.core.tuning.Dscp;
 import weave.core.udp.DatagramTarget;
+import weave.core.udp.LaneSocket;
 import weave.core.udp.SendPath;
 import weave.core.udp.SourceAddress;
 import weave.core.udp.UdpAddress;
 
 /**
- * A sleeve connection to one neighbour, as the agents see it. Egress uses the encoder, ingress the
+ * One lane of a sleeve connection, as the agents see it. Egress uses the encoder, ingress the
  * decoder, and the conductor publishes what it finds out about the path.
  */
 public final class SleeveConnection implements DatagramSink, NeighbourConnection {
-    private static final VarHandle REMOTE_ADDRESS = field("remoteAddress", UdpAddress.class);
-    private static final VarHandle PATH_LIMITS = field("pathLimits", long.class);
-    private static final VarHandle FRAGMENTS = field("fragments", boolean.class);
-
-    private static final VarHandle LONG_AWAITED = field("longAwaited", boolean.class);
+    /** Frames from this length on are bulk traffic: two of them do not share a datagram. */
+    static final int BULK_LENGTH = 768;
 
     private final int id;
     private final long remotePeer;
@@ -39,17 +40,29 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     private boolean carriesEcn;
     private SleeveSenders senders = SleeveSenders.ANY;
 
-    @SuppressWarnings("unused") // used through REMOTE_ADDRESS; written by the conductor
-    private UdpAddress remoteAddress = UdpAddress.NONE;
+    private final long self;
+    private final long key;
+    private final int mainId;
+    private final SleevePath path;
 
-    @SuppressWarnings("unused") // used through PATH_LIMITS; written by the conductor
-    private long pathLimits;
+    /** {@code null} for lane 0. */
+    private final Lane lane;
 
-    @SuppressWarnings("unused") // used through FRAGMENTS; written by the conductor
-    private boolean fragments;
+    /** Bytes of long frames, for each class of {@link FlowHash}. Written by egress. */
+    private final AtomicLongArray bulkSent = new AtomicLongArray(FlowHash.CLASSES);
 
-    @SuppressWarnings("unused") // used through LONG_AWAITED
-    private boolean longAwaited = true;
+    // Of this lane alone. Written by ingress.
+    private final AtomicLong datagramsReceived = new AtomicLong();
+    private final AtomicLong bytesReceived = new AtomicLong();
+
+    // What is still to be added to the counters. Used by egress only.
+    private int uncountedDatagrams;
+    private long uncountedBytes;
+
+    /**
+     * Whether the datagram at hand is a lane's probe, which is not counted. Used by egress only.
+     */
+    private boolean isProbing;
 
     /** Whether a long datagram has left since egress last looked. Used by egress only. */
     private boolean longSent;
@@ -90,16 +103,128 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
             FrameOpener opener,
             boolean leavesChecksums,
             ConnectionCounters counters) {
+        this(
+                id,
+                self,
+                remotePeer,
+                localAddress,
+                sender,
+                sealer,
+                opener,
+                leavesChecksums,
+                counters,
+                null,
+                0);
+    }
+
+    /**
+     * @param main lane 0; {@code null} if this is it
+     */
+    private SleeveConnection(
+            int id,
+            long self,
+            long remotePeer,
+            UdpAddress localAddress,
+            DatagramTarget sender,
+            FrameSealer sealer,
+            FrameOpener opener,
+            boolean leavesChecksums,
+            ConnectionCounters counters,
+            SleeveConnection main,
+            int number) {
         this.id = id;
+        this.self = self;
         this.remotePeer = remotePeer;
         this.localAddress = localAddress;
         this.sender = sender;
         this.counters = counters;
         this.leavesChecksums = leavesChecksums;
-        encoder = new SleeveEncoder(self, sealer, this);
         this.opener = opener;
-        decoder = new SleeveDecoder(opener);
-        publishPathLimits(SleeveLayout.MTU_INITIAL, SleeveLayout.PAYLOAD_MAX);
+        key = LaneNames.of(remotePeer, number);
+        mainId = main == null ? id : main.id;
+        path = main == null ? new SleevePath() : main.path;
+        lane = main == null ? null : new Lane();
+        encoder = new SleeveEncoder(LaneNames.of(self, number), sealer, this);
+        decoder = main == null ? new SleeveDecoder(opener) : SleeveDecoder.ofLane(opener);
+    }
+
+    /**
+     * Creates a further lane, which shares this connection's path, settings and counters.
+     *
+     * @param number from 1
+     * @param laneSender that of the lane's queue
+     * @param laneSealer with keys of its own, or {@code null} like this connection's
+     */
+    public SleeveConnection newLane(
+            int laneId,
+            int number,
+            DatagramTarget laneSender,
+            FrameSealer laneSealer,
+            FrameOpener laneOpener) {
+        SleeveConnection further =
+                new SleeveConnection(
+                        laneId,
+                        self,
+                        remotePeer,
+                        localAddress,
+                        laneSender,
+                        laneSealer,
+                        laneOpener,
+                        leavesChecksums,
+                        counters,
+                        this,
+                        number);
+        further.carriesEcn = carriesEcn;
+        further.senders = senders;
+        return further;
+    }
+
+    @Override
+    public long key() {
+        return key;
+    }
+
+    /** The id of lane 0, under which the conductor gets the events of all lanes. */
+    int mainId() {
+        return mainId;
+    }
+
+    /** {@code null} for lane 0. */
+    public Lane lane() {
+        return lane;
+    }
+
+    public SleevePath path() {
+        return path;
+    }
+
+    public UdpAddress localAddress() {
+        return localAddress;
+    }
+
+    public boolean isEncrypted() {
+        return opener != null;
+    }
+
+    /** The length of a frame that fills the largest datagram of the path. */
+    public int fullFrameLength() {
+        int overhead = SleeveLayout.packetOverhead(opener == null ? 0 : opener.expectedTagLength());
+        return path.maxPayload() - overhead - SleeveLayout.FRAME_OVERHEAD;
+    }
+
+    /** Bytes that this lane has sent in long frames of a class of {@link FlowHash}. */
+    public long bulkSent(int flowClass) {
+        return bulkSent.getOpaque(flowClass);
+    }
+
+    /** Of this lane alone; {@link #counters} has those of all. */
+    public long datagramsReceived() {
+        return datagramsReceived.getOpaque();
+    }
+
+    /** Likewise. */
+    public long bytesReceived() {
+        return bytesReceived.getOpaque();
     }
 
     @Override
@@ -141,49 +266,6 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         return counters;
     }
 
-    // --- Published by the conductor.
-
-    /** Publishes where datagrams for the neighbour go. */
-    public void publishRemoteAddress(UdpAddress address) {
-        REMOTE_ADDRESS.setRelease(this, address);
-    }
-
-    /**
-     * Publishes what the path carries.
-     *
-     * @param mtu the largest inner IP packet that travels whole, in bytes
-     * @param maxPayload the largest UDP payload that the path carries with DF, in bytes
-     */
-    public void publishPathLimits(int mtu, int maxPayload) {
-        PATH_LIMITS.setRelease(this, (long) mtu << Integer.SIZE | maxPayload);
-    }
-
-    /** Publishes whether the path carries fragments of datagrams without DF. */
-    public void publishFragments(boolean carried) {
-        FRAGMENTS.setRelease(this, carried);
-    }
-
-    /** Has egress tell the conductor once when the next long datagram leaves. */
-    public void awaitLongDatagram() {
-        LONG_AWAITED.setRelease(this, true);
-    }
-
-    public UdpAddress remoteAddress() {
-        return (UdpAddress) REMOTE_ADDRESS.getAcquire(this);
-    }
-
-    public int mtu() {
-        return (int) ((long) PATH_LIMITS.getAcquire(this) >>> Integer.SIZE);
-    }
-
-    public int maxPayload() {
-        return (int) (long) PATH_LIMITS.getAcquire(this);
-    }
-
-    public boolean carriesFragments() {
-        return (boolean) FRAGMENTS.getAcquire(this);
-    }
-
     // --- Used by ingress.
 
     /** What the decoder opens datagrams with; {@code null} if frames come in clear. */
@@ -207,13 +289,15 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
 
     /** After {@link #receivesFrom}: whether the datagram may hold container frames. */
     boolean acceptsFramesFrom(SourceAddress source) {
-        return isFromTunnel || senders.accepts(source, remoteAddress());
+        return isFromTunnel || senders.accepts(source, path.remoteAddress());
     }
 
     /** A tunnel counts for itself: these counters show the neighbour whether UDP arrives. */
     void countReceived(int datagrams, int bytes) {
         if (!isFromTunnel) {
             counters.datagramsReceived(datagrams, bytes);
+            datagramsReceived.setOpaque(datagramsReceived.getPlain() + datagrams);
+            bytesReceived.setOpaque(bytesReceived.getPlain() + bytes);
         }
     }
 
@@ -240,15 +324,32 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     }
 
     /** Sends a special frame, always over UDP, whose path it tests. It is no traffic. */
-    void sendSpecial(int path, long self, int length, long connectionUid) {
+    void sendSpecial(int sendPath, int length, long connectionUid) {
         TcpTunnel carrying = tunnel;
-        if (carrying != null) {
+        if (carrying != null || lane != null) {
             encoder.flush();
         }
         tunnel = null;
-        encoder().appendSpecial(path, self, remotePeer, length, connectionUid);
+        isProbing = lane != null;
+        encoder().appendSpecial(sendPath, self, remotePeer, length, connectionUid);
+        isProbing = false;
         tunnel = carrying;
         longSent = false;
+        var _ = count();
+    }
+
+    /** Notes a frame, or a GSO frame, of at least {@link #BULK_LENGTH}. */
+    void noteBulk(DirectBuffer buffer, int offset, int length) {
+        int bucket = FlowHash.bucket(buffer, offset, length);
+        if (bucket != FlowHash.NONE) {
+            int flowClass = bucket / FlowHash.BUCKETS;
+            bulkSent.setOpaque(flowClass, bulkSent.getPlain(flowClass) + length);
+        }
+    }
+
+    /** {@code null} if the datagrams leave from the main port. */
+    LaneSocket laneSocket() {
+        return lane == null ? null : lane.socket();
     }
 
     /**
@@ -265,7 +366,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
 
     /** The encoder, which is told the present limit of the path before. */
     SleeveEncoder encoder() {
-        int limit = tunnel == null ? maxPayload() : SleeveLayout.PAYLOAD_MAX;
+        int limit = tunnel == null ? path.maxPayload() : SleeveLayout.PAYLOAD_MAX;
         if (limit != maxPayload) {
             maxPayload = limit;
             encoder.maxPayload(limit);
@@ -292,20 +393,26 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
 
     /** Whether the conductor waits to hear of a long datagram and one has left; it is told once. */
     boolean takeLongSent() {
-        if (!longSent) {
-            return false;
-        }
+        boolean isSent = longSent;
         longSent = false;
-        if (!(boolean) LONG_AWAITED.getAcquire(this)) {
-            return false;
-        }
-        LONG_AWAITED.setRelease(this, false);
-        return true;
+        return isSent && path.takeLongAwaited();
     }
 
-    void flush() {
+    /** Submits the open datagrams; returns how many datagrams it has counted. */
+    int flush() {
         open = false;
         encoder.flush();
+        return count();
+    }
+
+    private int count() {
+        int datagrams = uncountedDatagrams;
+        if (datagrams > 0) {
+            counters.datagramsSent(datagrams, uncountedBytes);
+            uncountedDatagrams = 0;
+            uncountedBytes = 0;
+        }
+        return datagrams;
     }
 
     @Override
@@ -319,36 +426,43 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     }
 
     @Override
-    public void submit(int path, int offset, int headLength, long tailAddress, int tailLength) {
+    public void submit(int sendPath, int offset, int headLength, long tailAddress, int tailLength) {
         if (tunnel != null) {
             tunnelWriter.append(tunnel, offset, headLength, tailAddress, tailLength);
             return;
         }
-        UdpAddress destination = remoteAddress();
+        UdpAddress destination = path.remoteAddress();
         if (destination.isNone()) {
             sender.release(offset);
             return;
         }
         int length = headLength + tailLength;
-        counters.datagramSent(length);
-        longSent |= length > maxPayload >> 1;
+        // A lane's socket always sets DF, so what must be fragmented leaves from the main port.
+        boolean needsFragments = sendPath == SleeveLayout.NON_DF && length > maxPayload;
+        LaneSocket socket = needsFragments ? null : laneSocket();
+        if (!isProbing) {
+            noteSent(length, socket);
+        }
+        boolean isFragmentable = sendPath == SleeveLayout.NON_DF && socket == null;
         sender.submit(
-                path == SleeveLayout.NON_DF ? SendPath.FRAGMENTABLE : SendPath.DONT_FRAGMENT,
+                isFragmentable ? SendPath.FRAGMENTABLE : SendPath.DONT_FRAGMENT,
+                socket,
                 offset,
                 headLength,
                 tailAddress,
                 tailLength,
                 destination,
                 localAddress,
-                id,
+                mainId,
                 outerClass);
     }
 
-    private static VarHandle field(String name, Class<?> type) {
-        try {
-            return MethodHandles.lookup().findVarHandle(SleeveConnection.class, name, type);
-        } catch (ReflectiveOperationException e) {
-            throw new ExceptionInInitializerError(e);
+    private void noteSent(int length, LaneSocket socket) {
+        uncountedDatagrams++;
+        uncountedBytes += length;
+        longSent |= length > maxPayload >> 1;
+        if (socket != null) {
+            lane.sent(length);
         }
     }
 }

@@ -18,6 +18,7 @@ import weave.core.sleeve.SleeveLayout;
 import weave.core.sleeve.TooBigReply;
 import weave.core.tuning.Dscp;
 import weave.core.udp.DatagramTarget;
+import weave.core.udp.LaneSocket;
 import weave.core.udp.NeighbourSockets;
 import weave.core.udp.UdpAddress;
 import weave.linux.call.CallState;
@@ -60,6 +61,7 @@ final class Transmitter {
     private Connections.Table<SleeveConnection> table;
     private ForwardingSnapshot snapshot;
     private int openCount;
+    private long batch;
     private long datagramsSent;
     private long bytesSent;
 
@@ -92,6 +94,7 @@ final class Transmitter {
     /**
      * Sends a frame from the local port, which has its vnet header before it.
      *
+     * @param hop the next hop, or one of its lanes
      * @param memory where the frame lies until the next {@link #flush}
      */
     void captured(
@@ -132,6 +135,9 @@ final class Transmitter {
         SleeveConnection connection = connection(hop);
         if (connection == null || !admit(connection, length, 1)) {
             return;
+        }
+        if (length >= SleeveConnection.BULK_LENGTH) {
+            connection.noteBulk(buffer, offset, length);
         }
         int decision = decide(connection, buffer, offset, length, length, flooded);
         switch (decision) {
@@ -181,6 +187,7 @@ final class Transmitter {
         if (connection == null || !admit(connection, length, segments)) {
             return;
         }
+        connection.noteBulk(buffer, offset, length);
         int decision =
                 decide(connection, buffer, offset, length, cutter.segmentLengthMax(), flooded);
         switch (decision) {
@@ -225,7 +232,7 @@ final class Transmitter {
             DirectBuffer buffer,
             int offset,
             int length) {
-        int pieces = fragmenter.wrapBehindTags(buffer, offset, length, connection.mtu());
+        int pieces = fragmenter.wrapBehindTags(buffer, offset, length, connection.path().mtu());
         if (pieces == 0) {
             count(DataplaneCounter.SEND_TOO_BIG);
             return;
@@ -257,7 +264,8 @@ final class Transmitter {
             int length) {
         MutableDirectBuffer to = answer.buffer();
         int answerLength =
-                TooBigReply.write(buffer, offset, length, connection.mtu(), to, ANSWER_OFFSET);
+                TooBigReply.write(
+                        buffer, offset, length, connection.path().mtu(), to, ANSWER_OFFSET);
         if (answerLength == 0) {
             count(DataplaneCounter.SEND_TOO_BIG);
             return;
@@ -285,12 +293,12 @@ final class Transmitter {
     /** Sends a special frame at once and alone. Its connection may be gone by now. */
     void special(int connectionId, int path, int length, long connectionUid) {
         SleeveConnection connection = table.byId(connectionId);
-        if (connection == null || connection.remoteAddress().isNone()) {
+        if (connection == null || connection.path().remoteAddress().isNone()) {
             return;
         }
         makeRoom();
         connection.selectClass(dscp, 0);
-        connection.sendSpecial(path, snapshot.self(), length, connectionUid);
+        connection.sendSpecial(path, length, connectionUid);
     }
 
     /** Sends a heartbeat of the fast datapath, whose connection may be gone by now. */
@@ -315,6 +323,7 @@ final class Transmitter {
             seals.finish();
         }
         sender.flush();
+        batch++;
         tunnels.flush();
         if (sender.datagramsSent() != datagramsSent) {
             counters.add(DataplaneCounter.DATAGRAMS_SENT, sender.datagramsSent() - datagramsSent);
@@ -327,11 +336,14 @@ final class Transmitter {
     private void flushOpen() {
         for (int i = 0; i < openCount; i++) {
             SleeveConnection connection = open[i];
-            connection.flush();
+            int datagrams = connection.flush();
+            if (connection.lane() != null) {
+                counters.add(DataplaneCounter.DATAGRAMS_SENT_ON_LANES, datagrams);
+            }
             if (connection.takeLongSent()) {
                 // If the ring is full, the conductor hears of it with the next one.
-                if (!events.offer(EventRing.LONG_SENT, connection.id(), 0, 0, 0)) {
-                    connection.awaitLongDatagram();
+                if (!events.offer(EventRing.LONG_SENT, connection.mainId(), 0, 0, 0)) {
+                    connection.path().awaitLongDatagram();
                 }
                 conductor.ring(state);
             }
@@ -354,9 +366,13 @@ final class Transmitter {
 
     /** Whether the neighbour's backlog has room; if not, the frames are counted as dropped. */
     private boolean admit(SleeveConnection connection, int length, int frames) {
+        LaneSocket lane = connection.laneSocket();
+        if (lane != null) {
+            return counted(lane.admit(state, batch, length), frames);
+        }
         TcpTunnel tunnel = connection.tunnel();
         return tunnel == null
-                ? admit(connection.remoteAddress(), length, frames)
+                ? admit(connection.path().remoteAddress(), length, frames)
                 : counted(tunnels.admit(tunnel), frames);
     }
 
@@ -382,10 +398,10 @@ final class Transmitter {
             // A stream has no MTU.
             return PathDecision.SEND_NON_DF;
         }
-        boolean known = !connection.remoteAddress().isNone();
+        boolean known = !connection.path().remoteAddress().isNone();
         int frameClass = FrameClass.of(buffer, offset, length);
-        int mtu = connection.mtu();
-        boolean pass = connection.carriesFragments();
+        int mtu = connection.path().mtu();
+        boolean pass = connection.path().carriesFragments();
         if (known && frameClass == FrameClass.ETHERNET && PathDecision.isTooBig(frameLength, mtu)) {
             return PathDecision.decideTooBig(buffer, offset, length, frameLength, flooded, pass);
         }

@@ -2,6 +2,7 @@ package weave.core.frame;
 
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
+import org.agrona.UnsafeApi;
 
 /**
  * The Internet checksum, RFC 1071. A <em>sum</em> here is a ones' complement sum of 16-bit words in
@@ -23,11 +24,15 @@ public final class Checksum {
         long odd = 0;
         int at = offset;
         int end = offset + length;
+        // One check for all: one for each word would cost as much as the additions.
+        buffer.boundsCheck(offset, length);
+        byte[] array = buffer.byteArray();
+        long base = buffer.addressOffset();
         for (; end - at >= STRIDE; at += STRIDE) {
-            long first = buffer.getLong(at);
-            long second = buffer.getLong(at + 8);
-            long third = buffer.getLong(at + 16);
-            long fourth = buffer.getLong(at + 24);
+            long first = UnsafeApi.getLong(array, base + at);
+            long second = UnsafeApi.getLong(array, base + at + 8);
+            long third = UnsafeApi.getLong(array, base + at + 16);
+            long fourth = UnsafeApi.getLong(array, base + at + 24);
             even += (first & LOW) + (second & LOW) + (third & LOW) + (fourth & LOW);
             odd += (first >>> 32) + (second >>> 32) + (third >>> 32) + (fourth >>> 32);
         }

@@ -1,6 +1,9 @@
 package weave.core.overlay;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import weave.core.peer.PeerName;
 
 /** Makes the encryption of connections. Called on the control thread. */
@@ -16,4 +19,15 @@ public interface FrameCipherFactory {
      * @param threads how many are to seal, and how many to open, at the same time
      */
     FrameCipher create(PeerName self, OverlayRequest request, int threads);
+
+    /**
+     * Prepares the encryption of a connection's further lanes, each with keys of its own.
+     *
+     * @param count how many are needed
+     * @return makes them, once; empty if this factory has none, and the connection then no lanes
+     */
+    default Optional<Supplier<List<FrameCipher>>> prepareLanes(
+            PeerName self, OverlayRequest request, int threads, int count) {
+        return Optional.empty();
+    }
 }

@@ -3,9 +3,9 @@ package weave.core.sleeve;
 import java.util.Arrays;
 
 /**
- * Remembers which sequence numbers have come already. Numbers fall into windows of 2^20; the
- * current window and the one before it are remembered exactly, older numbers are refused, and any
- * newer number moves the windows on.
+ * Remembers which sequence numbers have come already. Numbers fall into windows of 2^20, or less;
+ * the current window and the one before it are remembered exactly, older numbers are refused, and
+ * any newer number moves the windows on.
  *
  * <pre>
  *   number:  | window (43 bits) | offset in it (20 bits) |
@@ -14,13 +14,26 @@ import java.util.Arrays;
  * </pre>
  */
 final class ReplayWindow {
+    /** As in Weave Net. */
     private static final int WINDOW_BITS = 20;
-    private static final int OFFSET_MASK = (1 << WINDOW_BITS) - 1;
-    private static final int WORDS = (1 << WINDOW_BITS) / Long.SIZE;
 
+    /** A lane has one path through the network, and a connection has many lanes. */
+    static final int LANE_WINDOW_BITS = 14;
+
+    private final int windowBits;
     private long window;
-    private long[] current = new long[WORDS];
-    private long[] previous = new long[WORDS];
+    private long[] current;
+    private long[] previous;
+
+    ReplayWindow() {
+        this(WINDOW_BITS);
+    }
+
+    ReplayWindow(int windowBits) {
+        this.windowBits = windowBits;
+        current = new long[(1 << windowBits) / Long.SIZE];
+        previous = new long[current.length];
+    }
 
     /**
      * Returns whether a number is new, and remembers it.
@@ -28,8 +41,8 @@ final class ReplayWindow {
      * @param sequence 0 to 2^63 - 1
      */
     boolean accept(long sequence) {
-        long ahead = (sequence >>> WINDOW_BITS) - window;
-        int offset = (int) sequence & OFFSET_MASK;
+        long ahead = (sequence >>> windowBits) - window;
+        int offset = (int) sequence & (1 << windowBits) - 1;
         if (ahead < -1) {
             return false;
         }

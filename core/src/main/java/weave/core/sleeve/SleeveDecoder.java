@@ -1,6 +1,7 @@
 package weave.core.sleeve;
 
 import java.nio.ByteOrder;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import weave.core.overlay.FrameOpener;
@@ -46,10 +47,19 @@ public final class SleeveDecoder {
      * @param opener {@code null} if the neighbour sends in clear
      */
     public SleeveDecoder(FrameOpener opener) {
+        this(opener, ReplayWindow::new);
+    }
+
+    /** The same with smaller replay windows, for a further lane. */
+    public static SleeveDecoder ofLane(FrameOpener opener) {
+        return new SleeveDecoder(opener, () -> new ReplayWindow(ReplayWindow.LANE_WINDOW_BITS));
+    }
+
+    private SleeveDecoder(FrameOpener opener, Supplier<ReplayWindow> windows) {
         this.opener = opener;
         overhead = SleeveLayout.packetOverhead(opener == null ? 0 : opener.expectedTagLength());
-        dfWindow = opener == null ? null : new ReplayWindow();
-        nonDfWindow = opener == null ? null : new ReplayWindow();
+        dfWindow = opener == null ? null : windows.get();
+        nonDfWindow = opener == null ? null : windows.get();
     }
 
     /**

@@ -7,8 +7,8 @@ import weave.core.overlay.FrameSealer;
 /**
  * Packs frames for one neighbour into datagrams: frames that are waiting share one as far as they
  * fit. At most one datagram is open on each path; {@link #flush()} at the end of a duty cycle sends
- * what is open. There is one encoder for each connection, used by one thread: two threads would use
- * a nonce twice.
+ * what is open. There is one encoder for each lane, used by one thread: two threads would use a
+ * nonce twice.
  */
 public final class SleeveEncoder {
     private final FrameSealer sealer;
@@ -19,7 +19,7 @@ public final class SleeveEncoder {
     private int maxPayload = SleeveLayout.PAYLOAD_MAX;
 
     /**
-     * @param self the name of this router
+     * @param self the sender field: the name of this router, or one of its {@link LaneNames}
      * @param sealer {@code null} to send in clear
      */
     public SleeveEncoder(long self, FrameSealer sealer, DatagramSink sink) {

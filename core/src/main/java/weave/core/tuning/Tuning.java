@@ -2,6 +2,7 @@ package weave.core.tuning;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import weave.core.sleeve.LaneNames;
 
 /**
  * How the dataplane uses the machine. The defaults suit a host that has other work to do; the rest
@@ -12,6 +13,7 @@ import java.util.stream.IntStream;
  *     #BATCH_MAX}
  * @param queues pairs of agents, each with a queue of the local port and outer sockets of its own,
  *     1 to {@link #QUEUES_MAX}
+ * @param lanes the most lanes of a sleeve connection, 1 to 16
  * @param idle what an agent does while there is nothing to do
  * @param threads how the agents share threads
  * @param cpus the processors for the agents' threads, dealt out to them in turn; empty for any
@@ -27,6 +29,7 @@ public record Tuning(
         int captureBatch,
         int receiveBatch,
         int queues,
+        int lanes,
         IdleMode idle,
         ThreadingMode threads,
         List<Integer> cpus,
@@ -106,6 +109,7 @@ public record Tuning(
                 captureBatch,
                 receiveBatch,
                 count,
+                lanes,
                 idle,
                 mode,
                 cpus,
@@ -127,6 +131,7 @@ public record Tuning(
         private int captureBatch = CAPTURE_BATCH_DEFAULT;
         private int receiveBatch = RECEIVE_BATCH_DEFAULT;
         private int queues = queuesSuited();
+        private int lanes = LaneNames.LANES_MAX;
         private IdleMode idle = IdleMode.BLOCK;
         private ThreadingMode threads = ThreadingMode.suited();
         private List<Integer> cpus = List.of();
@@ -148,6 +153,11 @@ public record Tuning(
 
         public Builder queues(int count) {
             queues = count;
+            return this;
+        }
+
+        public Builder lanes(int count) {
+            lanes = count;
             return this;
         }
 
@@ -201,6 +211,7 @@ public record Tuning(
                     captureBatch,
                     receiveBatch,
                     queues,
+                    lanes,
                     idle,
                     threads,
                     cpus,

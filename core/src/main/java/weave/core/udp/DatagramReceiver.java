@@ -80,7 +80,7 @@ public final class DatagramReceiver implements DatagramSource {
         received = slots;
     }
 
-    private static int portOf(CallState state, int fd) {
+    static int portOf(CallState state, int fd) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment address = arena.allocate(Sockaddrs.SIZE, Long.BYTES);
             MemorySegment length = arena.allocate(ValueLayout.JAVA_INT);

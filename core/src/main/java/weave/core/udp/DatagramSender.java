@@ -104,6 +104,7 @@ public final class DatagramSender implements DatagramTarget {
     @Override
     public void submit(
             SendPath path,
+            LaneSocket lane,
             int offset,
             int headLength,
             long tailAddress,
@@ -115,6 +116,7 @@ public final class DatagramSender implements DatagramTarget {
         block.keep(offset, headLength);
         append(
                 path,
+                lane,
                 memory.address(offset),
                 headLength,
                 tailAddress,
@@ -134,6 +136,7 @@ public final class DatagramSender implements DatagramTarget {
      */
     public void append(
             SendPath path,
+            LaneSocket lane,
             long address,
             int headLength,
             long tailAddress,
@@ -143,6 +146,7 @@ public final class DatagramSender implements DatagramTarget {
             int connectionId,
             int trafficClass) {
         queues[path.ordinal()].append(
+                lane,
                 address,
                 headLength,
                 tailAddress,

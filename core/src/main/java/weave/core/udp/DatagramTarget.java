@@ -34,6 +34,7 @@ public interface DatagramTarget extends AutoCloseable {
      * Queues a datagram, with bytes at its end that may lie elsewhere until the next flush.
      *
      * @param path how the datagram leaves
+     * @param lane gives the source port, with DF; {@code null} for the main port
      * @param offset as {@link #claim} returned it
      * @param headLength bytes at {@code offset}
      * @param tailAddress the address of the bytes that lie elsewhere
@@ -45,6 +46,7 @@ public interface DatagramTarget extends AutoCloseable {
      */
     void submit(
             SendPath path,
+            LaneSocket lane,
             int offset,
             int headLength,
             long tailAddress,
@@ -53,6 +55,30 @@ public interface DatagramTarget extends AutoCloseable {
             UdpAddress source,
             int connectionId,
             int trafficClass);
+
+    /** The same from the main port. */
+    default void submit(
+            SendPath path,
+            int offset,
+            int headLength,
+            long tailAddress,
+            int tailLength,
+            UdpAddress destination,
+            UdpAddress source,
+            int connectionId,
+            int trafficClass) {
+        submit(
+                path,
+                null,
+                offset,
+                headLength,
+                tailAddress,
+                tailLength,
+                destination,
+                source,
+                connectionId,
+                trafficClass);
+    }
 
     /** Sends all that waits. All room is free afterwards, unless a datagram is still open. */
     void flush();

@@ -31,6 +31,7 @@ public final class Endpoint implements AutoCloseable {
     private final int markedFd;
     private final int[] spareFds;
     private final int mark;
+    private final InetAddress ip;
     private final int port;
     private final SocketOptions options;
 
@@ -40,6 +41,7 @@ public final class Endpoint implements AutoCloseable {
             int markedFd,
             int[] spareFds,
             int mark,
+            InetAddress ip,
             int port,
             SocketOptions options) {
         this.mainFd = mainFd;
@@ -47,6 +49,7 @@ public final class Endpoint implements AutoCloseable {
         this.markedFd = markedFd;
         this.spareFds = spareFds;
         this.mark = mark;
+        this.ip = ip;
         this.port = port;
         this.options = options;
     }
@@ -115,7 +118,14 @@ public final class Endpoint implements AutoCloseable {
             int marked = mark == NO_MARK ? dontFragment : opened.get(2 * queues + i);
             endpoints.add(
                     new Endpoint(
-                            opened.get(i), dontFragment, marked, spares[i], mark, port, options));
+                            opened.get(i),
+                            dontFragment,
+                            marked,
+                            spares[i],
+                            mark,
+                            ip,
+                            port,
+                            options));
         }
         return endpoints;
     }
@@ -144,6 +154,25 @@ public final class Endpoint implements AutoCloseable {
             for (int fd : endpoint.spareFds) {
                 family.bind(state, fd, ip, port);
             }
+        }
+    }
+
+    /**
+     * Opens a socket on a free port, for {@link LaneSockets}.
+     *
+     * @throws LinuxException if the kernel refuses
+     */
+    LaneSocket openLane(CallState state) {
+        int fd = family().socket(state);
+        try {
+            LinuxException.check(
+                    "setsockopt(MTU_DISCOVER)", family().setDontFragment(state, fd, true));
+            options.applyToSender(state, fd);
+            family().bind(state, fd, ip, 0);
+            return new LaneSocket(fd, DatagramReceiver.portOf(state, fd));
+        } catch (LinuxException refused) {
+            Files.close(state, fd);
+            throw refused;
         }
     }
 

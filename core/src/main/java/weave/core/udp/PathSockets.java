@@ -7,7 +7,7 @@ package weave.core.udp;
  */
 final class PathSockets {
     /** The backlog from which destinations are separated, in bytes: 7 ms at 10 Mbit/s. */
-    private static final int CONGESTED = 16 * 1024;
+    static final int CONGESTED = 16 * 1024;
 
     /** About what the kernel charges for a packet beyond its payload. */
     private static final int PACKET_OVERHEAD = 1024;
@@ -47,8 +47,8 @@ final class PathSockets {
         return sharedFd;
     }
 
-    /** Ends a batch of which the kernel has taken so much. */
-    void end(int datagrams, long bytes) {
+    /** Notes that the kernel has taken so much. */
+    void sent(int datagrams, long bytes) {
         uncheckedBytes += bytes + (long) datagrams * PACKET_OVERHEAD;
     }
 }

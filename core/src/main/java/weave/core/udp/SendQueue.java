@@ -53,6 +53,7 @@ final class SendQueue implements AutoCloseable {
 
     private final UdpAddress[] destinations;
     private final UdpAddress[] sources;
+    private final LaneSocket[] lanes;
     private final int[] connectionIds;
     private final int[] trafficClasses;
     private final int[] firsts;
@@ -82,6 +83,7 @@ final class SendQueue implements AutoCloseable {
         vectorFirsts = new int[capacity + 1];
         destinations = new UdpAddress[capacity];
         sources = new UdpAddress[capacity];
+        lanes = new LaneSocket[capacity];
         connectionIds = new int[capacity];
         trafficClasses = new int[capacity];
         firsts = new int[capacity];
@@ -90,6 +92,7 @@ final class SendQueue implements AutoCloseable {
 
     /** Adds a datagram, with {@code tailLength} bytes more that lie elsewhere. */
     void append(
+            LaneSocket lane,
             long address,
             int length,
             long tailAddress,
@@ -106,6 +109,7 @@ final class SendQueue implements AutoCloseable {
         lengths[count] = length + tailLength;
         destinations[count] = destination;
         sources[count] = source;
+        lanes[count] = lane;
         connectionIds[count] = connectionId;
         trafficClasses[count] = trafficClass;
         count++;
@@ -131,13 +135,13 @@ final class SendQueue implements AutoCloseable {
         boolean waited = false;
         boolean isShared = sockets.begin();
         while (next < messageCount) {
-            int fd = isShared ? sockets.sharedFd() : sockets.fdFor(destinations[firsts[next]]);
-            int batch = isShared ? messageCount - next : toOneDestination(next, messageCount);
+            int fd = fdFor(firsts[next], isShared);
+            int batch = byOneSocket(next, messageCount, isShared);
             int result =
                     Datagrams.sendmmsg(
                             state, fd, messages.address(next), batch, SocketConstants.MSG_DONTWAIT);
             if (result > 0) {
-                account(next, result);
+                account(state, next, result);
                 next += result;
             } else if (DatagramSender.isBufferFull(-result)
                     && !waited
@@ -159,14 +163,22 @@ final class SendQueue implements AutoCloseable {
                 next++;
             }
         }
-        sockets.end(datagramsSent, bytesSent);
     }
 
-    /** How many messages from {@code first} on have the same destination. */
-    private int toOneDestination(int first, int messageCount) {
+    private int fdFor(int datagram, boolean isShared) {
+        if (lanes[datagram] != null) {
+            return lanes[datagram].fd();
+        }
+        return isShared ? sockets.sharedFd() : sockets.fdFor(destinations[datagram]);
+    }
+
+    /** How many messages from {@code first} on leave by the same socket. */
+    private int byOneSocket(int first, int messageCount, boolean isShared) {
+        int own = firsts[first];
         int end = first + 1;
         while (end < messageCount
-                && destinations[firsts[end]].equals(destinations[firsts[first]])) {
+                && lanes[firsts[end]] == lanes[own]
+                && (isShared || destinations[firsts[end]].equals(destinations[own]))) {
             end++;
         }
         return end - first;
@@ -213,6 +225,7 @@ final class SendQueue implements AutoCloseable {
                 && destinations[first + size].equals(destinations[first])
                 && sources[first + size].equals(sources[first])
                 && trafficClasses[first + size] == trafficClasses[first]
+                && lanes[first + size] == lanes[first]
                 && connectionIds[first + size] == connectionIds[first]) {
             total += lengths[first + size];
             size++;
@@ -238,12 +251,20 @@ final class SendQueue implements AutoCloseable {
         return sizes[message] > 1 && (errno == Errno.EMSGSIZE || errno == Errno.EINVAL);
     }
 
-    private void account(int message, int sent) {
-        for (int i = message; i < message + sent; i++) {
-            datagramsSent += sizes[i];
-            for (int datagram = firsts[i]; datagram < firsts[i] + sizes[i]; datagram++) {
-                bytesSent += lengths[datagram];
-            }
+    /** Counts messages that one socket has taken. */
+    private void account(CallState state, int message, int sent) {
+        int first = firsts[message];
+        int end = firsts[message + sent - 1] + sizes[message + sent - 1];
+        long bytes = 0;
+        for (int datagram = first; datagram < end; datagram++) {
+            bytes += lengths[datagram];
+        }
+        datagramsSent += end - first;
+        bytesSent += bytes;
+        if (lanes[first] == null) {
+            sockets.sent(end - first, bytes);
+        } else {
+            lanes[first].sent(state, bytes);
         }
     }
 

@@ -49,6 +49,19 @@ public final class SocketOptions {
         }
     }
 
+    /** Sets up a socket that is never read, so that it queues next to nothing. For any thread. */
+    void applyToSender(CallState caller, int fd) {
+        int length = tuning.socketBufferLength();
+        if (Sockets.setsockoptInt(caller, fd, LEVEL, SocketConstants.SO_SNDBUFFORCE, length) < 0) {
+            required(
+                    Sockets.setsockoptInt(caller, fd, LEVEL, SocketConstants.SO_SNDBUF, length),
+                    "SO_SNDBUF");
+        }
+        required(
+                Sockets.setsockoptInt(caller, fd, LEVEL, SocketConstants.SO_RCVBUF, 0),
+                "SO_RCVBUF");
+    }
+
     /** Sets all options but those that join and cut datagrams. */
     void applyUnjoined(int fd) {
         required(

@@ -18,6 +18,7 @@ import weave.core.tuning.Tuning;
 import weave.core.udp.DatagramSender;
 import weave.core.udp.DatagramSource;
 import weave.core.udp.DatagramTarget;
+import weave.core.udp.LaneSocket;
 import weave.core.udp.SendPath;
 import weave.core.udp.SourceAddress;
 import weave.core.udp.UdpAddress;
@@ -155,6 +156,7 @@ class UnsentDatagramsTest {
         @Override
         public void submit(
                 SendPath path,
+                LaneSocket lane,
                 int offset,
                 int headLength,
                 long tailAddress,

@@ -77,7 +77,7 @@ class DualStackTest {
     void shouldSendIpv4WhenTheSameMessageHeldIpv6Before() {
         a.port.put(FRAME);
         assertDelivered(c);
-        toB.publishRemoteAddress(UdpAddress.NONE);
+        toB.path().publishRemoteAddress(UdpAddress.NONE);
         a.port.put(FRAME);
 
         await(() -> c.read(DataplaneCounter.FRAMES_INJECTED) == 2);
@@ -85,7 +85,7 @@ class DualStackTest {
 
     @Test
     void shouldDropSleeveWhenItComesInTheOtherFamily() {
-        toB.publishRemoteAddress(b.local.withPort(c.udpPort()));
+        toB.path().publishRemoteAddress(b.local.withPort(c.udpPort()));
         route(a, b.name);
         a.port.put(FRAME);
 

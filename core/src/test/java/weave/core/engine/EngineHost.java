@@ -113,8 +113,8 @@ final class EngineHost implements AutoCloseable {
                         queue.opener(opener),
                         leavesChecksums,
                         new ConnectionCounters(counters, to.name, ""));
-        connection.publishRemoteAddress(to.address());
-        connection.publishPathLimits(mtu, mtu + 14 + 14 + 6);
+        connection.path().publishRemoteAddress(to.address());
+        connection.path().publishLimits(mtu, mtu + 14 + 14 + 6);
         engine.add(connection);
         return connection;
     }

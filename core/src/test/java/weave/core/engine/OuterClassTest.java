@@ -65,7 +65,7 @@ class OuterClassTest {
 
     @BeforeEach
     void intercept() {
-        toB.publishRemoteAddress(path.address(0));
+        toB.path().publishRemoteAddress(path.address(0));
         // Segments are joined only for a known container.
         b.port.put(TestFrames.frame(MAC_A, MAC_B, 60));
         Await.until("a learns", LONG, () -> b.work() + a.work() >= 0 && !a.take().isEmpty());
@@ -146,7 +146,7 @@ class OuterClassTest {
     @Test
     void shouldNotAllocateWhenPacketsHaveAClass() {
         enableEcn();
-        toB.publishRemoteAddress(b.address());
+        toB.path().publishRemoteAddress(b.address());
         a.repeat(packet(EF | TrafficClass.ECT_1, 1000));
         b.repeat(TestFrames.frame(MAC_A, MAC_B, 60));
         Runnable work =

@@ -105,7 +105,7 @@ class UplinkQueuesTest {
     @Test
     void shouldKeepOrderAndBytesByWhicheverQueueTheyCome() {
         for (int queue = 0; queue < queues; queue++) {
-            connection.publishRemoteAddress(uplinks.address(queue));
+            connection.path().publishRemoteAddress(uplinks.address(queue));
             List<byte[]> sent = new ArrayList<>();
             for (int i = 0; i < FRAMES; i++) {
                 sent.add(frame(14 + random.nextInt(MTU)));
@@ -162,7 +162,7 @@ class UplinkQueuesTest {
             return;
         }
         int queue = (owner() + 1) % queues;
-        connection.publishRemoteAddress(uplinks.address(queue));
+        connection.path().publishRemoteAddress(uplinks.address(queue));
         byte[] longest = frame(MTU);
         for (int i = 0; i < TURNS_MAX && read(DATAGRAM_HAND_OVER_OVERFLOW) == 0; i++) {
             for (int j = 0; j < SteeredUplinks.BATCH; j++) {
@@ -191,7 +191,7 @@ class UplinkQueuesTest {
 
     @Test
     void shouldNotAllocate() {
-        connection.publishRemoteAddress(uplinks.address((owner() + 1) % queues));
+        connection.path().publishRemoteAddress(uplinks.address((owner() + 1) % queues));
         sender.repeat(frame(1_000));
         receiver.ports.forEach(MemoryPort::keepNothing);
         assertEquals(

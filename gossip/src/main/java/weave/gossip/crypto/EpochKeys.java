@@ -140,7 +140,7 @@ final class EpochKeys {
         return Arrays.copyOf(info.array(), info.position());
     }
 
-    private static byte[] derive(HKDFParameterSpec parameters) {
+    static byte[] derive(HKDFParameterSpec parameters) {
         try {
             return KDF.getInstance("HKDF-SHA256").deriveData(parameters);
         } catch (GeneralSecurityException everyJdkHasIt) {

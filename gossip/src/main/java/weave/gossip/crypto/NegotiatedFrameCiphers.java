@@ -1,8 +1,12 @@
 package weave.gossip.crypto;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import weave.core.overlay.FrameCipher;
 import weave.core.overlay.FrameCipherFactory;
 import weave.core.overlay.OverlayRequest;
@@ -72,7 +76,30 @@ public final class NegotiatedFrameCiphers implements FrameCipherFactory {
 
     @Override
     public FrameCipher create(PeerName self, OverlayRequest request, int threads) {
-        byte[] key = request.sessionKey();
+        return create(self, request, request.sessionKey(), threads);
+    }
+
+    @Override
+    public Optional<Supplier<List<FrameCipher>>> prepareLanes(
+            PeerName self, OverlayRequest request, int threads, int count) {
+        LaneKeys keys = new LaneKeys(request.sessionKey());
+        AtomicBoolean isUsed = new AtomicBoolean();
+        return Optional.of(() -> {
+            if (isUsed.getAndSet(true)) {
+                throw new IllegalStateException("a second set of lanes would repeat nonces");
+            }
+            List<FrameCipher> ciphers = new ArrayList<>();
+            for (int lane = 1; lane <= count; lane++) {
+                byte[] key = keys.of(lane);
+                ciphers.add(create(self, request, key, threads));
+                Arrays.fill(key, (byte) 0);
+            }
+            keys.wipe();
+            return ciphers;
+        });
+    }
+
+    private FrameCipher create(PeerName self, OverlayRequest request, byte[] key, int threads) {
         boolean outbound = request.outbound();
         PeerName remote = request.remotePeer();
         List<String> announced = List.of(request.features().getOrDefault(FEATURE, "").split(" "));

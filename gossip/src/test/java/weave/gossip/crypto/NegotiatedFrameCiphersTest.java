@@ -2,6 +2,8 @@ package weave.gossip.crypto;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -30,6 +32,25 @@ class NegotiatedFrameCiphersTest {
         assertEquals("aes-256-gcm", one.name());
         assertEquals(true, one.renewsKeys());
         assertTalk(one, two);
+    }
+
+    @Test
+    void shouldOpenOnlyOnTheSameLaneWhenAConnectionHasSeveral() {
+        for (var factory :
+                List.of(ciphers, NegotiatedFrameCiphers.secretBoxesOnly(SecretBoxes.suited()))) {
+            OverlayRequest ofTwo = request(ONE, false, factory.features());
+            var lanes =
+                    factory.prepareLanes(ONE, request(TWO, true, factory.features()), 1, 2)
+                            .orElseThrow();
+            List<FrameCipher> one = lanes.get();
+            List<FrameCipher> two = factory.prepareLanes(TWO, ofTwo, 1, 2).orElseThrow().get();
+            byte[] datagram = Datagram.seal(one.getFirst().sealer(), TEXT, 0);
+
+            assertNull(Datagram.open(two.getLast().opener(), datagram.clone()));
+            assertNull(Datagram.open(factory.create(TWO, ofTwo, 1).opener(), datagram.clone()));
+            assertArrayEquals(TEXT, Datagram.open(two.getFirst().opener(), datagram));
+            assertThrows(IllegalStateException.class, lanes::get);
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package weave.tools.datapath;
 
 import picocli.CommandLine.Option;
+import weave.core.sleeve.LaneNames;
 import weave.core.tuning.Dscp;
 import weave.core.tuning.IdleMode;
 import weave.core.tuning.ThreadingMode;
@@ -32,9 +33,17 @@ public final class TuningOptions implements FlagGroup<Tuning> {
             names = "--queues",
             paramLabel = "<count>",
             description =
-                    "Number of parallel dataplane queues (multiqueue), 1 to 8. Each connection uses"
+                    "Number of parallel dataplane queues (multiqueue), 1 to 8. Each lane uses"
                             + " one queue. [one per 4 CPUs]")
     String queues;
+
+    @Option(
+            names = "--lanes",
+            paramLabel = "off|<count>",
+            description =
+                    "Spread bulk sleeve traffic to a weaved peer over up to this many UDP source"
+                            + " ports, 1 to 16; off is 1. [16]")
+    String lanes;
 
     @Option(
             names = "--idle",
@@ -121,6 +130,7 @@ public final class TuningOptions implements FlagGroup<Tuning> {
         if (!Arguments.isEmpty(queues)) {
             tuning.queues(Arguments.number("--queues", queues, 1, Tuning.QUEUES_MAX));
         }
+        tuning.lanes(lanes(lanes));
         tuning.idle(idle(idle));
         tuning.threads(threads(threads));
         tuning.cpus(Processors.parse(cpus));
@@ -141,6 +151,18 @@ public final class TuningOptions implements FlagGroup<Tuning> {
                 .answersArp(isOn("--arp-answers", arpAnswers))
                 .dscp(dscp(dscp))
                 .build();
+    }
+
+    private static int lanes(String given) {
+        String word = Arguments.word(given, Integer.toString(LaneNames.LANES_MAX));
+        if (word.equals("off")) {
+            return 1;
+        }
+        int count = word.matches("[0-9]{1,2}") ? Integer.parseInt(word) : 0;
+        if (count < 1 || count > LaneNames.LANES_MAX) {
+            throw Arguments.wrong("--lanes", given, "off, or 1 to " + LaneNames.LANES_MAX);
+        }
+        return count;
     }
 
     private static IdleMode idle(String given) {

@@ -68,7 +68,7 @@ final class FrameSender {
     private final FramePool pool;
     private final OuterHeaders headers;
     private int vainCallsMax;
-    private final boolean checksumsLeft;
+    private boolean checksumsLeft;
     private boolean isUnsent;
     private long framesSent;
     private long bytesSent;
@@ -137,8 +137,14 @@ final class FrameSender {
 
     /** Sets the VLAN of the frames: no tag or one. To be called while egress stands still. */
     void vlan(List<VlanTag> tags) {
-        assert tags.isEmpty() || tags.size() == 1 && !checksumsLeft : tags;
+        assert tags.size() <= 1 : tags;
+        checksumsLeft = umem.hasMetadata() && tags.isEmpty();
         headers.vlan(tags);
+    }
+
+    /** Sets the UDP source port of the datagrams that follow. */
+    void sourcePort(int port) {
+        headers.sourcePort(port);
     }
 
     /** The greatest length in bytes of a payload in one frame. */
@@ -152,9 +158,7 @@ final class FrameSender {
             return 1;
         }
         int count = Math.ceilDiv(PAYLOAD_OFFSET + length, umem.memory().frameSize());
-        return count <= PIECES_MAX && socket != null && socket.isMultiBuffer() && !checksumsLeft
-                ? count
-                : 0;
+        return count <= PIECES_MAX && socket != null && socket.isMultiBuffer() ? count : 0;
     }
 
     /** Tells whether there is a free frame to write into. */

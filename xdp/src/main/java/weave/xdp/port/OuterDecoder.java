@@ -142,11 +142,11 @@ final class OuterDecoder {
                         ? Checksum.pseudoHeaderIpv6(buffer, ip, Ipv4.PROTOCOL_UDP)
                         : Checksum.pseudoHeaderIpv4(buffer, ip, Ipv4.PROTOCOL_UDP);
         int pseudoHeader = Checksum.add(withoutLength, length);
-        if (Checksum.add(pseudoHeader, Checksum.sum(buffer, udp, length)) == SUM_OF_ALL) {
-            return Arrival.DATAGRAM;
+        if (stated == pseudoHeader) {
+            return Arrival.DATAGRAM_WITHOUT_CHECKSUM;
         }
-        return stated == pseudoHeader
-                ? Arrival.DATAGRAM_WITHOUT_CHECKSUM
+        return Checksum.add(pseudoHeader, Checksum.sum(buffer, udp, length)) == SUM_OF_ALL
+                ? Arrival.DATAGRAM
                 : Arrival.WRONG_UDP_CHECKSUM;
     }
 

@@ -42,7 +42,7 @@ final class OuterHeaders {
     private static final int NEXT_HEADER_AND_HOP_LIMIT = Ipv4.PROTOCOL_UDP << 8 | TIME_TO_LIVE;
 
     private final MutableDirectBuffer buffer;
-    private final int sourcePort;
+    private int sourcePort;
 
     /** The VLAN tag with its TPID; 0 for none. */
     private int tag;
@@ -65,6 +65,10 @@ final class OuterHeaders {
 
     private static int ipLength(NextHop hop) {
         return hop.destination().isIpv6() ? Ipv6.HEADER_LENGTH : Ipv4.HEADER_LENGTH_MIN;
+    }
+
+    void sourcePort(int port) {
+        sourcePort = port;
     }
 
     /** Sets the VLAN of the frames: no tag or one. */

@@ -6,6 +6,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import weave.core.frame.FrameMemory;
 import weave.core.udp.DatagramSender;
 import weave.core.udp.DatagramTarget;
+import weave.core.udp.LaneSocket;
 import weave.core.udp.NextHopTable;
 import weave.core.udp.NextHops.NextHop;
 import weave.core.udp.SendBlock;
@@ -32,6 +33,7 @@ public final class XdpTarget implements DatagramTarget {
     private final UnsafeBuffer buffer;
     private final DatagramSender kernel;
     private final NextHopTable nextHops;
+    private final int sourcePort;
     private final int payloadMax;
     private final SendBlock block;
     private final int blockBegin;
@@ -66,6 +68,7 @@ public final class XdpTarget implements DatagramTarget {
         this.umem = umem;
         this.kernel = kernel;
         this.nextHops = nextHops;
+        this.sourcePort = sourcePort;
         frames = new FrameSender(socket, umem, pool, sourcePort);
         buffer = umem.memory().buffer();
         payloadMax = frames.payloadMax();
@@ -133,6 +136,7 @@ public final class XdpTarget implements DatagramTarget {
     @Override
     public void submit(
             SendPath path,
+            LaneSocket lane,
             int offset,
             int headLength,
             long tailAddress,
@@ -152,6 +156,7 @@ public final class XdpTarget implements DatagramTarget {
                 tail.wrap(tailAddress, tailLength);
                 buffer.putBytes(payload + headLength, tail, 0, tailLength);
             }
+            frames.sourcePort(lane == null ? sourcePort : lane.port());
             boolean dontFragment = path != SendPath.FRAGMENTABLE;
             if (isJumbo) {
                 frames.sendInPieces(
@@ -163,6 +168,7 @@ public final class XdpTarget implements DatagramTarget {
         } else {
             append(
                     path,
+                    lane,
                     offset,
                     headLength,
                     tailAddress,
@@ -177,6 +183,7 @@ public final class XdpTarget implements DatagramTarget {
     /** Has the kernel's sockets send a datagram from where it lies. */
     private void append(
             SendPath path,
+            LaneSocket lane,
             int offset,
             int headLength,
             long tailAddress,
@@ -192,6 +199,7 @@ public final class XdpTarget implements DatagramTarget {
         }
         kernel.append(
                 path,
+                lane,
                 umem.memory().address(offset),
                 headLength,
                 tailAddress,

@@ -7,6 +7,7 @@ import weave.core.frame.FrameMemory;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.linux.call.CallState;
+import weave.linux.call.FileDescriptor;
 import weave.linux.call.Memory;
 import weave.linux.call.Sockets;
 import weave.linux.socket.SocketConstants;
@@ -120,6 +121,24 @@ public final class Umem implements AutoCloseable {
             }
         }
         return null;
+    }
+
+    /** Whether the kernel accepts memory with metadata, and so completes checksums in copy mode. */
+    public static boolean acceptsMetadata() {
+        CallState state = new CallState();
+        int type = SocketConstants.SOCK_RAW | SocketConstants.SOCK_CLOEXEC;
+        try (Umem trial =
+                        new Umem(1, ChunkSize.LARGE, /* hugePages= */ false, /* metadata= */ true);
+                FileDescriptor socket =
+                        new FileDescriptor(
+                                "socket(AF_XDP)",
+                                Sockets.socket(state, SocketConstants.AF_XDP, type, 0))) {
+            var _ = trial.pool(1);
+            trial.register(state, socket.number());
+            return true;
+        } catch (LinuxException _) {
+            return false;
+        }
     }
 
     /** Registers this memory with the kernel, for the first socket of a mode. */

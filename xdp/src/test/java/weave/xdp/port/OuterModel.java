@@ -184,11 +184,9 @@ record OuterModel(
         int pseudo = pseudoHeader(frame, ip, length);
         boolean isRight = naiveAdd(pseudo, naiveSum(frame, udp, length)) == 0xFFFF;
         Arrival arrival =
-                stated == 0 || isRight
-                        ? Arrival.DATAGRAM
-                        : stated == pseudo
-                                ? Arrival.DATAGRAM_WITHOUT_CHECKSUM
-                                : Arrival.WRONG_UDP_CHECKSUM;
+                stated != 0 && stated == pseudo
+                        ? Arrival.DATAGRAM_WITHOUT_CHECKSUM
+                        : stated == 0 || isRight ? Arrival.DATAGRAM : Arrival.WRONG_UDP_CHECKSUM;
         if (arrival == Arrival.WRONG_UDP_CHECKSUM || (stated == 0 && source.isIpv6())) {
             return Reading.bad(Arrival.WRONG_UDP_CHECKSUM);
         }

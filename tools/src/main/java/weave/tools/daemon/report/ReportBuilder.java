@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import weave.core.conductor.SleeveOverlay;
 import weave.core.fastdp.DirectStatus;
 import weave.gossip.mesh.MeshStatus;
 
@@ -116,7 +117,9 @@ public final class ReportBuilder {
     private static Report.Connection connection(MeshStatus.Connection connection, String question) {
         Map<String, Object> attributes = new LinkedHashMap<>(connection.attributes());
         if (connection.overlay() != null) {
-            attributes.computeIfAbsent(DirectStatus.NAME, connection.overlay().details()::get);
+            for (String key : List.of(DirectStatus.NAME, SleeveOverlay.LANES_DETAIL)) {
+                attributes.computeIfAbsent(key, connection.overlay().details()::get);
+            }
         }
         return new Report.Connection(
                 connection.address(),

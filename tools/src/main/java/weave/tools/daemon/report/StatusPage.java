@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import weave.core.conductor.SleeveOverlay;
 import weave.core.fastdp.DirectStatus;
 
 /**
@@ -224,8 +225,10 @@ public final class StatusPage {
                 text.append(name).append('=').append(attributes.get(name));
             }
         }
-        if (attributes != null && attributes.containsKey("path")) {
-            text.append(text.isEmpty() ? "path=" : " path=").append(attributes.get("path"));
+        for (String name : List.of("path", SleeveOverlay.LANES_DETAIL)) {
+            if (attributes != null && attributes.containsKey(name)) {
+                text.append(text.isEmpty() ? "" : " ").append(name + "=" + attributes.get(name));
+            }
         }
         String trouble = attributes == null ? "" : trouble(attributes);
         if (!trouble.isEmpty()) {

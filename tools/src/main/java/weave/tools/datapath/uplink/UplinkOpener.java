@@ -23,6 +23,7 @@ import weave.xdp.port.XdpUplinkConfig;
 import weave.xdp.program.RedirectToSocket;
 import weave.xdp.socket.ChunkSize;
 import weave.xdp.socket.CopyMode;
+import weave.xdp.socket.Umem;
 
 /** Opens an uplink in the best mode that its driver and the kernel have. */
 final class UplinkOpener {
@@ -129,7 +130,8 @@ final class UplinkOpener {
                 withVxlan,
                 mode.program,
                 mode.copying,
-                false,
+                // With zero copy only the driver could complete checksums, and none proves that.
+                mode == UplinkMode.COPY && Umem.acceptsMetadata(),
                 tuning.hugePages(),
                 tuning.busyPollMicros() > 0 && tuning.idle() != IdleMode.BLOCK,
                 tuning.receiveBatch(),
