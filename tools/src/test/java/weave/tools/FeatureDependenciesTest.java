@@ -26,27 +26,20 @@ class FeatureDependenciesTest {
 
     /** The other features that a feature may use. One that is not listed may use none. */
     private static final Map<String, Set<String>> FEATURES =
-            Map.of(
-                    "ipam",
-                    Set.of("mesh", "workload"),
-                    "discovery",
-                    Set.of("ipam"),
-                    "dns",
-                    Set.of("workload"),
-                    "docker",
-                    Set.of("workload"),
-                    "cni",
-                    Set.of("workload"),
-                    "routing",
-                    Set.of("workload"),
-                    "policy",
-                    Set.of("datapath", "mesh", "workload"),
-                    "flows",
-                    Set.of("datapath", "mesh", "policy", "workload"),
-                    "kubernetes",
-                    Set.of("datapath", "flows", "ipam", "mesh", "policy", "workload"),
-                    "observe",
-                    Set.of("workload"));
+            Map.ofEntries(
+                    Map.entry("ipam", Set.of("mesh", "workload")),
+                    Map.entry("discovery", Set.of("ipam")),
+                    Map.entry("dns", Set.of("workload")),
+                    Map.entry("docker", Set.of("workload")),
+                    Map.entry("cni", Set.of("workload")),
+                    Map.entry("bigtcp", Set.of("workload")),
+                    Map.entry("routing", Set.of("workload")),
+                    Map.entry("policy", Set.of("datapath", "mesh", "workload")),
+                    Map.entry("flows", Set.of("datapath", "mesh", "policy", "workload")),
+                    Map.entry(
+                            "kubernetes",
+                            Set.of("datapath", "flows", "ipam", "mesh", "policy", "workload")),
+                    Map.entry("observe", Set.of("workload")));
 
     @Test
     void shouldFindNoForbiddenDependencyWhenReadingTheSources() throws IOException {

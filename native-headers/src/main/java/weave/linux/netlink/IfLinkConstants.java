@@ -19,8 +19,13 @@ public final class IfLinkConstants {
     public static final int IFLA_NUM_TX_QUEUES = 31;
     public static final int IFLA_NUM_RX_QUEUES = 32;
     public static final int IFLA_LINK_NETNSID = 37;
+    public static final int IFLA_GSO_MAX_SEGS = 40;
     public static final int IFLA_GSO_MAX_SIZE = 41;
     public static final int IFLA_XDP = 43;
+    public static final int IFLA_GRO_MAX_SIZE = 58;
+    public static final int IFLA_TSO_MAX_SIZE = 59;
+    public static final int IFLA_GSO_IPV4_MAX_SIZE = 63;
+    public static final int IFLA_GRO_IPV4_MAX_SIZE = 64;
 
     public static final int RTEXT_FILTER_SKIP_STATS = 8;
 

@@ -47,7 +47,6 @@ import weave.tools.support.FileTrouble;
         })
 final class CaptureCommand extends Subcommand {
     private static final int LENGTH_MIN = 14;
-    private static final int LENGTH_MAX = 1 << 17;
     private static final int END_SECONDS = 3;
     private static final Path STDOUT = Path.of("/proc/self/fd/1");
 
@@ -81,7 +80,7 @@ final class CaptureCommand extends Subcommand {
             names = {"-s", "--snaplen"},
             paramLabel = "<bytes>",
             description = "Snapshot length: maximum bytes captured per frame, 14 or more. [all]")
-    private int length = LENGTH_MAX;
+    private int length = CaptureSession.LENGTH_MAX;
 
     @Override
     public Integer call() throws IOException {
@@ -95,7 +94,7 @@ final class CaptureCommand extends Subcommand {
         String bridge = report.bridge().orElse("weave");
         MacOwnerCache directory =
                 new MacOwnerCache(new DaemonMacSource(weave.client(), report.name()));
-        int wanted = Math.min(length, LENGTH_MAX);
+        int wanted = Math.min(length, CaptureSession.LENGTH_MAX);
         try (FileChannel out = open();
                 CaptureSession capture =
                         new CaptureSession(bridge, report.port(), wanted, directory, selection)) {

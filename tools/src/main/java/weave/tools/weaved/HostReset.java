@@ -11,6 +11,8 @@ import weave.kernel.endpoint.PolicyEnforcer;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
+import weave.tools.bigtcp.BigTcpService;
+import weave.tools.daemon.NodeState;
 import weave.tools.daemon.StateLock;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.datapath.ConfinementService;
@@ -104,6 +106,7 @@ public final class HostReset {
         left.addAll(removeLinks(config.node().bridge()));
         left.addAll(removeRules(config.node()));
         left.addAll(ConfinementService.remove(config.node().bridge()));
+        left.addAll(restoreUplinks(config.node().databasePrefix()));
         left.addAll(removeFiles(config.node().databasePrefix()));
         DiscoveryFile.removeDefault();
         if (left.isEmpty()) {
@@ -134,6 +137,18 @@ public final class HostReset {
             return List.of();
         } catch (LinuxException refused) {
             return List.of("network policy: " + refused.getMessage());
+        }
+    }
+
+    private static List<String> restoreUplinks(String prefix) {
+        try {
+            BigTcpService.restoreUplinks(NodeState.look(prefix), HostState.KERNEL.snapshot());
+            return List.of();
+        } catch (IOException _) {
+            // A state file that cannot be read must not prevent the reset that removes it.
+            return List.of();
+        } catch (LinuxException refused) {
+            return List.of("BIG TCP: " + refused.getMessage());
         }
     }
 

@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +60,6 @@ import weave.tools.datapath.DataplaneMetrics;
 import weave.tools.datapath.EspRulesService;
 import weave.tools.datapath.FastDatapathMetrics;
 import weave.tools.datapath.HostSide;
-import weave.tools.datapath.NodeDatapath;
 import weave.tools.datapath.NodeEncryption;
 import weave.tools.datapath.RevokedTrust;
 import weave.tools.datapath.uplink.UplinkMetrics;
@@ -454,7 +452,7 @@ public final class Node implements AutoCloseable {
                         host.tapName(),
                         dataplane.status(),
                         host.kernel().map(KernelDatapath::status).orElse(null),
-                        host.datapath().map(NodeDatapath::ways).orElse(Map.of()),
+                        features.datapathLines(),
                         host.uplink().report(datapathConfig),
                         status,
                         features.namesByMac(),

@@ -1,17 +1,22 @@
 package weave.tools.weaved;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import weave.core.dataplane.Dataplane;
+import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.ipam.Ipv6Mapping;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
+import weave.tools.bigtcp.BigTcpOptions;
+import weave.tools.bigtcp.BigTcpService;
 import weave.tools.cni.CniService;
 import weave.tools.daemon.Inheritance;
 import weave.tools.daemon.Services;
@@ -75,9 +80,10 @@ import weave.tools.workload.PortReconciler;
 import weave.tools.workload.WorkloadRegistry;
 
 /**
- * Creates the services of the features, one statement for each. Fields hold only what exists before
- * the first service. A service that needs another receives it as an argument, so the compiler
- * rejects a wrong order. Services begin in this order, and are closed in the opposite order.
+ * Creates the services of the features, one statement for each. Final fields hold only what exists
+ * before the first service. A service that needs another receives it as an argument, so the
+ * compiler rejects a wrong order. Services begin in this order, and are closed in the opposite
+ * order.
  */
 final class NodeServices {
     private final Services services;
@@ -98,6 +104,7 @@ final class NodeServices {
     private final PortReconciler ports;
     private final Liveness liveness;
     private final Optional<ClusterWatches> cluster;
+    private Optional<BigTcpService> bigTcp = Optional.empty();
 
     /**
      * @param mesh has not started yet
@@ -158,6 +165,7 @@ final class NodeServices {
         var dns = services.add("dns", () -> dns(pool, inherited));
         var directory = services.add("directory", this::directory);
         services.add(DirectRoutingService.NAME, this::directRouting);
+        bigTcp = services.add(BigTcpService.NAME, this::bigTcp);
         var translation = services.add(ServiceTranslation.NAME, this::translation);
         services.require("endpoints", this::endpoints);
         var hosts = services.require("hosts", () -> hosts(ring));
@@ -197,6 +205,33 @@ final class NodeServices {
     /** The names of containers, by their MAC addresses. */
     Map<Long, String> namesByMac() {
         return CniService.namesByMac(workloads);
+    }
+
+    /** The features' lines of {@code weave status dataplane}. Called on the control loop. */
+    Map<String, String> datapathLines() {
+        Map<String, String> lines = new LinkedHashMap<>();
+        host.datapath().ifPresent(datapath -> lines.putAll(datapath.ways()));
+        bigTcp.ifPresent(service -> lines.put("BIG TCP", service.status()));
+        return lines;
+    }
+
+    private Optional<BigTcpService> bigTcp() {
+        Function<PeerName, String> names =
+                name ->
+                        name
+                                + mesh.peers()
+                                        .find(name)
+                                        .map(peer -> "(" + peer.nickName() + ")")
+                                        .orElse("");
+        return host.datapath()
+                .map(datapath ->
+                        new BigTcpService(
+                                config.of(BigTcpOptions.class),
+                                node,
+                                host.state(),
+                                datapath.kernel(),
+                                store,
+                                names));
     }
 
     private Optional<TraversalService> traversal() {

@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import weave.tools.bigtcp.BigTcpOptions;
 import weave.tools.cni.CniOptions;
 import weave.tools.cni.CniSetupOptions;
 import weave.tools.daemon.config.Arguments;
@@ -253,6 +254,8 @@ final class WeavedOptions {
     @Mixin FlowOptions flows = new FlowOptions();
 
     @Mixin DiscoveryOptions discovery = new DiscoveryOptions(ipam);
+
+    @Mixin BigTcpOptions bigTcp = new BigTcpOptions();
 
     @Mixin TraversalOptions traversal = new TraversalOptions();
 

@@ -176,17 +176,9 @@ final class AttachedContainers {
         String ident = containers.isEmpty() ? Identity.ofNamespace(inode) : containers.getFirst();
         try (Links links = new Links();
                 Addresses addresses = new Addresses()) {
-            int hostId = links.idOf(host);
-            List<Attached> found = new ArrayList<>();
             Map<String, Traffic> traffic = Traffic.here();
-            for (Link link : hostId < 0 ? List.<Link>of() : links.all()) {
-                boolean isAttached =
-                        link.kind().equals(VETH)
-                                && link.peerNamespaceId() == hostId
-                                && ports.contains(link.peerIndex());
-                if (isAttached) {
-                    List<Cidr> own = ContainerInterface.of(addresses, link);
-                    found.add(
+            return endsHere(links, host, ports).stream()
+                    .map(link ->
                             new Attached(
                                     ident,
                                     inode,
@@ -194,12 +186,21 @@ final class AttachedContainers {
                                     link.name(),
                                     link.peerIndex(),
                                     link.mac(),
-                                    own,
-                                    traffic.getOrDefault(link.name(), Traffic.NONE)));
-                }
-            }
-            return found;
+                                    ContainerInterface.of(addresses, link),
+                                    traffic.getOrDefault(link.name(), Traffic.NONE)))
+                    .toList();
         }
+    }
+
+    /** The interfaces of the calling thread's namespace whose other ends are among these ports. */
+    static List<Link> endsHere(Links links, Namespace host, Set<Integer> ports) {
+        int hostId = links.idOf(host);
+        return (hostId < 0 ? List.<Link>of() : links.all())
+                .stream()
+                        .filter(link ->
+                                link.kind().equals(VETH) && link.peerNamespaceId() == hostId)
+                        .filter(link -> ports.contains(link.peerIndex()))
+                        .toList();
     }
 
     /** Every namespace but the host's, with all ways into it: any process may end at once. */

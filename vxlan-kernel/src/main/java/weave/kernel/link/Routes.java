@@ -8,6 +8,7 @@ import static weave.linux.netlink.RtnetlinkConstants.RTA_GATEWAY;
 import static weave.linux.netlink.RtnetlinkConstants.RTA_OIF;
 import static weave.linux.netlink.RtnetlinkConstants.RTA_SRC;
 import static weave.linux.netlink.RtnetlinkConstants.RTA_TABLE;
+import static weave.linux.netlink.RtnetlinkConstants.RTM_DELROUTE;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_GETROUTE;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_NEWROUTE;
 import static weave.linux.netlink.RtnetlinkConstants.RTN_UNICAST;
@@ -114,6 +115,14 @@ public final class Routes implements AutoCloseable {
                 addition(link, destination, prefixLength, null));
     }
 
+    /** Deletes a route that {@link #addOnLink} has added. */
+    public void deleteOnLink(Link link, InetAddress destination, int prefixLength) {
+        RequestWriter request = new RequestWriter(RTM_DELROUTE, 0);
+        socket.request(
+                "delete " + name(link, destination, prefixLength, null),
+                about(request, link, destination, prefixLength, RT_SCOPE_LINK));
+    }
+
     /**
      * Adds an on-link IPv4 route to the table {@code default}, which the kernel consults only if
      * the main table has no matching route. Nothing happens if it is there.
@@ -160,15 +169,19 @@ public final class Routes implements AutoCloseable {
      */
     static RequestWriter addition(
             Link link, InetAddress destination, int prefixLength, InetAddress gateway) {
+        RequestWriter request = new RequestWriter(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL);
         return gateway == null
-                ? about(link, destination, prefixLength, RT_SCOPE_LINK)
-                : about(link, destination, prefixLength, RT_SCOPE_UNIVERSE)
+                ? about(request, link, destination, prefixLength, RT_SCOPE_LINK)
+                : about(request, link, destination, prefixLength, RT_SCOPE_UNIVERSE)
                         .putBytes(RTA_GATEWAY, gateway.getAddress());
     }
 
     private static RequestWriter about(
-            Link link, InetAddress destination, int prefixLength, int scope) {
-        RequestWriter request = new RequestWriter(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL);
+            RequestWriter request,
+            Link link,
+            InetAddress destination,
+            int prefixLength,
+            int scope) {
         long body = request.body(Rtmsg.SIZE);
         Rtmsg.rtm_family(request.memory(), body, family(destination));
         Rtmsg.rtm_dst_len(request.memory(), body, prefixLength);

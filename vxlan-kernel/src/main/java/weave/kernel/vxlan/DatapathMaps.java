@@ -38,11 +38,13 @@ import weave.linux.bpf.BpfMapDescription;
  *   counts      [index]       | frames sent (8) |
  *               [short id]                      | frames received (8) | their bytes (8) |
  *   lease       [0]           | when the {@link BypassLease} expires (4) |
+ *   big_vxlan   [0]           | 1 if VXLAN carries {@link BigPackets} (4) |
+ *   big_traffic [0]           as traffic, for those packets
  *   admitted    {IP address}  | in plaintext, or in ESP (4) | with a password; IPv4 is mapped
  * </pre>
  *
  * A MAC address as a key is its six bytes, followed by two zero bytes. Each processor counts
- * traffic for itself. The last nine maps are not adopted: each process creates its own.
+ * traffic for itself. The last eleven maps are not adopted: each process creates its own.
  */
 final class DatapathMaps implements AutoCloseable {
     static final int SELF = 0;
@@ -340,6 +342,14 @@ final class DatapathMaps implements AutoCloseable {
         return clock;
     }
 
+    BpfMap bigVxlan() {
+        return byName.get("big_vxlan");
+    }
+
+    BpfMap bigTraffic() {
+        return byName.get("big_traffic");
+    }
+
     BpfMap trial() {
         return byName.get("trial");
     }
@@ -389,6 +399,13 @@ final class DatapathMaps implements AutoCloseable {
                         array("flood", FloodList.LENGTH, 1),
                         array("host", HOST_LENGTH, 1),
                         array("lease", Integer.BYTES, 1),
+                        array("big_vxlan", Integer.BYTES, 1),
+                        new Spec(
+                                "big_traffic",
+                                BPF_MAP_TYPE_PERCPU_ARRAY,
+                                Integer.BYTES,
+                                TRAFFIC_LENGTH,
+                                1),
                         array("trial", NEIGHBOUR_LENGTH, 1),
                         array("probed", Integer.BYTES, PEERS),
                         new Spec(

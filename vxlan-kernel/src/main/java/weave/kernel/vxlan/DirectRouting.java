@@ -40,6 +40,7 @@ public final class DirectRouting {
     private final Uplinks uplinks;
     private final KernelTasks tasks;
     private final ProbeSocket socket;
+    private final Runnable onUpdate;
     private final BindingTable bindings;
     private final Map<Long, RouteSession> sessions = new ConcurrentHashMap<>();
     private final AtomicBoolean isUpdateQueued = new AtomicBoolean();
@@ -56,13 +57,15 @@ public final class DirectRouting {
             PeerEntries peers,
             Uplinks uplinks,
             KernelTasks tasks,
-            ProbeSocket socket) {
+            ProbeSocket socket,
+            Runnable onUpdate) {
         this.config = config;
         this.maps = maps;
         this.peers = peers;
         this.uplinks = uplinks;
         this.tasks = tasks;
         this.socket = socket;
+        this.onUpdate = onUpdate;
         bindings = new BindingTable(maps.bindings());
     }
 
@@ -133,6 +136,7 @@ public final class DirectRouting {
                     sessions.remove(peer);
                 }
             });
+            onUpdate.run();
         } finally {
             schedule(
                     sessions.values().stream().anyMatch(RouteSession::isUrgent)

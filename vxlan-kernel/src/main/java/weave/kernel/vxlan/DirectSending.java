@@ -69,8 +69,6 @@ final class DirectSending {
 
     private static final int TCP_OVER_IPV6 = Ethernet.HEADER_LENGTH + 40 + 20;
 
-    private static final int FRAME_LENGTH_MAX = 0xFFFF - FROM_IP;
-
     private static final long ROOM =
             BpfConstants.BPF_F_ADJ_ROOM_FIXED_GSO
                     | BpfConstants.BPF_F_ADJ_ROOM_ENCAP_L3_IPV4
@@ -142,6 +140,7 @@ final class DirectSending {
                     RoutedSending.assemble(asm, routing);
                     asm.load32(length, context, SkBuff.LEN_OFFSET);
                 });
+        BigPackets.jumpIfTooLong(asm, maps, "by device");
         Label watched = new Label("output rules are watched");
         BypassLease.jumpIfValid(asm, maps, watched);
         asm.jump("by device").label(watched);
@@ -162,7 +161,6 @@ final class DirectSending {
                 .load32(R1, context, SkBuff.VLAN_PRESENT_OFFSET)
                 .jumpIf(R1, NOT_EQUAL, 0, "by device")
                 .load32(length, context, SkBuff.LEN_OFFSET)
-                .jumpIf(length, GREATER, FRAME_LENGTH_MAX, "by device")
                 .load32(R1, context, SkBuff.PROTOCOL_OFFSET)
                 .mov(R3, TCP_OVER_IPV4)
                 .jumpIf(R1, EQUAL, network16(Ethernet.TYPE_IPV4), "ip")
@@ -205,11 +203,8 @@ final class DirectSending {
 
     private void writeIp() {
         OuterClass.load(asm, maps, neighbour);
-        asm.mov(R3, length)
-                .add(R3, FROM_IP)
-                .load32(R4, neighbour, DatapathMaps.NEIGHBOUR_SUM)
-                .add(R4, R2)
-                .add(R4, R3);
+        BigPackets.toLengthField(asm.mov(R3, length).add(R3, FROM_IP), R3);
+        asm.load32(R4, neighbour, DatapathMaps.NEIGHBOUR_SUM).add(R4, R2).add(R4, R3);
         fold();
         fold();
         asm.xor(R4, 0xFFFF)
@@ -247,8 +242,9 @@ final class DirectSending {
                 .bigEndian16(R4)
                 .store16(R1, UDP + Short.BYTES, R4)
                 .mov(R4, length)
-                .add(R4, FROM_UDP)
-                .bigEndian16(R4)
+                .add(R4, FROM_UDP);
+        BigPackets.toLengthField(asm, R4);
+        asm.bigEndian16(R4)
                 .store16(R1, UDP + Udp.LENGTH_OFFSET, R4)
                 .store16(R1, UDP + Udp.CHECKSUM_OFFSET, 0);
     }

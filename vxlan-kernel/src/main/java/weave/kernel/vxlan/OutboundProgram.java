@@ -47,7 +47,7 @@ final class OutboundProgram {
         BpfAssembler asm = new BpfAssembler().mov(R6, R1);
         dropIfFrom(Snippets.loadStandIn(asm, maps, "drop"));
         requireRemoteDestination(asm, maps, "unknown source");
-        jumpIfCarried(loadNextHop(asm, maps), "carried").jump("pass");
+        jumpIfCarried(loadNextHop(asm, maps), maps, "carried").jump("pass");
         count(asm.label("carried"), maps).jump("addressed").label("unknown source");
         // The bridge forwards no frame without a source address, so containers cannot send probes.
         ProbeCode.recognise(asm, 0, "flood");
@@ -86,7 +86,7 @@ final class OutboundProgram {
                 .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_GUARDED, "bridge")
                 .load32(R9, R0, DatapathMaps.MAC_TARGET);
         PortDelivery.fromContainer(asm, guard, "bridge");
-        jumpIfCarried(loadNextHop(asm.label("remote"), maps), "carried");
+        jumpIfCarried(loadNextHop(asm.label("remote"), maps), maps, "carried");
         tap.assembleCall(asm, R6);
         daemon.whileAlive(asm, R6, LifeSign.TO_SLEEVE);
         send(count(asm.label("carried"), maps), maps, keyLength);
@@ -166,10 +166,11 @@ final class OutboundProgram {
     }
 
     /** Jumps if the kernel is to send this frame. R1 is the result of {@link #loadNextHop}. */
-    private static BpfAssembler jumpIfCarried(BpfAssembler asm, String carried) {
-        return asm.jumpIf(R1, EQUAL, DatapathMaps.CARRYING, carried)
-                .jumpIf(R1, NOT_EQUAL, DatapathMaps.CARRYING_DIRECTLY, "not carried")
-                .load32(R1, R6, SkBuff.VLAN_PRESENT_OFFSET)
+    private static BpfAssembler jumpIfCarried(BpfAssembler asm, DatapathMaps maps, String carried) {
+        asm.jumpIf(R1, EQUAL, DatapathMaps.CARRYING, carried)
+                .jumpIf(R1, NOT_EQUAL, DatapathMaps.CARRYING_DIRECTLY, "not carried");
+        BigPackets.jumpIfTooLong(asm, maps, "not carried");
+        return asm.load32(R1, R6, SkBuff.VLAN_PRESENT_OFFSET)
                 .jumpIf(R1, NOT_EQUAL, 0, "not carried")
                 .load32(R1, R6, SkBuff.PROTOCOL_OFFSET)
                 .jumpIf(R1, EQUAL, network16(Ethernet.TYPE_IPV4), carried)
@@ -180,6 +181,7 @@ final class OutboundProgram {
     private static BpfAssembler count(BpfAssembler asm, DatapathMaps maps) {
         Snippets.count(asm, maps, R6, R8, DatapathMaps.SENT_FRAMES, "counted");
         CountCode.sent(asm, maps, R8);
+        BigPackets.count(asm, maps);
         return asm;
     }
 

@@ -26,6 +26,7 @@ import weave.linux.LinuxException;
  */
 final class Uplinks implements AutoCloseable {
     private static final int NO_PORT = 0;
+    private static final String LOOK_UP = "look up routes to neighbours";
 
     private final VxlanConfig config;
     private final Devices devices;
@@ -44,6 +45,9 @@ final class Uplinks implements AutoCloseable {
 
     /** The names of the links by which frames leave directly, by neighbour. */
     private final Map<Long, String> leading = new ConcurrentHashMap<>();
+
+    /** The indexes of the links on the routes to unencrypted neighbours. */
+    private final Map<Long, Integer> routedLinks = new HashMap<>();
 
     /** The links for direct routing, by neighbour. */
     private final Map<Long, NeighbourLink> onLink = new ConcurrentHashMap<>();
@@ -122,6 +126,7 @@ final class Uplinks implements AutoCloseable {
     void forget(long peer) {
         Target before = targets.remove(peer);
         onLink.remove(peer);
+        routedLinks.remove(peer);
         lead(peer, DirectWay.NONE, "");
         if (isEncrypted(before)) {
             lookAtRoutes();
@@ -158,6 +163,7 @@ final class Uplinks implements AutoCloseable {
         if (!mayLead(target)) {
             lead(peer, DirectWay.NONE, "");
         }
+        routedLinks.remove(peer);
         if (target.encrypted) {
             onLink.put(peer, NeighbourLink.none("the connection is encrypted"));
         } else if (target.ip instanceof Inet6Address) {
@@ -165,13 +171,25 @@ final class Uplinks implements AutoCloseable {
             // encapsulates.
             lead(peer, DirectWay.NONE, "");
             onLink.put(peer, NeighbourLink.none("the connection uses IPv6"));
+            refusals.attempt(LOOK_UP, () -> findRoute(peer, target));
         } else {
-            refusals.attempt("look up routes to neighbours", () -> serve(peer, target));
+            refusals.attempt(LOOK_UP, () -> serve(peer, target));
         }
     }
 
-    private void serve(long peer, Target target) {
+    private Optional<Route> findRoute(long peer, Target target) {
         Optional<Route> route = routes.to(target.ip, source(target));
+        route.ifPresent(found -> routedLinks.put(peer, found.linkIndex()));
+        return route;
+    }
+
+    /** The index of the link that leads to an unencrypted neighbour; 0 if there is none. */
+    int routedLink(long peer) {
+        return routedLinks.getOrDefault(peer, 0);
+    }
+
+    private void serve(long peer, Target target) {
+        Optional<Route> route = findRoute(peer, target);
         Optional<Link> link =
                 route.flatMap(found -> devices.links().byIndex(found.linkIndex()))
                         .filter(Uplinks::isEthernet);

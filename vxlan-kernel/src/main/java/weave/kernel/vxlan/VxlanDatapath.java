@@ -70,6 +70,8 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private final PathMonitor paths;
     private final ProbeSocket probeSocket = new ProbeSocket();
     private final Optional<DirectRouting> routing;
+    private final NeighbourPaths neighbourPaths;
+    private final BigTcpSupport bigTcp;
     private final boolean hasIpv6 = SocketFamily.of(null).hasIpv6();
     private int bridgeTap;
 
@@ -110,10 +112,21 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         PeerProber prober = new PeerProber(maps, config.self(), this::sendProbe);
         unattended = new UnattendedWatch(peers, prober, tasks, refusals);
         paths = new PathMonitor(maps, peers, tasks, refusals, this::sendProbe);
+        neighbourPaths =
+                new NeighbourPaths(
+                        peers, uplinks, peer -> directStatus(peer).equals(DirectStatus.ACTIVE));
+        bigTcp = new BigTcpSupport(maps, peers, vxlans, neighbourPaths, config.udpPort());
         routing =
                 maps.routing()
                         .map(own ->
-                                new DirectRouting(config, own, peers, uplinks, tasks, probeSocket));
+                                new DirectRouting(
+                                        config,
+                                        own,
+                                        peers,
+                                        uplinks,
+                                        tasks,
+                                        probeSocket,
+                                        neighbourPaths::update));
     }
 
     /** The names of the devices for a UDP port, first of the one that has the port. */
@@ -195,11 +208,15 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         refusals.attempt(
                 "bypass the bridge for sleeve", () -> devices.attachTap(link(config.bridgeTap())));
         standIn.adopt();
-        vxlans.forPort(config.udpPort());
+        bigTcp.probe(vxlans.forPort(config.udpPort()));
         uplinks.prepare();
         if (config.hasPassword()) {
             devices.replaceReceivingPrograms(config);
         }
+    }
+
+    public BigTcpSupport bigTcp() {
+        return bigTcp;
     }
 
     private Link link(String name) {
@@ -346,11 +363,13 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
                 VxlanDevices.receiving(udpPort),
                 () -> peers.neighbour(peer, ip, localIp, vxlans.forPort(udpPort).index(), mark));
         uplinks.neighbour(peer, ip, localIp, udpPort, encrypted);
+        neighbourPaths.update();
     }
 
     @Override
     public void carry(long peer, boolean carries) {
         peers.carry(peer, carries);
+        neighbourPaths.update();
     }
 
     @Override
@@ -359,11 +378,13 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         // After a restart only the kernel knows these MACs, and user space would flood frames for
         // them. Their next frames now cause upcalls, from which both learn.
         macs.removeRemote(shortId -> peers.snapshot().nextHop(peers.principalOf(shortId)) == peer);
+        neighbourPaths.update();
     }
 
     @Override
     public void standBy(long peer) {
         peers.standBy(peer);
+        neighbourPaths.update();
     }
 
     @Override
@@ -398,6 +419,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         if (reassigned != null) {
             macs.removeRemote(shortId -> reassigned[shortId]);
         }
+        neighbourPaths.update();
         unattended.update();
     }
 
@@ -432,6 +454,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private void routesChanged() {
         uplinks.lookAtRoutes();
         routing.ifPresent(DirectRouting::addressesChanged);
+        neighbourPaths.update();
     }
 
     private void lookAtLinks() {
@@ -439,6 +462,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         standIn.keep();
         uplinks.look();
         vxlans.restore();
+        neighbourPaths.update();
     }
 
     private void sweep() {

@@ -26,10 +26,10 @@ class ProgramsTest {
                 TapBypass tap = new TapBypass();
                 GuardCall guard = new GuardCall()) {
             assertEquals(
-                    12,
+                    14,
                     mapsOf(OutboundProgram.assembleForPort(maps, daemon, tap, guard, keyLength)));
-            assertEquals(11, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
-            assertEquals(11, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
+            assertEquals(13, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
+            assertEquals(13, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
             assertEquals(
                     16, mapsOf(InboundProgram.assemble(maps, daemon, guard, UDP_PORT, keyLength)));
         }

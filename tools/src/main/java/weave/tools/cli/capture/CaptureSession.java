@@ -24,6 +24,9 @@ import weave.linux.call.Memory;
  * kernel state outlives the process, however it ends.
  */
 public final class CaptureSession implements AutoCloseable {
+    /** Enough for BIG TCP's usual packets, and the most that Wireshark and tcpdump read. */
+    public static final int LENGTH_MAX = 1 << 18;
+
     private static final long SCAN_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long SCAN_INTERVAL_MIN_NANOS = Duration.ofMillis(20).toNanos();
 

@@ -34,8 +34,7 @@ final class CaptureSocket implements AutoCloseable {
     private static final String OPERATION = "open the capture socket";
     private static final int SLOTS = 32;
 
-    /** Large enough for GSO frames, which the kernel segments later. */
-    private static final int SLOT_LENGTH = 1 << 17;
+    private static final int SLOT_LENGTH = CaptureSession.LENGTH_MAX;
 
     /** Absorbs a burst of some hundred thousand small frames. */
     private static final int BUFFER_LENGTH = 64 << 20;

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import weave.core.overlay.OverlayTraffic;
 import weave.core.peer.PeerName;
+import weave.tools.bigtcp.BigTcpMetrics;
 import weave.tools.daemon.ProcessMetrics;
 import weave.tools.daemon.findings.FindingMetrics;
 import weave.tools.datapath.BypassMetrics;
@@ -36,6 +37,7 @@ public final class AllMetrics {
                     new DataplaneMetrics(() -> null),
                     new FastDatapathMetrics(() -> null),
                     new DirectRoutingMetrics(List::of, () -> OverlayTraffic.NONE),
+                    new BigTcpMetrics(() -> null, () -> 0),
                     new BypassMetrics(() -> null, () -> null),
                     new ConnectionTableMetrics(() -> null),
                     new UplinkMetrics(() -> null),
