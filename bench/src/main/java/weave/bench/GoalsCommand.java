@@ -16,7 +16,7 @@ import weave.bench.goals.Selection;
         sortOptions = false,
         description =
                 "Measure weaved against its performance targets and their references, and print a"
-                        + " Markdown table. Requires root; all goals take about 40 minutes.",
+                        + " Markdown table. Requires root; the default run takes about 45 minutes.",
         optionListHeading = "%n",
         footer = {
             "",
@@ -29,6 +29,7 @@ import weave.bench.goals.Selection;
             "  weave-bench goals --only speed                   about 5 minutes",
             "  weave-bench goals --only kubernetes              about 6 minutes",
             "  weave-bench goals --only direct                  about 5 minutes",
+            "  weave-bench goals --only big-tcp                 about 12 minutes",
             "  weave-bench goals --only ipv6                    about 5 minutes",
             "  weave-bench goals --only sleeve-c --rounds 15",
             "  weave-bench goals --small                        smoke test",
@@ -49,8 +50,9 @@ final class GoalsCommand implements Runnable {
             completionCandidates = GoalNames.class,
             description =
                     "The goals to measure: ${COMPLETION-CANDIDATES}. speed selects the four main"
-                            + " goals of sleeve, kubernetes the three for Kubernetes nodes, direct"
-                            + " the four of direct routing, ipv6 the two of IPv6. [all]")
+                        + " goals of sleeve, kubernetes the three for Kubernetes nodes, direct the"
+                        + " four of direct routing; big-tcp, lanes and ipv6 select theirs. [all but"
+                        + " those that a stronger goal has replaced]")
     private List<String> only = List.of();
 
     @Option(

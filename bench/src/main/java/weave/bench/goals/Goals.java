@@ -5,8 +5,11 @@ import static weave.bench.goals.Wanted.FAST;
 import static weave.bench.goals.Wanted.FAST_IPV6;
 import static weave.bench.goals.Wanted.FAST_NODE;
 import static weave.bench.goals.Wanted.KUBE_PROXY;
+import static weave.bench.goals.Wanted.LIMITED;
+import static weave.bench.goals.Wanted.LIMITED_ONE_LANE;
 import static weave.bench.goals.Wanted.LINK_NODE;
 import static weave.bench.goals.Wanted.MANY_SERVICES;
+import static weave.bench.goals.Wanted.ONE_LANE;
 import static weave.bench.goals.Wanted.ONE_SERVICE;
 import static weave.bench.goals.Wanted.OVS;
 import static weave.bench.goals.Wanted.PLAIN;
@@ -15,14 +18,17 @@ import static weave.bench.goals.Wanted.ROUTED;
 import static weave.bench.goals.Wanted.ROUTED_NODE;
 import static weave.bench.goals.Wanted.SEALED;
 import static weave.bench.goals.Wanted.VXLAN_NODE;
+import static weave.bench.goals.Wanted.WITHOUT_FLOWS;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import weave.bench.carrier.BigTcp;
 import weave.bench.carrier.CPump;
 import weave.bench.carrier.Carrier;
 import weave.bench.carrier.Fastd;
@@ -30,6 +36,7 @@ import weave.bench.carrier.KernelVxlan;
 import weave.bench.carrier.OpenVswitch;
 import weave.bench.carrier.RawVeth;
 import weave.bench.carrier.References;
+import weave.bench.carrier.TunedLink;
 import weave.bench.carrier.Weaved;
 import weave.bench.carrier.WireguardGo;
 import weave.bench.compare.Comparison;
@@ -48,6 +55,7 @@ import weave.bench.macs.MacRace;
 import weave.bench.traffic.HeapProbe;
 import weave.bench.traffic.Probe;
 import weave.bench.traffic.ServiceProbe;
+import weave.bench.traffic.TcpProbe;
 import weave.bench.xdp.XdpRace;
 import weave.core.udp.SocketFamily;
 import weave.linux.LinuxException;
@@ -60,6 +68,7 @@ public final class Goals {
     private static final String KERNEL = "--datapath=vxlan";
     private static final String SLEEVE = "--datapath=sleeve";
     private static final List<Integer> UDP_LENGTHS = List.of(64);
+    private static final int LANE_STREAMS = 16;
     private static final int SERVICES = 5000;
     private static final int MACS = 10_000;
     private static final int MAC_WARMUP_ROUNDS = 3;
@@ -115,6 +124,7 @@ public final class Goals {
         this.flags = flags;
         String password = "--password=wh4tever";
         // SEALED has whichever cipher two daemons negotiate by default.
+        List<String> oneLane = with(flags, SLEEVE, password, "--lanes=off");
         List<String> kernelFlags = with(flags, KERNEL, "--mtu=1450");
         Stream.of(
                         new Weaved(PLAIN, program, with(flags, SLEEVE)),
@@ -123,7 +133,9 @@ public final class Goals {
                                 BOXES,
                                 program,
                                 with(flags, SLEEVE, password, "--frame-cipher=secretbox")),
+                        new Weaved(ONE_LANE, program, oneLane),
                         Weaved.fast(FAST, program, kernelFlags),
+                        Weaved.fast(WITHOUT_FLOWS, program, with(kernelFlags, "--flows=false")),
                         Weaved.direct(ROUTED, program, with(flags, KERNEL)))
                 .filter(this::isNeeded)
                 .forEach(ours::add);
@@ -136,8 +148,37 @@ public final class Goals {
                         Fastd.encrypted())
                 .filter(this::isNeeded)
                 .forEach(reference -> addIfInstalled(reference, references));
+        Stream.of(
+                        new Weaved(LIMITED, program, with(flags, SLEEVE, password)),
+                        new Weaved(LIMITED_ONE_LANE, program, oneLane))
+                .filter(this::isNeeded)
+                .forEach(weaved -> addIfInstalled(TunedLink.limited(weaved), ours));
         addNodes(kernelFlags);
         addIpv6();
+    }
+
+    private void addBigTcp() {
+        if (Collections.disjoint(selection.goals(), BigTcpGoals.GOALS)) {
+            return;
+        }
+        if (!BigTcp.isSupported()) {
+            notes.add("BIG TCP: this kernel's VXLAN lacks it (Linux 7.3)");
+            return;
+        }
+        List<String> routed = with(flags, KERNEL, BigTcp.FLAG);
+        List<String> tunnelled = with(routed, "--mtu=1450");
+        addNeeded(BigTcpGoals.VXLAN.ours(name -> Weaved.fast(name, program, tunnelled)), ours);
+        addNeeded(BigTcpGoals.VXLAN.references(), references);
+        addNeeded(BigTcpGoals.DIRECT.ours(name -> Weaved.direct(name, program, routed)), ours);
+        addNeeded(BigTcpGoals.DIRECT.references(), references);
+        for (Carrier own : BigTcpGoals.NODE.ours(name -> Weaved.fast(name, program, tunnelled))) {
+            addNode(new BypassingWeaved(new NodeProfile(own)), ours);
+        }
+        BigTcpGoals.NODE.references().forEach(one -> addNode(new NodeProfile(one), references));
+    }
+
+    private void addNeeded(List<Carrier> carriers, List<Carrier> into) {
+        carriers.stream().filter(this::isNeeded).forEach(one -> addIfInstalled(one, into));
     }
 
     private void addIpv6() {
@@ -205,6 +246,8 @@ public final class Goals {
 
     /** Measures the selected goals. */
     public Report run(Consumer<String> progress) {
+        // Not in the constructor: the kernel's probe needs root.
+        addBigTcp();
         notes.forEach(progress);
         Outcome measured = new Comparison(plan, ours, references, new Takers(), progress).run();
         notes.addAll(measured.notes());
@@ -266,6 +309,7 @@ public final class Goals {
         @Override
         public List<Probe> furtherProbes() {
             return List.of(
+                    new TcpProbe(LANE_STREAMS, plan.seconds()),
                     new ServiceProbe(Duration.ofSeconds(plan.seconds())),
                     new HeapProbe(plan.seconds()),
                     new EngineProbe(memorySeconds),

@@ -23,6 +23,15 @@ public final class Selection {
     /** The name for the goals of IPv6 together. */
     public static final String IPV6 = "ipv6";
 
+    /** The name for the goals of BIG TCP together. */
+    public static final String BIG_TCP = "big-tcp";
+
+    /** The name for the goals of lanes together. */
+    public static final String LANES = "lanes";
+
+    /** The name for all goals, the replaced ones too. */
+    public static final String ALL = "all";
+
     static final String FAILOVER = "failover";
     static final String MACS = "MACs";
     static final String XDP = "AF_XDP";
@@ -49,16 +58,17 @@ public final class Selection {
         }
     }
 
-    /** Selects goals by some of {@link #names}; all goals if there is none. */
+    /** Selects goals by some of {@link #names}; without a name, all that are not replaced. */
     public static Selection of(List<String> names) {
-        return new Selection(
-                Wanted.GOALS.stream()
-                        .filter(goal -> names.isEmpty() || isNamed(goal, names))
-                        .toList());
+        return new Selection(Wanted.GOALS.stream().filter(goal -> isNamed(goal, names)).toList());
     }
 
     private static boolean isNamed(Goal goal, List<String> names) {
         return names.contains(goal.id())
+                || names.contains(ALL)
+                || (names.isEmpty() && !Wanted.REPLACED.contains(goal.id()))
+                || (names.contains(BIG_TCP) && BigTcpGoals.GOALS.contains(goal))
+                || (names.contains(LANES) && Wanted.LANES.contains(goal))
                 || (names.contains(SPEED) && Wanted.SPEED.contains(goal))
                 || (names.contains(KUBERNETES) && Wanted.KUBERNETES.contains(goal))
                 || (names.contains(DIRECT) && Wanted.DIRECT.contains(goal))
@@ -67,7 +77,8 @@ public final class Selection {
 
     /** Returns the names of the groups and the ids of all goals. */
     public static List<String> names() {
-        List<String> names = new ArrayList<>(List.of(SPEED, KUBERNETES, DIRECT, IPV6));
+        List<String> names =
+                new ArrayList<>(List.of(ALL, SPEED, KUBERNETES, DIRECT, BIG_TCP, LANES, IPV6));
         Wanted.GOALS.forEach(goal -> names.add(goal.id()));
         return names;
     }
@@ -80,7 +91,7 @@ public final class Selection {
     private static String measurementOf(String metric) {
         return switch (metric) {
             case TCP, "tcp-cpu" -> TCP;
-            case "tcp-8", "udp-64", ServiceProbe.NAME -> metric;
+            case "tcp-8", "tcp-16", "udp-64", ServiceProbe.NAME -> metric;
             case "latency-typical", "latency-p50" -> "latency";
             case "loaded-p99.9" -> LOADED;
             case "idle-cpu" -> "idle";

@@ -5,6 +5,7 @@ import static weave.bench.goals.Goal.figure;
 import static weave.bench.goals.Goal.ratio;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import weave.bench.macs.MacRace;
 import weave.bench.traffic.ServiceProbe;
@@ -32,6 +33,25 @@ final class Wanted {
     static final String LINK_NODE = "raw-veth-node";
     static final String FAST_IPV6 = "vxlan-ipv6";
     static final String PLAIN_IPV6 = "plain-ipv6";
+
+    static final String WITHOUT_FLOWS = "vxlan-no-flows";
+    static final String ONE_LANE = "sealed-one-lane";
+    static final String LIMITED = "sealed-limited";
+    static final String LIMITED_ONE_LANE = "sealed-limited-one-lane";
+
+    /** The ids of goals that were met, and whose place a stronger goal has taken. */
+    static final Set<String> REPLACED =
+            Set.of(
+                    // By sleeve-c and encrypted-wireguard.
+                    "sleeve-ovs",
+                    "secretbox-fastd",
+                    "encrypted-cpu",
+                    // By direct-node-link, failover-drop, xdp-l2fwd and sleeve-heap.
+                    "direct-node-vxlan",
+                    "failover-down",
+                    "xdp-rxdrop",
+                    "xdp-txonly",
+                    "engine-heap");
 
     /** The speed of sleeve, with which the performance page opens. */
     static final List<Goal> SPEED =
@@ -136,8 +156,31 @@ final class Wanted {
                             0.95,
                             ratio("tcp", PLAIN_IPV6, PLAIN)));
 
+    /** Encrypted sleeve against itself with {@code --lanes=off}. */
+    static final List<Goal> LANES =
+            List.of(
+                    Goal.atLeast(
+                            "lanes-limited",
+                            "lanes, 16 TCP streams at 500 Mbit/s for each UDP flow, against one"
+                                    + " lane",
+                            3,
+                            6,
+                            ratio("tcp-16", LIMITED, LIMITED_ONE_LANE)),
+                    Goal.atLeast(
+                            "lanes-tcp",
+                            "lanes, 1 TCP stream, against one lane",
+                            0.97,
+                            1.0,
+                            ratio("tcp", SEALED, ONE_LANE)));
+
     private static final List<Goal> OTHERS =
             List.of(
+                    Goal.atLeast(
+                            "flows-tcp",
+                            "VXLAN datapath, 1 TCP stream, against the same without flows",
+                            0.97,
+                            0.99,
+                            ratio("tcp", FAST, WITHOUT_FLOWS)),
                     Goal.atMost(
                             "sleeve-cpu",
                             "in clear, CPU s/GB of TCP, against kernel VXLAN + bridge",
@@ -281,7 +324,9 @@ final class Wanted {
                             figure(EngineProbe.RATE.name(), PLAIN, "M frames/s")));
 
     static final List<Goal> GOALS =
-            Stream.of(SPEED, KUBERNETES, DIRECT, IPV6, OTHERS).flatMap(List::stream).toList();
+            Stream.of(SPEED, KUBERNETES, DIRECT, BigTcpGoals.GOALS, LANES, IPV6, OTHERS)
+                    .flatMap(List::stream)
+                    .toList();
 
     private Wanted() {}
 }

@@ -75,10 +75,11 @@ final class OverlayWork implements QueueWork, AutoCloseable {
                         null,
                         false,
                         new ConnectionCounters(counters, OverlayBed.NEIGHBOUR, ""));
-        connection.publishRemoteAddress(
-                UdpAddress.ofIpv4(OverlayBed.neighbourIp(), OverlayBed.PORT));
+        connection
+                .path()
+                .publishRemoteAddress(UdpAddress.ofIpv4(OverlayBed.neighbourIp(), OverlayBed.PORT));
         int overhead = SleeveLayout.UDP_OVERHEAD + SleeveLayout.totalOverhead(false);
-        connection.publishPathLimits(bed.mtu - overhead, bed.mtu - OUTER_HEADERS);
+        connection.path().publishLimits(bed.mtu - overhead, bed.mtu - OUTER_HEADERS);
         engine.add(connection);
     }
 

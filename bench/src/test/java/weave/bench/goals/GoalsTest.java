@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import weave.bench.compare.Figure;
 import weave.bench.compare.Outcome;
@@ -72,6 +74,14 @@ class GoalsTest {
         Selection failover = Selection.of(List.of("failover-drop"));
         assertTrue(failover.needs(Selection.FAILOVER));
         assertFalse(failover.needsCarrier("vxlan"));
+    }
+
+    @Test
+    void shouldOmitOnlyReplacedGoalsWhenNoneIsNamed() {
+        List<Goal> omitted = new ArrayList<>(Wanted.GOALS);
+        omitted.removeAll(Selection.of(List.of()).goals());
+
+        assertEquals(Wanted.REPLACED, Set.copyOf(omitted.stream().map(Goal::id).toList()));
     }
 
     @Test
@@ -155,7 +165,7 @@ class GoalsTest {
         Plan plan = new Plan(1, 0, 0, 1, List.of(), List.of(), 1500, 0);
         Outcome outcome = new Outcome(plan, "", Map.of(), List.of(), List.of(figures), List.of());
         List<GoalResult> results =
-                Goals.results(Selection.of(List.of()), outcome).stream()
+                Goals.results(Selection.of(List.of(Selection.ALL)), outcome).stream()
                         .filter(of -> of.goal().contains(part))
                         .toList();
         assertEquals(1, results.size(), part);

@@ -55,11 +55,11 @@ class WeaveBenchIT {
     /** Beside the references that every host of tests has. */
     @Test
     void shouldMeasureEveryGoalWhoseReferenceIsThere() throws Exception {
-        bench.start("goals", "--small");
+        bench.start("goals", "--small", "--only=all");
         Set<String> unmeasured = unmeasured(bench.report());
         for (int i = 1; i < BenchRun.ATTEMPTS && !unmeasured.isEmpty(); i++) {
             System.out.println("not measured: " + unmeasured + "\n" + bench.output());
-            bench.start("goals", "--small");
+            bench.start("goals", "--small", "--only=all");
             unmeasured.retainAll(unmeasured(bench.report()));
         }
         assertEquals(Set.of(), unmeasured, bench::output);
@@ -99,12 +99,15 @@ class WeaveBenchIT {
         JsonNode goals = report.get("results").get("goals");
         for (JsonNode goal : goals) {
             String text = goal.get("goal").asText();
-            boolean needsMore = text.matches(".*(OVS|wireguard-go|fastd).*");
+            boolean needsMore =
+                    text.matches(".*(OVS|wireguard-go|fastd).*")
+                            || (text.startsWith("BIG TCP")
+                                    && report.toString().contains("VXLAN lacks it"));
             if (!needsMore && goal.get("spread").isNull()) {
                 unmeasured.add(text);
             }
         }
-        assertEquals(36, goals.size());
+        assertEquals(48, goals.size());
         return unmeasured;
     }
 
