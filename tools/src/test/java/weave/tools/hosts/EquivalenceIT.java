@@ -54,9 +54,14 @@ class EquivalenceIT {
 
     private void compare(Duration atLeast) throws Exception {
         long seed = Seed.next(EquivalenceIT.class);
-        try (WeavedSite site = new WeavedSite(lab, Host.WEAVED, SMALL_TABLE);
+        try (WeavedSite site = new WeavedSite(lab, Host.WEAVED, SMALL_TABLE, BigTcpHosts.FLAG);
                 Workload weaved = new Workload(site, seed);
                 Workload linux = new Workload(new LinuxSite(lab, site), seed)) {
+            BigTcpHosts.proveBigPackets(
+                    site.one,
+                    site.namespace("near"),
+                    site.namespace("remote"),
+                    site.address("remote"));
             long end = System.nanoTime() + atLeast.toNanos();
             boolean isLast = false;
             for (int round = 1; !isLast; round++) {

@@ -22,12 +22,14 @@ public final class SteadyStream implements AutoCloseable {
 
     private final SocketChannel from;
     private final SocketChannel to;
+    private final int blockBytes;
     private final AtomicLong arrived = new AtomicLong();
     private final AtomicLong longestNanos = new AtomicLong();
     private volatile boolean isEnding;
     private volatile Throwable trouble;
 
-    private SteadyStream(SocketChannel from, SocketChannel to) {
+    private SteadyStream(SocketChannel from, SocketChannel to, int blockBytes) {
+        this.blockBytes = blockBytes;
         this.from = from;
         this.to = to;
     }
@@ -40,10 +42,17 @@ public final class SteadyStream implements AutoCloseable {
     /** The same between any namespaces; {@code address} is in the second. */
     public static SteadyStream between(
             NetworkNamespace left, NetworkNamespace right, String address) throws Exception {
+        return between(left, right, address, BLOCK_BYTES);
+    }
+
+    /** The same with blocks of another length. */
+    static SteadyStream between(
+            NetworkNamespace left, NetworkNamespace right, String address, int blockBytes)
+            throws Exception {
         try (ServerSocketChannel server = right.call(ServerSocketChannel::open)) {
             server.bind(new InetSocketAddress(address, 0));
             SocketChannel from = left.call(() -> SocketChannel.open(server.getLocalAddress()));
-            SteadyStream stream = new SteadyStream(from, server.accept());
+            SteadyStream stream = new SteadyStream(from, server.accept(), blockBytes);
             stream.inBackground(stream::send);
             stream.inBackground(stream::receive);
             return stream;
@@ -91,9 +100,9 @@ public final class SteadyStream implements AutoCloseable {
     }
 
     private void send() throws IOException {
-        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+        ByteBuffer block = ByteBuffer.allocate(blockBytes);
         for (long number = 0; !isEnding; number++) {
-            block.clear().putLong(0, number).putLong(BLOCK_BYTES - Long.BYTES, ~number);
+            block.clear().putLong(0, number).putLong(blockBytes - Long.BYTES, ~number);
             while (block.hasRemaining()) {
                 from.write(block);
             }
@@ -102,7 +111,7 @@ public final class SteadyStream implements AutoCloseable {
     }
 
     private void receive() throws IOException {
-        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+        ByteBuffer block = ByteBuffer.allocate(blockBytes);
         long last = System.nanoTime();
         while (true) {
             block.clear();
@@ -112,7 +121,7 @@ public final class SteadyStream implements AutoCloseable {
                 }
             }
             long number = arrived.get();
-            if (block.getLong(0) != number || block.getLong(BLOCK_BYTES - Long.BYTES) != ~number) {
+            if (block.getLong(0) != number || block.getLong(blockBytes - Long.BYTES) != ~number) {
                 throw new AssertionError(block.getLong(0) + " in the place of " + number);
             }
             long now = System.nanoTime();

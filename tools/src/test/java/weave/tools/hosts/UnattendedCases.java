@@ -51,6 +51,9 @@ abstract class UnattendedCases {
         return "fastdp";
     }
 
+    /** Checks the traffic from a host with a daemon to a container on a host without one. */
+    void checkAcceleration(Host sender, Container from, Container unattended) throws Exception {}
+
     /** The IP versions of the underlay. */
     Lab.Stack stack() {
         return Lab.Stack.IPV4;
@@ -119,6 +122,7 @@ abstract class UnattendedCases {
             NamedContainer stranger = NamedContainer.attach(lab, steady, "stranger");
             assertDropped(stranger, frozenVault, PORT);
             assertNotEquals(trusted.ip(), stranger.ip());
+            checkAcceleration(restarted, far, busy);
             Await.until(
                     "the entries of a dead host would have expired",
                     LONG,

@@ -1,6 +1,7 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -140,6 +141,31 @@ class UnderlayFaultsIT {
         assertEquals(List.of(), run(faults, IDLE_RECOVERY_MAX));
     }
 
+    /** The streams have packets above 64 KB in VXLAN, and use lanes when they fall back. */
+    @ParameterizedTest
+    @CsvSource({"IPV4", "IPV6"})
+    @Alone
+    @Soak
+    void shouldKeepBulkStreamsWhenTheyUseBigTcpAndLanes(Lab.Stack family) throws Exception {
+        pingTimeoutSeconds = "1";
+        start(family, false, BigTcpHosts.FLAG);
+        try (BulkStreams first = bulkToNext(0);
+                BulkStreams second = bulkToNext(1);
+                BulkStreams third = bulkToNext(2)) {
+            hosts.forEach(BigTcpHosts::awaitBigPackets);
+            for (Fault fault : shuffledFaults()) {
+                run(List.of(fault), Host.SOON);
+                List.of(first, second, third).forEach(BulkStreams::awaitAll);
+            }
+        }
+        assertTrue(hosts.stream().anyMatch(host -> host.metric(LanesIT.ON_LANES) > 0));
+    }
+
+    private BulkStreams bulkToNext(int host) throws Exception {
+        Container to = containers.get((host + 1) % hosts.size());
+        return new BulkStreams(containers.get(host).namespace(), to.namespace(), address(to), 3);
+    }
+
     private List<Fault> shuffledFaults() {
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
         Collections.shuffle(faults, random);
@@ -177,7 +203,7 @@ class UnderlayFaultsIT {
     }
 
     /** The hosts have only this family, and the containers' traffic uses it too. */
-    private void start(Lab.Stack family, boolean routesDirectly) {
+    private void start(Lab.Stack family, boolean routesDirectly, String... flags) {
         stack = family;
         isDirect = routesDirectly;
         List.of("one", "two", "three").forEach(name -> hosts.add(lab.host(name, family)));
@@ -191,7 +217,10 @@ class UnderlayFaultsIT {
             Host host = hosts.get(i);
             shell(host, "ip address add " + alias(i) + " dev lo");
             shell(host, "sysctl -qw net.ipv6.conf.port" + (i + 1) + ".accept_redirects=0");
-            host.start("--direct-routing=" + isDirect, "--peers=" + hosts.getFirst().address());
+            List<String> all = new ArrayList<>(List.of(flags));
+            all.add("--direct-routing=" + isDirect);
+            all.add("--peers=" + hosts.getFirst().address());
+            host.start(all.toArray(String[]::new));
             containers.add(lab.container(host));
         }
     }

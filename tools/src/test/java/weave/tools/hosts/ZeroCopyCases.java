@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -442,6 +445,19 @@ abstract class ZeroCopyCases {
             assertTrue(count > TRANSFER_BYTES / JUMBO_MTU, uplink::toString);
         }
         assertEquals(0, uplink.at("/Arrived/WrongUdpChecksum").asLong(), uplink::toString);
+    }
+
+    /** Sends long datagrams of 100 flows to the guest's container. */
+    void sendDatagrams(int count) {
+        try (DatagramChannel channel = container.call(DatagramChannel::open)) {
+            for (int i = 0; i < count; i++) {
+                channel.send(
+                        ByteBuffer.allocate(1200),
+                        new InetSocketAddress(InetAddress.ofLiteral(BOX), 9000 + i % 100));
+            }
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
     }
 
     private static String ping(String address, int packetLength) {

@@ -34,6 +34,28 @@ class ZeroCopyIT extends ZeroCopyCases {
 
     @Soak
     @Test
+    void shouldReceiveOnSeveralQueuesWhenOnePeerUsesLanes() throws Exception {
+        configure("ethtool -N eth0 rx-flow-hash udp4 sdfn", "ethtool -N eth0 rx-flow-hash udp4 sd");
+        startDaemon(XDP + " --no-fastdp");
+        awaitAllQueuesServed();
+        assertContainersExchangeTraffic();
+
+        Await.until(
+                () -> "lanes reach two queues: " + peer.get("/status/connections") + uplink(),
+                Guest.SOON,
+                () -> {
+                    sendDatagrams(
+                            peer.get("/status/connections").contains("lanes=") ? 300 : 10_000);
+                    return uplink().at("/ReceivedBy")
+                                    .valueStream()
+                                    .filter(one -> one.asLong() > 300)
+                                    .count()
+                            > 1;
+                });
+    }
+
+    @Soak
+    @Test
     void shouldResizeTheFillRingsWhenQueuesAndRingsGrow() {
         configure(
                 "ethtool -L eth0 combined 1", "ethtool -L eth0 combined 2; ethtool -G eth0 rx 256");
