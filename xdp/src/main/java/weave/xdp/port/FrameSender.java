@@ -8,6 +8,7 @@ import weave.core.frame.Ethernet;
 import weave.core.frame.Udp;
 import weave.core.udp.NextHops.NextHop;
 import weave.linux.Errno;
+import weave.linux.xdp.XskTxMetadata;
 import weave.xdp.program.VlanTag;
 import weave.xdp.socket.CompletionRing;
 import weave.xdp.socket.FramePool;
@@ -26,8 +27,7 @@ import weave.xdp.socket.XdpSocket;
  * </pre>
  *
  * A VLAN tag moves the Ethernet header four bytes to the left, and IPv6 another 20. A payload that
- * is longer than one frame continues at the beginning of further ones, if the socket is
- * multi-buffer.
+ * is longer than one frame continues in further ones, if the socket is multi-buffer.
  */
 final class FrameSender {
     /**
@@ -157,8 +157,17 @@ final class FrameSender {
         if (length <= payloadMax()) {
             return 1;
         }
-        int count = Math.ceilDiv(PAYLOAD_OFFSET + length, umem.memory().frameSize());
+        int count = 1 + Math.ceilDiv(length - payloadMax(), pieceMax());
         return count <= PIECES_MAX && socket != null && socket.isMultiBuffer() ? count : 0;
+    }
+
+    /** If the memory has metadata, the kernel requires room for it before every piece. */
+    private int pieceOffset() {
+        return umem.hasMetadata() ? (int) XskTxMetadata.SIZE : 0;
+    }
+
+    private int pieceMax() {
+        return umem.memory().frameSize() - pieceOffset();
     }
 
     /** Tells whether there is a free frame to write into. */
@@ -237,16 +246,15 @@ final class FrameSender {
             int offset, int length, NextHop hop, int port, boolean dontFragment, int trafficClass) {
         int count = piecesOf(length);
         int first = payloadMax();
-        int frameSize = umem.memory().frameSize();
         int payload = take();
         buffer.putBytes(payload, buffer, offset, first);
         int begin = headers.put(payload, length, hop, port, dontFragment, trafficClass);
         headers.completeChecksum(
                 payload, first, Checksum.sum(buffer, offset + first, length - first));
         tx.appendContinued(begin, payload + first - begin);
-        for (int i = 1, done = first; i < count; i++, done += frameSize) {
-            int piece = pool.take();
-            int pieceLength = Math.min(frameSize, length - done);
+        for (int i = 1, done = first; i < count; i++, done += pieceMax()) {
+            int piece = pool.take() + pieceOffset();
+            int pieceLength = Math.min(pieceMax(), length - done);
             buffer.putBytes(piece, buffer, offset + done, pieceLength);
             if (i < count - 1) {
                 tx.appendContinued(piece, pieceLength);
