@@ -99,7 +99,7 @@ class UplinkIT {
         "xdp, sockets",
         "sockets --password=secret, xdp --password=secret --xdp-mode=copy",
         "xdp --password=secret, xdp --password=secret",
-        "xdp --xdp-mode=generic, xdp"
+        "xdp --xdp-mode=generic, xdp --xdp-mode=generic"
     })
     void shouldCarryAllTraffic(String flagsOfOne, String flagsOfTwo) throws Exception {
         start(flagsOfOne, flagsOfTwo);

@@ -63,11 +63,12 @@ class UplinkLossIT {
         one.namespace().ip("link add spare up type veth peer name spare-end");
         one.address(Lab.address(0, 1), "eth0", Lab.ETHERNET_MTU);
         two.address(Lab.address(0, 2), "eth0", Lab.ETHERNET_MTU);
+        // Generic mode leaves packets with pending checksums to the kernel.
+        two.namespace().run("ethtool", "-K", "eth0", "tx", "off").orFail();
     }
 
     private void start(String... flags) {
         one.start(flags);
-        // It completes its checksums; generic mode leaves other packets to the kernel.
         two.start(XDP, UPLINK, "--peers=" + one.address());
         one.awaitConnectedTo(two);
         if (left == null) {
@@ -99,6 +100,7 @@ class UplinkLossIT {
         one.awaitLog("eth0 was reopened, generic", Host.SOON);
         long arrived = one.counter("Datagram");
         Await.until("AF_XDP receives", Host.SOON, () -> one.counter("Datagram") > arrived + 10);
+        assertEquals(0, one.counter("WrongUdpChecksum"));
 
         misdirect();
         String last = "eth0 stepped down from generic to the kernel's sockets";
