@@ -15,7 +15,7 @@ import weave.core.sleeve.LaneNames;
  * connection ids, and only for a connection that needs them.
  *
  * @param count of lanes, lane 0 included
- * @param ciphers gives those of the lanes from 1, once; none if frames go in clear
+ * @param ciphers gives those of the lanes from 1, once; none if frames are unencrypted
  */
 record LaneFactory(
         SleeveConnection main,
