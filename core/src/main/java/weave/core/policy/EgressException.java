@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import weave.core.policy.PolicyCompiler.Verdicts;
 import weave.core.policy.Service.Backend;
 
 /**
@@ -12,9 +11,15 @@ import weave.core.policy.Service.Backend;
  * or is always reachable. Addresses with equal exceptions get equal verdicts from every side.
  *
  * @param group of the address as an ordinary one
- * @param isReachable whether every port that is not a frontend is allowed
+ * @param isReachable see {@link Network#isAlwaysReachable}
  */
 record EgressException(int group, boolean isReachable, List<Frontend> frontends) {
+    /** The ports that one side allows for an address of a group. */
+    @FunctionalInterface
+    interface Lookup {
+        PortSet of(int group, boolean isReachable);
+    }
+
     /** A backend, reduced to what decides its verdict. */
     record Target(int group, boolean isReachable, int port) {}
 
@@ -24,10 +29,9 @@ record EgressException(int group, boolean isReachable, List<Frontend> frontends)
      *     may respond, or no backend receives new connections and kube-proxy rejects them
      */
     record Frontend(Protocol protocol, int port, Set<Target> targets, boolean isOrdinaryToo) {
-        boolean isAllowed(Verdicts verdicts, PortSet ordinary) {
+        boolean isAllowed(Lookup verdicts, PortSet ordinary) {
             for (Target target : targets) {
-                if (target.isReachable
-                        || verdicts.of(target.group).contains(protocol, target.port)) {
+                if (verdicts.of(target.group, target.isReachable).contains(protocol, target.port)) {
                     return true;
                 }
             }
@@ -80,8 +84,8 @@ record EgressException(int group, boolean isReachable, List<Frontend> frontends)
     }
 
     /** The ports that an egress side allows. A port of several services needs one to allow it. */
-    PortSet allowed(Verdicts verdicts) {
-        PortSet ordinary = isReachable ? PortSet.ALL : verdicts.of(group);
+    PortSet allowed(Lookup verdicts) {
+        PortSet ordinary = verdicts.of(group, isReachable);
         List<PortSet> allowed = new ArrayList<>();
         List<PortSet> withdrawn = new ArrayList<>();
         for (Frontend frontend : frontends) {

@@ -1,6 +1,7 @@
 package weave.core.policy;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
@@ -50,6 +51,9 @@ final class Groups {
     private final Map<AddressPrefix, Integer> byAddress = new HashMap<>();
     private final boolean hasPortNames;
 
+    /** The number of groups of address ranges, which come first. */
+    private final int ofRanges;
+
     /** The lengths of the prefixes that rules name, the longest first. */
     private final TreeSet<Integer> lengths = new TreeSet<>((one, other) -> other - one);
 
@@ -95,11 +99,20 @@ final class Groups {
             if (condition.peer instanceof Peer.Block block) {
                 prefixes.add(block.prefix());
                 prefixes.addAll(block.holes());
+            } else if (condition.peer instanceof Peer.UnknownPods) {
+                prefixes.addAll(network.ranges().overlay());
             }
         }
         prefixes.forEach(prefix -> lengths.add(prefix.length()));
         for (AddressPrefix prefix : prefixes) {
-            byAddress.computeIfAbsent(prefix, _ -> group(new Remote(prefix, Optional.empty())));
+            byAddress.computeIfAbsent(prefix, _ -> group(network.range(prefix)));
+        }
+        ofRanges = examples.size();
+        if (conditions.keySet().stream().anyMatch(one -> one.peer instanceof Peer.Nodes)) {
+            network.nodes().stream()
+                    .flatMap(node -> node.addresses().stream())
+                    .map(network::remote)
+                    .forEach(this::add);
         }
         network.identifiedAddresses().map(network::remote).forEach(this::add);
         // All groups exist now, and the verdicts need the memory of these indexes.
@@ -112,6 +125,9 @@ final class Groups {
             fitting.add(List.of());
             if (condition.peer instanceof Peer.Block block) {
                 append(ofBlocks, block.prefix(), condition);
+            } else if (condition.peer instanceof Peer.Domain) {
+                // The names of an address differ by container, so they form no groups.
+                return;
             } else if (!condition.isOfLabels()) {
                 ofOthers.add(condition);
             } else if (condition.home.isEmpty()) {
@@ -224,20 +240,50 @@ final class Groups {
         return examples.size();
     }
 
+    /** One address of a group. */
+    Remote example(int group) {
+        return examples.get(group);
+    }
+
     Map<AddressPrefix, Integer> byAddress() {
         return byAddress;
     }
 
+    private int[] conditionsOf(Side side) {
+        return side.rules()
+                .flatMap(rule ->
+                        rule.rule().peers().stream().map(peer -> Condition.of(rule.home(), peer)))
+                .mapToInt(conditions::get)
+                .distinct()
+                .toArray();
+    }
+
+    /**
+     * The groups of address ranges that a side may treat differently from a range that none of its
+     * peers matches.
+     */
+    List<Integer> rangesMatchedBy(Side side) {
+        return Arrays.stream(conditionsOf(side))
+                .mapToObj(fitting::get)
+                .flatMap(List::stream)
+                .filter(group -> group < ofRanges)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** One address of the first group of address ranges that is not among these, if any. */
+    Optional<Remote> rangeOutside(List<Integer> sorted) {
+        int group = 0;
+        while (group < sorted.size() && sorted.get(group) == group) {
+            group++;
+        }
+        return group < ofRanges ? Optional.of(examples.get(group)) : Optional.empty();
+    }
+
     /** What a side says of each group: the same where the same of its own conditions hold. */
     Verdicts verdicts(Side side) {
-        int[] own =
-                side.rules()
-                        .flatMap(rule ->
-                                rule.rule().peers().stream()
-                                        .map(peer -> Condition.of(rule.home(), peer)))
-                        .mapToInt(conditions::get)
-                        .distinct()
-                        .toArray();
+        int[] own = conditionsOf(side);
         boolean doPortsMatter = side.direction() == Direction.EGRESS && side.hasPortNames();
         TreeMap<Integer, List<Integer>> special = new TreeMap<>();
         for (int i = 0; i < own.length; i++) {

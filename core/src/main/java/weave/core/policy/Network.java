@@ -18,6 +18,22 @@ import weave.core.policy.Service.Backend;
  * that a workload has never counts as a node's, so a container cannot inherit a node's access.
  */
 public final class Network {
+    /** Unspecified, loopback, link-local, multicast and broadcast; EC2's metadata over IPv6. */
+    private static final List<AddressPrefix> SPECIAL =
+            Stream.of(
+                            "0.0.0.0/8",
+                            "127.0.0.0/8",
+                            "169.254.0.0/16",
+                            "224.0.0.0/4",
+                            "255.255.255.255/32",
+                            "::/127",
+                            "fe80::/10",
+                            "ff00::/8",
+                            "fd00:ec2::/32")
+                    .map(text -> AddressPrefix.parse(text).orElseThrow())
+                    .toList();
+
+    private final AddressRanges ranges;
     private final List<Node> nodes;
     private final List<Service> services;
     private final boolean isEgressToNodeAllowed;
@@ -39,10 +55,20 @@ public final class Network {
         this(workloads, nodes, services, isEgressToNodeAllowed, Set.of());
     }
 
+    /** For a network whose address ranges are unknown. */
+    public Network(
+            Collection<Workload> workloads,
+            Collection<Node> nodes,
+            Collection<Service> services,
+            boolean isEgressToNodeAllowed,
+            Set<AddressPrefix> finalAtBridge) {
+        this(workloads, nodes, services, isEgressToNodeAllowed, finalAtBridge, AddressRanges.NONE);
+    }
+
     /**
      * @param workloads on all hosts; the first one counts if several have the same address
      * @param isEgressToNodeAllowed whether this host's containers may connect to its addresses,
-     *     whatever their policies
+     *     whatever their NetworkPolicies
      * @param finalAtBridge the address families for which {@link #isFinalAtBridge} holds
      */
     public Network(
@@ -50,7 +76,9 @@ public final class Network {
             Collection<Node> nodes,
             Collection<Service> services,
             boolean isEgressToNodeAllowed,
-            Set<AddressPrefix> finalAtBridge) {
+            Set<AddressPrefix> finalAtBridge,
+            AddressRanges ranges) {
+        this.ranges = ranges;
         this.finalAtBridge = Set.copyOf(finalAtBridge);
         this.nodes = List.copyOf(nodes);
         this.services = services.stream().sorted(Comparator.comparing(Service::kind)).toList();
@@ -131,10 +159,62 @@ public final class Network {
                         ? nodeAddresses
                         : nodeAddresses.stream()
                                 .filter(one -> one.isIpv4() == address.isIpv4())
-                                .toList());
+                                .toList(),
+                node(address)
+                        .filter(node ->
+                                node.addresses().contains(address)
+                                        || node.bridgeAddresses().contains(address))
+                        .flatMap(Node::labels),
+                workload(address).isEmpty() && node(address).isEmpty() && isInOverlay(address),
+                List.of());
     }
 
-    /** Whether this host's containers may connect to an address whatever their policies. */
+    /** The addresses of a range that have no owner. */
+    Remote range(AddressPrefix prefix) {
+        return new Remote(
+                prefix,
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                isInOverlay(prefix),
+                List.of());
+    }
+
+    private boolean isInOverlay(AddressPrefix address) {
+        return ranges.overlay().stream().anyMatch(range -> range.contains(address));
+    }
+
+    public AddressRanges ranges() {
+        return ranges;
+    }
+
+    /**
+     * Whether a domain name can allow an address. The owner of an allowed name must not be able to
+     * open the network's own addresses.
+     */
+    public boolean isLearnable(AddressPrefix address) {
+        return !workloadsByAddress.containsKey(address)
+                && !nodesByAddress.containsKey(address)
+                && !frontends.containsKey(address)
+                && unlearnableRanges().noneMatch(range -> range.contains(address));
+    }
+
+    /** All addresses for which {@link #isLearnable} is false. */
+    Set<AddressPrefix> unlearnable() {
+        List<AddressPrefix> wide = unlearnableRanges().toList();
+        Set<AddressPrefix> all = new LinkedHashSet<>(wide);
+        Stream.of(workloadsByAddress.keySet(), nodesByAddress.keySet(), frontends.keySet())
+                .flatMap(Set::stream)
+                .filter(address -> wide.stream().noneMatch(range -> range.contains(address)))
+                .forEach(all::add);
+        return all;
+    }
+
+    private Stream<AddressPrefix> unlearnableRanges() {
+        return Stream.of(SPECIAL, ranges.overlay(), ranges.services()).flatMap(List::stream);
+    }
+
+    /** Whether this host's containers may connect to an address whatever their NetworkPolicies. */
     public boolean isAlwaysReachable(AddressPrefix address) {
         return isEgressToNodeAllowed && localAddresses.contains(address);
     }

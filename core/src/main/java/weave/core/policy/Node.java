@@ -1,6 +1,8 @@
 package weave.core.policy;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -14,6 +16,7 @@ import java.util.OptionalLong;
  * @param interfaceAddresses for this host, the addresses of its interfaces that containers can
  *     reach; empty for other hosts
  * @param isLocal whether it is this host
+ * @param labels by which {@link Peer.Nodes} selects it; empty if no selector may
  */
 public record Node(
         String name,
@@ -21,7 +24,25 @@ public record Node(
         List<AddressPrefix> bridgeAddresses,
         OptionalLong bridgeMac,
         List<AddressPrefix> interfaceAddresses,
-        boolean isLocal) {
+        boolean isLocal,
+        Optional<Map<String, String>> labels) {
+    /** A host that no selector matches. */
+    public Node(
+            String name,
+            List<AddressPrefix> addresses,
+            List<AddressPrefix> bridgeAddresses,
+            OptionalLong bridgeMac,
+            List<AddressPrefix> interfaceAddresses,
+            boolean isLocal) {
+        this(
+                name,
+                addresses,
+                bridgeAddresses,
+                bridgeMac,
+                interfaceAddresses,
+                isLocal,
+                Optional.empty());
+    }
 
     /** Whether any of the three lists has this address. */
     public boolean has(AddressPrefix address) {

@@ -67,4 +67,31 @@ public sealed interface Peer {
             return prefix.contains(address) && holes.stream().noneMatch(h -> h.contains(address));
         }
     }
+
+    /** The addresses and bridge addresses of the nodes that have these labels. */
+    record Nodes(Selector selector) implements Peer {
+        @Override
+        public boolean fits(
+                String home, Remote remote, Map<String, Map<String, String>> namespaceLabels) {
+            return remote.nodeLabels().filter(selector::selects).isPresent();
+        }
+    }
+
+    /** The addresses that the container has resolved under a matching name. Only Accept has it. */
+    record Domain(DomainPattern pattern) implements Peer {
+        @Override
+        public boolean fits(
+                String home, Remote remote, Map<String, Map<String, String>> namespaceLabels) {
+            return remote.domainNames().stream().anyMatch(pattern::matches);
+        }
+    }
+
+    /** Overlay addresses without a known owner, which a new pod of any namespace may have. */
+    record UnknownPods() implements Peer {
+        @Override
+        public boolean fits(
+                String home, Remote remote, Map<String, Map<String, String>> namespaceLabels) {
+            return remote.isUnknownPod();
+        }
+    }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import weave.core.policy.TieredPolicy.Tier;
 
 /** All policies that are in force, in the order in which they are asked. */
 public final class Policies {
@@ -32,6 +33,37 @@ public final class Policies {
         this.namespaces = Map.copyOf(namespaces);
     }
 
+    /** Orders the tiered policies by their precedence. */
+    public static Policies of(
+            List<TieredPolicy> tiered,
+            List<NamespacePolicy> ofNamespaces,
+            Map<String, Map<String, String>> namespaces) {
+        return new Policies(
+                ordered(tiered, Tier.ADMIN),
+                ofNamespaces,
+                ordered(tiered, Tier.BASELINE),
+                namespaces);
+    }
+
+    private static List<ClusterRule> ordered(List<TieredPolicy> policies, Tier tier) {
+        return policies.stream()
+                .filter(policy -> policy.tier() == tier)
+                .sorted(TieredPolicy.PRECEDENCE)
+                .flatMap(policy -> policy.rules().stream())
+                .map(ClusterRule::failingClosed)
+                .toList();
+    }
+
+    /** The rules of both tiers. */
+    public Stream<ClusterRule> tieredRules() {
+        return Stream.concat(admin.stream(), baseline.stream());
+    }
+
+    /** Whether any rule has a domain name. */
+    public boolean hasDomainNames() {
+        return tieredRules().anyMatch(rule -> rule.connections().patterns().findAny().isPresent());
+    }
+
     /** What they say of a container's connections in a direction. */
     public Side side(Workload workload, Direction direction) {
         return new Side(
@@ -58,11 +90,6 @@ public final class Policies {
     /** How many there are. */
     public int count() {
         return ofNamespaces.values().stream().mapToInt(List::size).sum()
-                + (int)
-                        Stream.of(admin, baseline)
-                                .flatMap(List::stream)
-                                .map(ClusterRule::policy)
-                                .distinct()
-                                .count();
+                + (int) tieredRules().map(ClusterRule::policy).distinct().count();
     }
 }

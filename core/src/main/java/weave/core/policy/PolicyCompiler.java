@@ -22,9 +22,19 @@ public final class PolicyCompiler {
     private final List<CompiledSide> compiled = new ArrayList<>();
     private final Map<AddressPrefix, Untranslated> untranslated = new HashMap<>();
 
+    private final Map<Verdicts, Integer> extensions = new HashMap<>();
+
     private PolicyCompiler() {}
 
-    private record CompiledSide(int number, Direction direction, Verdicts verdicts) {}
+    private record CompiledSide(int number, Side side, Verdicts verdicts, Groups groups) {
+        boolean isEgress() {
+            return side.direction() == Direction.EGRESS;
+        }
+
+        PortSet allowed(int group, boolean isOwnNode) {
+            return isOwnNode ? side.allowedAtOwnNode(groups.example(group)) : verdicts.of(group);
+        }
+    }
 
     /**
      * A side's verdict for each group.
@@ -59,13 +69,19 @@ public final class PolicyCompiler {
         compiler.sides.forEach((side, number) -> compiler.add(side, number, groups));
         Map<AddressPrefix, Integer> exceptions = compiler.addExceptions(network, groups);
         groups.byAddress().putAll(exceptions);
+        DomainTables domains =
+                policies.hasDomainNames()
+                        ? DomainCompiler.compile(
+                                compiler.sides, groups, network, compiler::extension)
+                        : DomainTables.NONE;
         return new PolicyTables(
                 containers,
                 List.copyOf(compiler.sides.keySet()),
                 groups.byAddress(),
                 compiler.rows,
                 List.copyOf(compiler.ports.keySet()),
-                compiler.untranslated);
+                compiler.untranslated,
+                domains);
     }
 
     /**
@@ -96,12 +112,27 @@ public final class PolicyCompiler {
 
     private void add(Side side, int number, Groups groups) {
         Verdicts verdicts = groups.verdicts(side);
-        CompiledSide result = new CompiledSide(number, side.direction(), verdicts);
+        CompiledSide result = new CompiledSide(number, side, verdicts, groups);
         compiled.add(result);
+        addRows(number, verdicts);
+    }
+
+    private void addRows(int side, Verdicts verdicts) {
         if (!verdicts.usual().isEmpty()) {
-            rows.add(new Row(number, PolicyTables.OTHER_GROUPS, number(verdicts.usual())));
+            rows.add(new Row(side, PolicyTables.OTHER_GROUPS, number(verdicts.usual())));
         }
-        verdicts.others().forEach((group, allowed) -> addRow(result, group, allowed));
+        verdicts.others().forEach((group, allowed) -> addRow(side, verdicts, group, allowed));
+    }
+
+    /** Sides and classes that allow the same share their rows. */
+    private int extension(Verdicts verdicts) {
+        return extensions.computeIfAbsent(
+                verdicts,
+                _ -> {
+                    int number = sides.size() + extensions.size() + 1;
+                    addRows(number, verdicts);
+                    return number;
+                });
     }
 
     /**
@@ -112,7 +143,7 @@ public final class PolicyCompiler {
      */
     private Map<AddressPrefix, Integer> addExceptions(Network network, Groups groups) {
         Map<AddressPrefix, Integer> moved = new HashMap<>();
-        if (compiled.stream().noneMatch(side -> side.direction == Direction.EGRESS)) {
+        if (compiled.stream().noneMatch(CompiledSide::isEgress)) {
             return moved;
         }
         Map<EgressException, Integer> known = new HashMap<>();
@@ -143,10 +174,7 @@ public final class PolicyCompiler {
         boolean isOrdinary = true;
         for (CompiledSide side : compiled) {
             PortSet ordinary = side.verdicts.of(exception.group());
-            PortSet allowed =
-                    side.direction == Direction.EGRESS
-                            ? exception.allowed(side.verdicts)
-                            : ordinary;
+            PortSet allowed = side.isEgress() ? exception.allowed(side::allowed) : ordinary;
             verdicts.add(allowed);
             isOrdinary &= allowed.equals(ordinary);
         }
@@ -159,14 +187,14 @@ public final class PolicyCompiler {
             return earlier;
         }
         for (int i = 0; i < compiled.size(); i++) {
-            addRow(compiled.get(i), next, verdicts.get(i));
+            addRow(compiled.get(i).number, compiled.get(i).verdicts, next, verdicts.get(i));
         }
         return next;
     }
 
-    private void addRow(CompiledSide side, int group, PortSet allowed) {
-        if (!allowed.equals(side.verdicts.usual())) {
-            rows.add(new Row(side.number, group, number(allowed)));
+    private void addRow(int side, Verdicts verdicts, int group, PortSet allowed) {
+        if (!allowed.equals(verdicts.usual())) {
+            rows.add(new Row(side, group, number(allowed)));
         }
     }
 

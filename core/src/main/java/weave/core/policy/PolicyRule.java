@@ -2,6 +2,7 @@ package weave.core.policy;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Connections that a policy is about.
@@ -19,6 +20,13 @@ public record PolicyRule(List<Peer> peers, List<PolicyPort> ports) {
         return ports.isEmpty()
                 ? PortSet.ALL
                 : PortSet.of(ports.stream().map(port -> port.at(named)).toList());
+    }
+
+    /** The domain names among its peers. */
+    public Stream<DomainPattern> patterns() {
+        return peers.stream()
+                .filter(Peer.Domain.class::isInstance)
+                .map(peer -> ((Peer.Domain) peer).pattern());
     }
 
     boolean hasNames() {

@@ -2,6 +2,7 @@ package weave.core.policy;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Policies as tables: who is allowed what is found in a few steps, however many policies there are.
@@ -18,6 +19,7 @@ import java.util.Map;
  *     counts, and without that nothing is
  * @param ports by their numbers, from 1 on, which is all
  * @param untranslated the addresses whose group depends on the backends of their frontends
+ * @param domains what domain names allow in addition
  */
 public record PolicyTables(
         Map<Workload, Sides> containers,
@@ -25,7 +27,8 @@ public record PolicyTables(
         Map<AddressPrefix, Integer> groups,
         List<Row> rows,
         List<PortSet> ports,
-        Map<AddressPrefix, Untranslated> untranslated) {
+        Map<AddressPrefix, Untranslated> untranslated,
+        DomainTables domains) {
     /** Nothing is in force, and nobody known. */
     public static final PolicyTables NONE =
             new PolicyTables(Map.of(), List.of(), Map.of(), List.of(), List.of(PortSet.ALL));
@@ -57,7 +60,7 @@ public record PolicyTables(
             Map<AddressPrefix, Integer> groups,
             List<Row> rows,
             List<PortSet> ports) {
-        this(containers, sides, groups, rows, ports, Map.of());
+        this(containers, sides, groups, rows, ports, Map.of(), DomainTables.NONE);
     }
 
     /**
@@ -81,6 +84,8 @@ public record PolicyTables(
                 sides,
                 Map.of(AddressPrefix.IPV4, 0, AddressPrefix.IPV6, 0),
                 List.of(),
-                List.of(PortSet.ALL));
+                List.of(PortSet.ALL),
+                Map.of(),
+                new DomainTables(domains.isNeeded(), Map.of(), List.of(), Set.of()));
     }
 }

@@ -1,10 +1,15 @@
 package weave.core.policy;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import weave.core.policy.Judgement.DomainMatch;
+import weave.core.policy.Judgement.Match;
+import weave.core.policy.TieredPolicy.Tier;
 
 /**
  * What policies say of a container's connections in one direction. Two containers of which they say
@@ -45,7 +50,7 @@ public final class Side {
     }
 
     /** What a list of rules leaves over. */
-    private record Tier(PortSet accepted, PortSet left) {}
+    private record Outcome(PortSet accepted, PortSet left) {}
 
     public Direction direction() {
         return direction;
@@ -72,6 +77,23 @@ public final class Side {
                 .toList();
     }
 
+    /** Whether one of its rules has a domain name. */
+    public boolean hasDomainNames() {
+        return domainRules().findAny().isPresent();
+    }
+
+    /** The rules with domain names that can take effect. */
+    Stream<ClusterRule> domainRules() {
+        return Stream.concat(
+                        admin.stream(), isolating.isEmpty() ? baseline.stream() : Stream.empty())
+                .filter(Side::isDomainRule);
+    }
+
+    private static boolean isDomainRule(ClusterRule rule) {
+        return rule.action() == ClusterRule.Action.ACCEPT
+                && rule.connections().patterns().findAny().isPresent();
+    }
+
     boolean hasPortNames() {
         return rules().anyMatch(rule -> rule.rule.hasNames());
     }
@@ -92,9 +114,9 @@ public final class Side {
 
     /** The ports of the destination to which connections pass, with somebody at the other end. */
     public PortSet allowed(Remote remote) {
-        Tier first = apply(admin, remote, PortSet.ALL);
+        Outcome first = apply(admin, remote, PortSet.ALL, (_, _) -> {});
         if (isolating.isEmpty()) {
-            Tier last = apply(baseline, remote, first.left);
+            Outcome last = apply(baseline, remote, first.left, (_, _) -> {});
             return first.accepted.plus(last.accepted).plus(last.left);
         }
         PortSet allowed = first.accepted;
@@ -108,11 +130,47 @@ public final class Side {
         return allowed;
     }
 
-    private Tier apply(List<ClusterRule> rules, Remote remote, PortSet open) {
+    /**
+     * The same for an address that {@link Network#isAlwaysReachable}. That setting exempts it from
+     * the NetworkPolicies, but not from the tiers.
+     */
+    public PortSet allowedAtOwnNode(Remote remote) {
+        if (isolating.isEmpty()) {
+            return allowed(remote);
+        }
+        Outcome first = apply(admin, remote, PortSet.ALL, (_, _) -> {});
+        return first.accepted.plus(first.left);
+    }
+
+    /** For each of the {@link #domainRules}, the ports that it allows if a name matches. */
+    List<PortSet> allowedByDomainRules(Remote remote) {
+        List<PortSet> allowed = new ArrayList<>();
+        BiConsumer<ClusterRule, PortSet> collector =
+                (rule, undecided) -> {
+                    if (isDomainRule(rule)) {
+                        allowed.add(rule.connections().ports(named(remote)).common(undecided));
+                    }
+                };
+        Outcome first = apply(admin, remote, PortSet.ALL, collector);
+        if (isolating.isEmpty()) {
+            apply(baseline, remote, first.left, collector);
+        }
+        return allowed;
+    }
+
+    /**
+     * @param visitor receives each rule, with the ports that no earlier one has decided
+     */
+    private Outcome apply(
+            List<ClusterRule> rules,
+            Remote remote,
+            PortSet open,
+            BiConsumer<ClusterRule, PortSet> visitor) {
         PortSet accepted = PortSet.NONE;
         PortSet passed = PortSet.NONE;
         PortSet left = open;
         for (ClusterRule rule : rules) {
+            visitor.accept(rule, left);
             if (rule.connections().fits("", remote, namespaces)) {
                 PortSet decided = rule.connections().ports(named(remote)).common(left);
                 left = left.minus(decided);
@@ -125,7 +183,7 @@ public final class Side {
                 }
             }
         }
-        return new Tier(accepted, left.plus(passed));
+        return new Outcome(accepted, left.plus(passed));
     }
 
     /** The names of the destination's ports. */
@@ -139,13 +197,37 @@ public final class Side {
      * @param port that of the destination alone, or {@link PortSet#WITHOUT_PORTS}
      */
     public Judgement judge(Remote remote, PortSet port) {
-        Optional<Judgement> first = decided(admin, remote, port);
-        if (first.isPresent()) {
-            return first.get();
+        return judge(remote, port, /* isOwnNode= */ false);
+    }
+
+    /** The same by {@link #allowedAtOwnNode}. No policy is named if the exemption decides. */
+    public Judgement judgeAtOwnNode(Remote remote, PortSet port) {
+        return judge(remote, port, /* isOwnNode= */ true);
+    }
+
+    private Judgement judge(Remote remote, PortSet port, boolean isOwnNode) {
+        List<Match> passes = new ArrayList<>();
+        for (Tier tier : isolating.isEmpty() ? List.of(Tier.values()) : List.of(Tier.ADMIN)) {
+            Optional<Match> match = firstMatch(tier, remote, port);
+            if (match.isPresent()) {
+                ClusterRule rule = match.get().rule();
+                if (rule.action() != ClusterRule.Action.PASS) {
+                    boolean isAllowed = rule.action() == ClusterRule.Action.ACCEPT;
+                    return new Judgement(
+                            isAllowed, List.of(rule.policy()), match, List.copyOf(passes));
+                }
+                passes.add(match.get());
+            }
         }
-        if (isolating.isEmpty()) {
-            return decided(baseline, remote, port).orElse(Judgement.UNCONCERNED);
-        }
+        Judgement rest =
+                isolating.isEmpty() || isOwnNode
+                        ? new Judgement(true, List.of())
+                        : judgeByNamespace(remote, port);
+        return new Judgement(
+                rest.isAllowed(), rest.policies(), Optional.empty(), List.copyOf(passes));
+    }
+
+    private Judgement judgeByNamespace(Remote remote, PortSet port) {
         return isolating.stream()
                 .filter(policy ->
                         policy.rules(direction).stream()
@@ -159,18 +241,27 @@ public final class Side {
                                 false, isolating.stream().map(NamespacePolicy::fullName).toList()));
     }
 
-    /** Empty if the next list decides. */
-    private Optional<Judgement> decided(List<ClusterRule> rules, Remote remote, PortSet port) {
-        return rules.stream()
-                .filter(rule ->
-                        rule.connections().fits("", remote, namespaces)
-                                && isAmong(rule.connections(), remote, port))
-                .findFirst()
-                .filter(rule -> rule.action() != ClusterRule.Action.PASS)
-                .map(rule ->
-                        new Judgement(
-                                rule.action() == ClusterRule.Action.ACCEPT,
-                                List.of(rule.policy())));
+    private Optional<Match> firstMatch(Tier tier, Remote remote, PortSet port) {
+        return (tier == Tier.ADMIN ? admin : baseline)
+                .stream()
+                        .filter(rule ->
+                                rule.connections().fits("", remote, namespaces)
+                                        && isAmong(rule.connections(), remote, port))
+                        .findFirst()
+                        .map(rule ->
+                                new Match(tier, rule, domainMatch(rule.connections(), remote)));
+    }
+
+    private Optional<DomainMatch> domainMatch(PolicyRule rule, Remote remote) {
+        if (rule.fits("", remote.named(List.of()), namespaces)) {
+            return Optional.empty();
+        }
+        return remote.domainNames().stream()
+                .flatMap(name ->
+                        rule.patterns()
+                                .filter(pattern -> pattern.matches(name))
+                                .map(pattern -> new DomainMatch(name, pattern)))
+                .findFirst();
     }
 
     private boolean isAmong(PolicyRule rule, Remote remote, PortSet port) {

@@ -1,7 +1,10 @@
 package weave.core.policy;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /** Reads {@link PolicyTables} as the kernel's programs do. */
 public final class TableLookup {
@@ -18,6 +21,28 @@ public final class TableLookup {
     /** The destination ports that a side allows with this address at the other end. */
     public PortSet allowed(int side, AddressPrefix address) {
         return allowed(side, group(address));
+    }
+
+    /** The same for an address that the container has resolved under these normalised names. */
+    public PortSet allowed(int side, AddressPrefix address, List<String> names) {
+        PortSet allowed = allowed(side, address);
+        if (tables.domains().excluded().stream().anyMatch(range -> range.contains(address))) {
+            return allowed;
+        }
+        for (String name : names) {
+            Optional<Integer> domainClass =
+                    new DomainPattern(name, false)
+                            .withWiderOnes().stream()
+                                    .map(tables.domains().classes()::get)
+                                    .filter(Objects::nonNull)
+                                    .findFirst();
+            for (DomainTables.Grant grant : tables.domains().grants()) {
+                if (grant.side() == side && domainClass.equals(Optional.of(grant.domainClass()))) {
+                    allowed = allowed.plus(allowed(grant.extension(), address));
+                }
+            }
+        }
+        return allowed;
     }
 
     /** The same for a packet that is delivered to the address, and not to a backend. */

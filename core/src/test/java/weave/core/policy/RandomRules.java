@@ -40,6 +40,7 @@ final class RandomRules {
     private ClusterRule clusterRule() {
         return new ClusterRule(
                 "cluster-" + letter(),
+                "rule",
                 selector(),
                 random.nextBoolean() ? Optional.empty() : Optional.of(team()),
                 direction(),

@@ -31,6 +31,7 @@ class SideTest {
                 rules.add(
                         new ClusterRule(
                                 name + rules.size(),
+                                "rule",
                                 Selector.ALL,
                                 Optional.empty(),
                                 Direction.INGRESS,
@@ -88,9 +89,9 @@ class SideTest {
                                 rules("baseline", baseline),
                                 Map.of())
                         .side(WEB, Direction.INGRESS);
-        assertEquals(
-                new Judgement(isAllowed, decides.isEmpty() ? List.of() : List.of(decides)),
-                side.judge(OUTSIDE, PORT));
+        Judgement judgement = side.judge(OUTSIDE, PORT);
+        assertEquals(isAllowed, judgement.isAllowed());
+        assertEquals(decides.isEmpty() ? List.of() : List.of(decides), judgement.policies());
         assertEquals(isOtherAllowed, side.judge(OUTSIDE, ANOTHER).isAllowed());
         assertEquals(isAllowed, side.allowed(OUTSIDE).contains(Protocol.TCP, 80));
         assertEquals(isOtherAllowed, side.allowed(OUTSIDE).contains(Protocol.TCP, 81));

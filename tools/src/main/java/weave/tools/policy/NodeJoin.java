@@ -57,7 +57,8 @@ public final class NodeJoin {
                 union(first.bridgeAddresses(), second.bridgeAddresses()),
                 first.bridgeAddresses().isEmpty() ? second.bridgeMac() : first.bridgeMac(),
                 union(first.interfaceAddresses(), second.interfaceAddresses()),
-                first.isLocal() || second.isLocal());
+                first.isLocal() || second.isLocal(),
+                first.labels().or(second::labels));
     }
 
     private static List<AddressPrefix> union(List<AddressPrefix> one, List<AddressPrefix> other) {

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
+import weave.core.policy.AddressRanges;
 import weave.core.policy.Direction;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Network;
@@ -26,6 +27,7 @@ import weave.core.policy.PolicyCompiler;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.Workload;
+import weave.kernel.endpoint.LearnedName;
 import weave.kernel.endpoint.PolicyEnforcer;
 import weave.kernel.endpoint.Sources;
 import weave.kernel.link.Links;
@@ -252,7 +254,7 @@ public final class PolicyControl implements AutoCloseable {
         boolean isTooLarge = PeerLimit.isExceeded(expanded, localByPort.values());
         List<NamespacePolicy> all =
                 isTooLarge ? expanded.stream().map(PeerLimit::withoutRules).toList() : expanded;
-        Policies policies = new Policies(List.of(), all, List.of(), namespaces);
+        Policies policies = Policies.of(desired.tiered(), all, namespaces);
         Set<AddressPrefix> localAddresses = new HashSet<>();
         localByPort.values().forEach(one -> localAddresses.addAll(one.addresses()));
         List<Workload> workloads = new ArrayList<>(localByPort.values());
@@ -275,7 +277,10 @@ public final class PolicyControl implements AutoCloseable {
                         host.filter(HostBehaviour::isEgressToNodeAllowed).isPresent(),
                         sources.stream()
                                 .flatMap(one -> one.finalAtBridge().stream())
-                                .collect(Collectors.toSet()));
+                                .collect(Collectors.toSet()),
+                        sources.stream()
+                                .map(PolicySource::ranges)
+                                .reduce(AddressRanges.NONE, AddressRanges::plus));
         PolicyTables tables = PolicyCompiler.compile(policies, localByPort.values(), network);
         Map<Integer, Sides> subjects = new HashMap<>();
         localByPort.forEach((port, one) -> subjects.put(port, tables.containers().get(one)));
@@ -371,6 +376,11 @@ public final class PolicyControl implements AutoCloseable {
     /** The currently enforced state. */
     public PolicyState state() {
         return state;
+    }
+
+    /** The names under which the container at a port has resolved an address, expired ones too. */
+    public List<LearnedName> learnedNames(int port, AddressPrefix address) {
+        return enforcer.learnedNames(port, address);
     }
 
     /** The current error in one line; empty if there is none. */

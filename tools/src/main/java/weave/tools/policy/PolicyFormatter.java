@@ -64,6 +64,9 @@ public final class PolicyFormatter {
 
     private static String peer(String home, Peer peer) {
         return switch (peer) {
+            case Peer.Nodes _ -> "nodes";
+            case Peer.Domain domain -> domain.pattern().toString();
+            case Peer.UnknownPods _ -> "pods that are not known yet";
             case Peer.Block block ->
                     block.prefix()
                             + (block.holes().isEmpty()

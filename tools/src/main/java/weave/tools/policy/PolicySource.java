@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import weave.core.policy.AddressPrefix;
+import weave.core.policy.AddressRanges;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Node;
 import weave.core.policy.Service;
+import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.support.task.Scheduler;
@@ -27,13 +29,25 @@ public interface PolicySource extends AutoCloseable {
      * @param workloads all workloads that have addresses, on any host
      * @param services the services whose addresses hosts translate
      * @param nodes the hosts of the network, including this one
+     * @param tiered the ClusterNetworkPolicies, in no particular order
      */
     record Snapshot(
             List<NamespacePolicy> policies,
             Map<String, Map<String, String>> namespaces,
             Collection<Workload> workloads,
             Collection<Service> services,
-            List<Node> nodes) {
+            List<Node> nodes,
+            List<TieredPolicy> tiered) {
+        /** Without tiers. */
+        public Snapshot(
+                List<NamespacePolicy> policies,
+                Map<String, Map<String, String>> namespaces,
+                Collection<Workload> workloads,
+                Collection<Service> services,
+                List<Node> nodes) {
+            this(policies, namespaces, workloads, services, nodes, List.of());
+        }
+
         /** Without nodes. */
         public Snapshot(
                 List<NamespacePolicy> policies,
@@ -62,7 +76,8 @@ public interface PolicySource extends AutoCloseable {
                     namespaces,
                     all.stream().flatMap(one -> one.workloads.stream()).toList(),
                     all.stream().flatMap(one -> one.services.stream()).toList(),
-                    NodeJoin.of(all.stream().map(Snapshot::nodes).toList()));
+                    NodeJoin.of(all.stream().map(Snapshot::nodes).toList()),
+                    all.stream().flatMap(one -> one.tiered.stream()).toList());
         }
     }
 
@@ -107,6 +122,11 @@ public interface PolicySource extends AutoCloseable {
     /** The address families for which {@link weave.core.policy.Network#isFinalAtBridge} holds. */
     default Set<AddressPrefix> finalAtBridge() {
         return Set.of();
+    }
+
+    /** The address ranges of the network that this source knows. */
+    default AddressRanges ranges() {
+        return AddressRanges.NONE;
     }
 
     /** The source's current error in one line; empty if there is none. */

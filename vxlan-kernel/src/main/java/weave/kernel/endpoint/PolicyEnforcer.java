@@ -244,6 +244,20 @@ public final class PolicyEnforcer implements AutoCloseable {
         sources.write(owners);
     }
 
+    /**
+     * Sets the trusted DNS servers; only differences are written. Call it after {@link #sources}.
+     */
+    public synchronized void resolvers(Resolvers trusted) {}
+
+    /** The names under which the container at a port has resolved an address, expired ones too. */
+    public synchronized List<LearnedName> learnedNames(int port, AddressPrefix address) {
+        return List.of();
+    }
+
+    public synchronized DomainStatus domainStatus() {
+        return DomainStatus.UNUSED;
+    }
+
     /** Sets the services; only differences are written. Call it before the first {@link #guard}. */
     public synchronized void services(List<Frontend> frontends) {
         services.write(frontends);

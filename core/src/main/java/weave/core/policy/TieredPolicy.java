@@ -1,0 +1,24 @@
+package weave.core.policy;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * A ClusterNetworkPolicy.
+ *
+ * @param priority within the tier; lower numbers are evaluated first, and equal ones by name
+ * @param rules of both directions, in order
+ */
+public record TieredPolicy(String name, Tier tier, int priority, List<ClusterRule> rules) {
+    /** The order of evaluation. */
+    public static final Comparator<TieredPolicy> PRECEDENCE =
+            Comparator.comparing(TieredPolicy::tier)
+                    .thenComparingInt(TieredPolicy::priority)
+                    .thenComparing(TieredPolicy::name);
+
+    /** Where a policy is evaluated: before the NetworkPolicies, or after them. */
+    public enum Tier {
+        ADMIN,
+        BASELINE
+    }
+}

@@ -1,0 +1,15 @@
+package weave.kernel.endpoint;
+
+import java.util.Set;
+import weave.core.policy.AddressPrefix;
+
+/**
+ * The DNS servers whose answers, from port 53, allow addresses for rules with domain names. {@link
+ * Sources} must give each an owner, or a container could forge its answers.
+ *
+ * @param addresses as containers address them, before any NAT
+ * @param graceSeconds for how long an address stays allowed after its TTL
+ */
+public record Resolvers(Set<AddressPrefix> addresses, int graceSeconds) {
+    public static final Resolvers NONE = new Resolvers(Set.of(), 0);
+}
