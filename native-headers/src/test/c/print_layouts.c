@@ -362,7 +362,7 @@ static void print_linux_bpf(void)
     PART_FIELD(bpf_attr_batch, batch., map_fd);
     PART_FIELD(bpf_attr_batch, batch., elem_flags);
     PART_FIELD(bpf_attr_batch, batch., flags);
-    PART(bpf_attr_prog_load, expected_attach_type);
+    PART(bpf_attr_prog_load, line_info_rec_size);
     PART_FIELD(bpf_attr_prog_load, , prog_type);
     PART_FIELD(bpf_attr_prog_load, , insn_cnt);
     PART_FIELD(bpf_attr_prog_load, , insns);
@@ -373,6 +373,15 @@ static void print_linux_bpf(void)
     PART_FIELD(bpf_attr_prog_load, , prog_flags);
     PART_FIELD(bpf_attr_prog_load, , prog_name);
     PART_FIELD(bpf_attr_prog_load, , expected_attach_type);
+    PART_FIELD(bpf_attr_prog_load, , prog_btf_fd);
+    PART_FIELD(bpf_attr_prog_load, , func_info_rec_size);
+    PART_FIELD(bpf_attr_prog_load, , func_info);
+    PART_FIELD(bpf_attr_prog_load, , func_info_cnt);
+    PART(bpf_attr_btf_load, btf_log_size);
+    PART_FIELD(bpf_attr_btf_load, , btf);
+    PART_FIELD(bpf_attr_btf_load, , btf_log_buf);
+    PART_FIELD(bpf_attr_btf_load, , btf_size);
+    PART_FIELD(bpf_attr_btf_load, , btf_log_size);
     PART(bpf_attr_obj, file_flags);
     PART_FIELD(bpf_attr_obj, , pathname);
     PART_FIELD(bpf_attr_obj, , bpf_fd);
@@ -492,6 +501,7 @@ static void print_linux_bpf(void)
     CONSTANT(BPF_MAP_GET_FD_BY_ID);
     CONSTANT(BPF_OBJ_GET_INFO_BY_FD);
     CONSTANT(BPF_PROG_QUERY);
+    CONSTANT(BPF_BTF_LOAD);
     CONSTANT(BPF_MAP_LOOKUP_BATCH);
     CONSTANT(BPF_MAP_UPDATE_BATCH);
     CONSTANT(BPF_MAP_DELETE_BATCH);
@@ -576,6 +586,7 @@ static void print_linux_bpf(void)
     CONSTANT(BPF_FUNC_get_netns_cookie);
     CONSTANT(BPF_FUNC_redirect_peer);
     CONSTANT(BPF_FUNC_ktime_get_coarse_ns);
+    CONSTANT(BPF_FUNC_loop);
     CONSTANT(BPF_FUNC_xdp_get_buff_len);
     CONSTANT(BPF_LDX);
     CONSTANT(BPF_ST);
@@ -620,6 +631,7 @@ static void print_linux_bpf(void)
     CONSTANT(BPF_JSLE);
     CONSTANT(BPF_PSEUDO_MAP_FD);
     CONSTANT(BPF_PSEUDO_MAP_VALUE);
+    CONSTANT(BPF_PSEUDO_FUNC);
 }
 
 static void print_linux_errqueue(void)

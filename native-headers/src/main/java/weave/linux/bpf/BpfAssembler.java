@@ -15,6 +15,7 @@ import static weave.linux.bpf.BpfInsn.BPF_JMP;
 import static weave.linux.bpf.BpfInsn.BPF_JMP32;
 import static weave.linux.bpf.BpfInsn.BPF_LDX;
 import static weave.linux.bpf.BpfInsn.BPF_MEM;
+import static weave.linux.bpf.BpfInsn.BPF_PSEUDO_FUNC;
 import static weave.linux.bpf.BpfInsn.BPF_PSEUDO_MAP_FD;
 import static weave.linux.bpf.BpfInsn.BPF_PSEUDO_MAP_VALUE;
 import static weave.linux.bpf.BpfInsn.BPF_ST;
@@ -315,6 +316,15 @@ public final class BpfAssembler extends ComputingAssembler {
     /** Loads the address of a byte in the first value of an array map. */
     public BpfAssembler loadMapValue(Register destination, BpfMap map, int offset) {
         return loadMapValue(destination, map.fd(), offset);
+    }
+
+    /**
+     * Loads the address of a callback, as {@link BpfHelpers#BPF_FUNC_loop} takes it. Its code
+     * stands behind that of the main function, and shares no label with it.
+     */
+    public BpfAssembler loadFunction(Register destination, Label function) {
+        listing.referTo(function);
+        return wide(destination, BPF_PSEUDO_FUNC, 0, 0);
     }
 
     BpfAssembler loadMap(Register destination, int fd) {

@@ -3,6 +3,7 @@ package weave.linux.bpf;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
+import java.util.List;
 
 /** Instructions ready to be loaded, as {@link BpfAssembler} wrote them. Immutable. */
 public final class BpfCode {
@@ -12,9 +13,17 @@ public final class BpfCode {
     private final long[] instructions;
     private final SourceMap sources;
 
-    BpfCode(long[] instructions, SourceMap sources) {
+    private final List<Integer> functions;
+
+    BpfCode(long[] instructions, SourceMap sources, List<Integer> functions) {
+        this.functions = functions;
         this.instructions = instructions;
         this.sources = sources;
+    }
+
+    /** The index of each function's first instruction, ascending from the main one's 0. */
+    List<Integer> functions() {
+        return functions;
     }
 
     SourceMap sources() {

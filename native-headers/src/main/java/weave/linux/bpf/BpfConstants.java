@@ -19,6 +19,7 @@ public final class BpfConstants {
     public static final int BPF_MAP_GET_FD_BY_ID = 14;
     public static final int BPF_OBJ_GET_INFO_BY_FD = 15;
     public static final int BPF_PROG_QUERY = 16;
+    public static final int BPF_BTF_LOAD = 18;
     public static final int BPF_MAP_LOOKUP_BATCH = 24;
     public static final int BPF_MAP_UPDATE_BATCH = 26;
     public static final int BPF_MAP_DELETE_BATCH = 27;

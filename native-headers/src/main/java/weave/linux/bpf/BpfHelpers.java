@@ -36,6 +36,7 @@ public final class BpfHelpers {
     public static final int BPF_FUNC_redirect_neigh = 152;
     public static final int BPF_FUNC_redirect_peer = 155;
     public static final int BPF_FUNC_ktime_get_coarse_ns = 160;
+    public static final int BPF_FUNC_loop = 181;
     public static final int BPF_FUNC_xdp_get_buff_len = 188;
 
     private BpfHelpers() {}

@@ -83,6 +83,7 @@ public final class BpfInsn {
     // Meanings of a value of 64 bits.
     public static final int BPF_PSEUDO_MAP_FD = 1;
     public static final int BPF_PSEUDO_MAP_VALUE = 2;
+    public static final int BPF_PSEUDO_FUNC = 4;
 
     private BpfInsn() {}
 

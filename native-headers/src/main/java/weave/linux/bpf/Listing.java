@@ -7,7 +7,9 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The instructions that a {@link BpfAssembler} has written, with their jumps still unresolved. */
 final class Listing {
@@ -17,6 +19,9 @@ final class Listing {
 
     /** The target of each jump, by the jump's index. */
     private final Map<Integer, Label> jumps = new TreeMap<>();
+
+    /** Those of the jumps that load the address of a function instead. */
+    private final BitSet references = new BitSet();
 
     /** The instructions after which the next one does not run. */
     private final BitSet ends = new BitSet();
@@ -40,6 +45,12 @@ final class Listing {
     /** Sets the target of the next instruction. */
     void jumpTo(Label label) {
         jumps.put(instructions.size(), label);
+    }
+
+    /** Sets the function whose address the next instruction loads. */
+    void referTo(Label function) {
+        references.set(instructions.size());
+        jumpTo(function);
     }
 
     BitSet all() {
@@ -74,16 +85,25 @@ final class Listing {
             newIndexes[oldIndexes[i]] = i;
         }
         long[] code = kept.stream().mapToLong(instructions::get).toArray();
+        Set<Integer> functions = new TreeSet<>(List.of(0));
         for (int from : jumps.keySet()) {
             if (kept.get(from)) {
                 int distance = newIndexes[target(from)] - newIndexes[from] - 1;
+                if (references.get(from)) {
+                    code[newIndexes[from]] |= (long) distance << Integer.SIZE;
+                    functions.add(newIndexes[target(from)]);
+                    continue;
+                }
                 if (distance != (short) distance) {
                     throw badJump(from, "too far, " + distance + " instructions");
                 }
                 code[newIndexes[from]] = BpfInsn.withOffset(code[newIndexes[from]], distance);
             }
         }
-        return new BpfCode(code, new SourceMap(kept.stream().mapToObj(traces::get).toList()));
+        return new BpfCode(
+                code,
+                new SourceMap(kept.stream().mapToObj(traces::get).toList()),
+                List.copyOf(functions));
     }
 
     private int target(int jump) {

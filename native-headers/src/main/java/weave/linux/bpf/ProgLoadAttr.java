@@ -21,6 +21,10 @@ import weave.linux.Layouts;
  *   +-----+------------+-----------+-----+----------------------+
  *   |  -  | prog_flags | prog_name |  -  | expected_attach_type |
  *   +-----+------------+-----------+-----+----------------------+
+ *   72            76                   80          88              92    96
+ *   +-------------+--------------------+-----------+---------------+-----+
+ *   | prog_btf_fd | func_info_rec_size | func_info | func_info_cnt |  -  |
+ *   +-------------+--------------------+-----------+---------------+-----+
  * </pre>
  */
 public final class ProgLoadAttr {
@@ -37,7 +41,12 @@ public final class ProgLoadAttr {
                             JAVA_INT.withName("prog_flags"),
                             MemoryLayout.sequenceLayout(16, JAVA_BYTE).withName("prog_name"),
                             MemoryLayout.paddingLayout(4),
-                            JAVA_INT.withName("expected_attach_type"))
+                            JAVA_INT.withName("expected_attach_type"),
+                            JAVA_INT.withName("prog_btf_fd"),
+                            JAVA_INT.withName("func_info_rec_size"),
+                            JAVA_LONG.withName("func_info"),
+                            JAVA_INT.withName("func_info_cnt"),
+                            MemoryLayout.paddingLayout(4))
                     .withName("bpf_attr_prog_load");
 
     public static final long SIZE = LAYOUT.byteSize();
@@ -52,8 +61,20 @@ public final class ProgLoadAttr {
     private static final long PROG_FLAGS = Layouts.offset(LAYOUT, "prog_flags");
     private static final long PROG_NAME = Layouts.offset(LAYOUT, "prog_name");
     private static final long EXPECTED_ATTACH_TYPE = Layouts.offset(LAYOUT, "expected_attach_type");
+    private static final long PROG_BTF_FD = Layouts.offset(LAYOUT, "prog_btf_fd");
+    private static final long FUNC_INFO_REC_SIZE = Layouts.offset(LAYOUT, "func_info_rec_size");
+    private static final long FUNC_INFO = Layouts.offset(LAYOUT, "func_info");
+    private static final long FUNC_INFO_CNT = Layouts.offset(LAYOUT, "func_info_cnt");
 
     private ProgLoadAttr() {}
+
+    /** Sets the program's BTF, and its records of {@code struct bpf_func_info}. */
+    static void functions(MemorySegment memory, int btf, MemorySegment records, int count) {
+        memory.set(JAVA_INT, PROG_BTF_FD, btf);
+        memory.set(JAVA_INT, FUNC_INFO_REC_SIZE, (int) records.byteSize() / count);
+        memory.set(JAVA_LONG, FUNC_INFO, records.address());
+        memory.set(JAVA_INT, FUNC_INFO_CNT, count);
+    }
 
     public static void prog_type(MemorySegment memory, long base, int value) {
         memory.set(JAVA_INT, base + PROG_TYPE, value);

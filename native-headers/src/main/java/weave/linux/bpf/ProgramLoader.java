@@ -36,28 +36,37 @@ final class ProgramLoader {
             // The processors that we run on read words at any address. Most of their kernels know
             // that; Linux as a process, which is made for any processor, does not.
             ProgLoadAttr.prog_flags(attributes, 0, flags | BPF_F_ANY_ALIGNMENT);
-            int result = attempt(attributes);
-            int withoutLog = result;
-            int logLength = LOG_LENGTH_MIN;
-            String log = "";
-            while (result < 0 && isAnswerOfVerifier(withoutLog)) {
-                MemorySegment room = arena.allocate(logLength);
-                ProgLoadAttr.log_level(attributes, 0, 1);
-                ProgLoadAttr.log_size(attributes, 0, logLength);
-                ProgLoadAttr.log_buf(attributes, 0, room.address());
-                result = attempt(attributes);
-                log = room.getString(0);
-                logLength *= 4;
-                if (result != -Errno.ENOSPC || logLength > LOG_LENGTH_MAX) {
-                    break;
-                }
+            if (code.functions().size() == 1) {
+                return verify(arena, operation, code, attributes);
             }
-            if (result < 0 && !log.isBlank()) {
-                throw new VerifierException(
-                        operation, -withoutLog, log, code.sources().locate(log));
+            try (FileDescriptor _ = FunctionInfo.describe(arena, attributes, code.functions())) {
+                return verify(arena, operation, code, attributes);
             }
-            return new FileDescriptor(operation, result);
         }
+    }
+
+    private static FileDescriptor verify(
+            Arena arena, String operation, BpfCode code, MemorySegment attributes) {
+        int result = attempt(attributes);
+        int withoutLog = result;
+        int logLength = LOG_LENGTH_MIN;
+        String log = "";
+        while (result < 0 && isAnswerOfVerifier(withoutLog)) {
+            MemorySegment room = arena.allocate(logLength);
+            ProgLoadAttr.log_level(attributes, 0, 1);
+            ProgLoadAttr.log_size(attributes, 0, logLength);
+            ProgLoadAttr.log_buf(attributes, 0, room.address());
+            result = attempt(attributes);
+            log = room.getString(0);
+            logLength *= 4;
+            if (result != -Errno.ENOSPC || logLength > LOG_LENGTH_MAX) {
+                break;
+            }
+        }
+        if (result < 0 && !log.isBlank()) {
+            throw new VerifierException(operation, -withoutLog, log, code.sources().locate(log));
+        }
+        return new FileDescriptor(operation, result);
     }
 
     private static MemorySegment attributes(Arena arena, String name, int type, BpfCode code) {
