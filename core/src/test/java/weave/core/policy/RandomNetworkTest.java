@@ -51,8 +51,10 @@ class RandomNetworkTest {
         }
 
         boolean isOrdinarilyAllowed(Side side, AddressPrefix address, Protocol protocol, int port) {
+            PortSet one = PortSet.of(protocol, port, port);
             return side.direction() == Direction.EGRESS && isOpen && isOwn(address)
-                    || side.judge(remote(address), PortSet.of(protocol, port, port)).isAllowed();
+                    ? side.judgeAtOwnNode(remote(address), one).isAllowed()
+                    : side.judge(remote(address), one).isAllowed();
         }
 
         boolean isAllowed(Side side, AddressPrefix address, Protocol protocol, int port) {

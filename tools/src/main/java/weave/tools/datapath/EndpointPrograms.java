@@ -360,7 +360,7 @@ final class EndpointPrograms implements AutoCloseable {
 
     private void accelerate() {
         if (!isAccelerated) {
-            bypass.guardBy(enforcer.pastPort());
+            enforcer.offerPastPort(bypass::guardBy);
             bypass.guardsChanged();
             isAccelerated = true;
         }

@@ -154,9 +154,10 @@ final class BridgeExit {
         }
         asm.label(changed);
         FlowCounter.withdraw(pipeline, origin);
-        PolicyCheck.evaluateFinal(
+        PolicyCheck.evaluate(
                 pipeline,
                 new PolicyCheck.Query(
+                        PolicyCheck.Query.Occasion.FINAL,
                         origin.get(ConnectionKey.IFINDEX),
                         Connection.OPENER.at(R9),
                         pipeline.destination(),

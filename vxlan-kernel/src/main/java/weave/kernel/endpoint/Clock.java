@@ -27,6 +27,12 @@ public final class Clock {
         return (int) (System.nanoTime() >> SHIFT);
     }
 
+    /** The seconds until a tick begins, rounded up; 0 if it has. */
+    static int secondsUntil(long tick) {
+        long nanos = Math.max(0, (tick << SHIFT) - System.nanoTime());
+        return (int) Math.ceilDiv(nanos, TimeUnit.SECONDS.toNanos(1));
+    }
+
     /** The helper that reads it: the cheap one of Linux 5.11 and later, or else the exact one. */
     public static int findHelper() {
         BpfCode code =

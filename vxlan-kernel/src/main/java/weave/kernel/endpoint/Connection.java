@@ -28,7 +28,10 @@ final class Connection {
      */
     static final Field PEER = LAYOUT.bytes(Addresses.LENGTH);
 
-    /** How a packet that matches the entry's key is rewritten, if {@link #TRANSLATED} is set. */
+    /**
+     * How a packet that matches the entry's key is rewritten, if {@link #TRANSLATED} is set.
+     * Otherwise {@link DomainCheck} may use it.
+     */
     static final Field TRANSLATION = LAYOUT.bytes(Translation.LAYOUT.size());
 
     /** The policy generation in which the connection was last allowed. */

@@ -198,6 +198,7 @@ final class ConnectionTracker {
         PolicyCheck.evaluate(
                 pipeline,
                 new PolicyCheck.Query(
+                        PolicyCheck.Query.Occasion.NEW,
                         pipeline.key.get(ConnectionKey.IFINDEX),
                         pipeline.opener,
                         pipeline.peer,

@@ -319,7 +319,12 @@ final class ControlMessages {
         asm.label(ordinary).mov(R8, 1).label(evaluate);
         PolicyCheck.evaluate(
                 pipeline,
-                new PolicyCheck.Query(port, pipeline.opener, pipeline.peer, pipeline.serverPort),
+                new PolicyCheck.Query(
+                        PolicyCheck.Query.Occasion.UNTRACKED,
+                        port,
+                        pipeline.opener,
+                        pipeline.peer,
+                        pipeline.serverPort),
                 denied);
         asm.jump(pipeline.accept).label(denied).jumpIf(R8, EQUAL, 0, pipeline.drop);
         asm.jump(pipeline.deny);

@@ -8,7 +8,7 @@ import weave.core.policy.AddressPrefix;
  * The state of learning addresses from DNS answers.
  *
  * @param unsupported why the kernel cannot learn, if rules need it; they then allow nothing
- * @param counts by the index of each port that has sent a DNS query under such rules
+ * @param counts by the index of each port that has had such rules
  */
 public record DomainStatus(Optional<String> unsupported, Map<Integer, Counts> counts) {
     public static final DomainStatus UNUSED = new DomainStatus(Optional.empty(), Map.of());

@@ -18,6 +18,11 @@ final class EndpointMaps implements AutoCloseable {
     private static final Set<Table> FLOW_TABLE =
             EnumSet.range(Table.FLOW_COUNTS, Table.FLOW_QUOTAS);
 
+    /** What containers have learned from DNS; adopted together or not at all. */
+    private static final Set<Table> LEARNED = EnumSet.range(Table.DNS_PORTS, Table.DNS_STREAMS);
+
+    private static final Set<Table> DOMAINS = EnumSet.range(Table.DNS_PORTS, Table.DNS_SCRATCH);
+
     private static final Set<Table> WITHOUT_POLICY = EnumSet.range(Table.STATE, Table.TRAFFIC);
     private static final Set<Table> WITH_POLICY = EnumSet.range(Table.STATE, Table.DROPS);
 
@@ -28,7 +33,8 @@ final class EndpointMaps implements AutoCloseable {
     private EndpointMaps() {}
 
     /**
-     * Adopts a predecessor's connections and unread flow counts, and creates the other maps empty.
+     * Adopts a predecessor's connections, learned addresses and unread flow counts, and creates the
+     * other maps empty.
      *
      * @param predecessor the ids of the maps that a predecessor's program uses
      * @param tableSize of the connection table; see {@link #previousTable}
@@ -48,6 +54,11 @@ final class EndpointMaps implements AutoCloseable {
                 opened.maps.computeIfAbsent(table, Table::create);
             }
             opened.openFlowTable(hasPolicy, countsFlows);
+            if (hasPolicy && opened.maps.keySet().containsAll(LEARNED)) {
+                opened.openDomains();
+            } else {
+                opened.discardDomains();
+            }
             return opened;
         } catch (RuntimeException failure) {
             opened.close();
@@ -79,10 +90,24 @@ final class EndpointMaps implements AutoCloseable {
         }
     }
 
+    /** Programs that are written from now on have the stages for domain names. */
+    void openDomains() {
+        DOMAINS.forEach(table -> maps.computeIfAbsent(table, Table::create));
+    }
+
+    void discardDomains() {
+        DOMAINS.forEach(this::discard);
+    }
+
+    boolean hasDomains() {
+        return has(Table.DNS_SCRATCH);
+    }
+
     private void adopt(BpfMap map) {
         Set<Table> adoptable = EnumSet.of(Table.FLOWS, Table.OVERFLOWS);
         adoptable.addAll(CONNECTION_TABLE);
         adoptable.addAll(FLOW_TABLE);
+        adoptable.addAll(LEARNED);
         for (Table table : adoptable) {
             if (table.matches(map.description()) && maps.putIfAbsent(table, map) == null) {
                 return;

@@ -193,7 +193,9 @@ final class EndpointProgram {
     }
 
     private void end() {
+        DnsSnooper snooper = new DnsSnooper(pipeline);
         asm.label(pipeline.accept);
+        snooper.inspect();
         PacketRewriter.rewrite(pipeline);
         if (!pipeline.isOutbound) {
             TrafficCounter.count(pipeline);
@@ -214,5 +216,6 @@ final class EndpointProgram {
         pipeline.mergeStates();
         DropCounter.count(pipeline);
         asm.label(pipeline.drop).mov(R0, TC_ACT_SHOT).exit();
+        snooper.writeParser();
     }
 }

@@ -32,7 +32,8 @@ final class Epoch {
     private final int number;
     private final List<AddressPrefix> prefixes;
     private final Map<AddressPrefix, PolicyTables.Untranslated> untranslated;
-    private final List<PolicyTables.Row> rows;
+    private final List<List<PolicyTables.Row>> rows;
+    private final DomainEpoch domains;
     private final List<Integer> ports;
     private final List<PortPrefix> portPrefixes;
 
@@ -45,7 +46,8 @@ final class Epoch {
         this.number = number;
         this.prefixes = List.copyOf(tables.groups().keySet());
         this.untranslated = tables.untranslated();
-        this.rows = tables.rows();
+        this.domains = new DomainEpoch(maps, number, tables.domains());
+        this.rows = List.of(tables.rows(), domains.rows());
         this.ports = List.copyOf(ports);
         this.portPrefixes = portPrefixes(tables.ports());
     }
@@ -82,11 +84,14 @@ final class Epoch {
                     Untranslated.GROUP.set(value, entry.group());
                     Untranslated.IS_FINAL_AT_BRIDGE.set(value, entry.isFinalAtBridge() ? 1 : 0);
                 });
-        MapEntries.put(
-                maps.of(Table.ROWS),
-                rows,
-                this::rowKey,
-                (value, row) -> Scalar.VALUE.set(value, row.ports()));
+        for (List<PolicyTables.Row> some : rows) {
+            MapEntries.put(
+                    maps.of(Table.ROWS),
+                    some,
+                    this::rowKey,
+                    (value, row) -> Scalar.VALUE.set(value, row.ports()));
+        }
+        domains.write(this::groupKey);
         MapEntries.put(
                 maps.of(Table.PORTS),
                 portPrefixes,
@@ -107,7 +112,8 @@ final class Epoch {
         MapEntries.remove(maps.of(Table.SUBJECTS), ports, this::subjectKey);
         MapEntries.remove(maps.of(Table.GROUPS), prefixes, this::groupKey);
         MapEntries.remove(maps.of(Table.UNTRANSLATED), untranslated.keySet(), this::groupKey);
-        MapEntries.remove(maps.of(Table.ROWS), rows, this::rowKey);
+        rows.forEach(some -> MapEntries.remove(maps.of(Table.ROWS), some, this::rowKey));
+        domains.remove(this::groupKey);
         MapEntries.remove(maps.of(Table.PORTS), portPrefixes, this::portsKey);
     }
 

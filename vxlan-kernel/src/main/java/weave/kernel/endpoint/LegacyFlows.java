@@ -70,7 +70,12 @@ final class LegacyFlows {
             Location ifindex = pipeline.wire.get(ConnectionKey.IFINDEX);
             PolicyCheck.evaluate(
                     pipeline,
-                    new PolicyCheck.Query(ifindex, OPENER.at(R7), pipeline.peer, serverPort),
+                    new PolicyCheck.Query(
+                            PolicyCheck.Query.Occasion.UNTRACKED,
+                            ifindex,
+                            OPENER.at(R7),
+                            pipeline.peer,
+                            serverPort),
                     denied);
             pipeline.copy(pipeline.serverPort, serverPort);
         }

@@ -25,6 +25,7 @@ final class Pipeline extends ProgramWriter {
     final ProgramHook hook;
     final boolean isOutbound;
     final boolean hasPolicy;
+    final boolean hasDomains;
     final boolean countsFlows;
     final boolean knowsSockets;
 
@@ -120,6 +121,7 @@ final class Pipeline extends ProgramWriter {
         this.knowsSockets = knowsSockets;
         this.isOutbound = hook.isOutbound();
         this.hasPolicy = maps.has(Table.SUBJECTS);
+        this.hasDomains = maps.hasDomains();
         this.countsFlows = maps.has(Table.FLOW_COUNTS);
     }
 

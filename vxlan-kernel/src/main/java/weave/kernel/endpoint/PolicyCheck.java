@@ -34,10 +34,33 @@ final class PolicyCheck {
      * @param ifindex the port of the container whose policies apply
      * @param opener as {@link Connection#OPENER}
      */
-    record Query(Location ifindex, Location opener, Location peer, Location serverPort) {
+    record Query(
+            Occasion occasion,
+            Location ifindex,
+            Location opener,
+            Location peer,
+            Location serverPort) {
+        /** Why a connection is evaluated. */
+        enum Occasion {
+            /** The packet has no entry and gets none by this verdict. Names do not count. */
+            UNTRACKED,
+
+            NEW,
+
+            /** The policies have changed for the connection in R9. */
+            KNOWN,
+
+            /**
+             * Netfilter will not translate the connection in R9 any more: a frontend grants
+             * nothing.
+             */
+            FINAL
+        }
+
         /** The connection in R9, at the program's own port. */
         static Query ofEntry(Pipeline pipeline) {
             return new Query(
+                    Occasion.KNOWN,
                     pipeline.key.get(ConnectionKey.IFINDEX),
                     Connection.OPENER.at(R9),
                     Connection.PEER.at(R9),
@@ -47,15 +70,6 @@ final class PolicyCheck {
 
     /** Continues if the connection is allowed. Keeps R7 to R9. */
     static void evaluate(Pipeline pipeline, Query query, Label denied) {
-        evaluate(pipeline, query, /* isFinal= */ false, denied);
-    }
-
-    /** The same for a peer that netfilter will not translate: a frontend there grants nothing. */
-    static void evaluateFinal(Pipeline pipeline, Query query, Label denied) {
-        evaluate(pipeline, query, /* isFinal= */ true, denied);
-    }
-
-    private static void evaluate(Pipeline pipeline, Query query, boolean isFinal, Label denied) {
         if (!pipeline.hasPolicy) {
             return;
         }
@@ -71,19 +85,40 @@ final class PolicyCheck {
                 .jumpIf(R2, EQUAL, PolicyTables.OPEN, allowed)
                 .store(pipeline.side, R2);
         Label found = new Label("group found");
-        if (isFinal) {
+        if (query.occasion() == Query.Occasion.FINAL) {
             Label ordinary = new Label("no frontend");
             findFrontend(pipeline, query.peer(), ordinary);
             asm.jump(found).label(ordinary);
         }
         findGroup(pipeline, Table.GROUPS, query.peer(), denied);
         asm.label(found);
-        findPortSet(pipeline, denied);
-        asm.load(R2, Scalar.VALUE.at(R0))
+        boolean mayHaveName =
+                switch (query.occasion()) {
+                    case UNTRACKED -> false;
+                    case NEW -> pipeline.isOutbound;
+                    case KNOWN, FINAL -> true;
+                };
+        if (pipeline.hasDomains && mayHaveName) {
+            Label byName = new Label("denied by address");
+            requirePort(pipeline, pipeline.side, query.serverPort(), byName);
+            asm.jump(allowed).label(byName);
+            DomainCheck.evaluate(pipeline, query, denied);
+        } else {
+            requirePort(pipeline, pipeline.side, query.serverPort(), denied);
+        }
+        asm.label(allowed);
+    }
+
+    /** Continues if a side allows the port for the group to which R0 points. */
+    static void requirePort(Pipeline pipeline, Location side, Location port, Label denied) {
+        Label allowed = new Label("port allowed");
+        findPortSet(pipeline, side, denied);
+        pipeline.asm
+                .load(R2, Scalar.VALUE.at(R0))
                 .jumpIf(R2, EQUAL, PolicyTables.NO_PORTS, denied)
                 .jumpIf(R2, EQUAL, PolicyTables.ALL_PORTS, allowed);
-        findPort(pipeline, query.serverPort(), denied);
-        asm.label(allowed);
+        findPort(pipeline, port, denied);
+        pipeline.asm.label(allowed);
     }
 
     /** R0 then points to the port's {@link Subject}. */
@@ -102,7 +137,8 @@ final class PolicyCheck {
         findGroup(pipeline, Table.UNTRANSLATED, address, none);
     }
 
-    private static void findGroup(Pipeline pipeline, Table table, Location peer, Label missing) {
+    /** R0 then points to the value of the longest prefix of an address. */
+    static void findGroup(Pipeline pipeline, Table table, Location peer, Label missing) {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location key = pipeline.stack.allocate(GroupKey.LAYOUT);
             pipeline.asm.store(
@@ -114,13 +150,13 @@ final class PolicyCheck {
     }
 
     /** R0 points to the group before, and to the port set afterwards. */
-    private static void findPortSet(Pipeline pipeline, Label missing) {
+    private static void findPortSet(Pipeline pipeline, Location side, Label missing) {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location key = pipeline.stack.allocate(RowKey.LAYOUT);
             Label usual = new Label("no row of its own");
             Label found = new Label("row found");
             pipeline.copy(key.get(RowKey.EPOCH), pipeline.state.get(State.EPOCH));
-            pipeline.copy(key.get(RowKey.SIDE), pipeline.side);
+            pipeline.copy(key.get(RowKey.SIDE), side);
             pipeline.copy(key.get(RowKey.GROUP), Scalar.VALUE.at(R0));
             pipeline.lookUp(Table.ROWS, key, usual);
             pipeline.asm

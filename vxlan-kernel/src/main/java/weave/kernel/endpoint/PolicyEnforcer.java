@@ -1,22 +1,21 @@
 package weave.kernel.endpoint;
 
-import static weave.linux.bpf.BpfConstants.BPF_PROG_TYPE_SCHED_CLS;
-
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import weave.core.policy.AddressPrefix;
+import weave.core.policy.DomainTables;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
 import weave.kernel.endpoint.PolicyLayouts.State;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
-import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
 
@@ -34,15 +33,15 @@ public final class PolicyEnforcer implements AutoCloseable {
 
     private final String bridge;
     private final EndpointMaps maps;
-    private final ContextOffsets offsets;
     private final HostIdentity host;
-    private final PortPrograms attachments = new PortPrograms();
-    private final Map<ProgramHook, BpfProgram> programs = new EnumMap<>(ProgramHook.class);
+    private final PortPrograms attachments;
     private final SourceTable sources;
     private final ServiceTable services;
     private final MacTable macs;
     private final RuleTable rules;
     private final Optional<FlowTable> flows;
+    private final CurrentPrograms programs;
+    private Resolvers resolvers = Resolvers.NONE;
     private int generation;
     private Epoch epoch;
 
@@ -60,7 +59,6 @@ public final class PolicyEnforcer implements AutoCloseable {
         this.bridge = bridge;
         this.maps = maps;
         this.host = host;
-        this.offsets = offsets;
         this.sources = new SourceTable(maps);
         this.services = new ServiceTable(maps);
         this.macs = new MacTable(maps);
@@ -69,6 +67,9 @@ public final class PolicyEnforcer implements AutoCloseable {
                 maps.has(Table.FLOW_COUNTS) ? Optional.of(new FlowTable(maps)) : Optional.empty();
         this.generation = maps.inheritedGeneration();
         this.epoch = new Epoch(maps, 0, PolicyTables.NONE, List.of());
+        publishNextGeneration();
+        this.programs = new CurrentPrograms(maps, () -> new LoadedPrograms(maps, host, offsets));
+        this.attachments = new PortPrograms();
     }
 
     /**
@@ -102,27 +103,12 @@ public final class PolicyEnforcer implements AutoCloseable {
                         stages.contains(Stage.POLICY),
                         stages.contains(Stage.FLOWS),
                         tableSize);
-        PolicyEnforcer enforcer = new PolicyEnforcer(bridge, maps, host, offsets);
         try {
-            enforcer.publishNextGeneration();
-            int clock = Clock.findHelper();
-            enforcer.load(PortPrograms.FROM_CONTAINER, ProgramHook.FROM_CONTAINER, clock);
-            enforcer.load(PortPrograms.TO_CONTAINER, ProgramHook.TO_CONTAINER, clock);
-            enforcer.load(PortPrograms.PAST_PORT, ProgramHook.PAST_PORT, clock);
-            enforcer.load(PortPrograms.FROM_HOST, ProgramHook.BRIDGE_EXIT, clock);
-            if (stages.contains(Stage.POLICY)) {
-                enforcer.load(PortPrograms.TO_HOST, ProgramHook.BRIDGE_INPUT, clock);
-            }
-            return enforcer;
+            return new PolicyEnforcer(bridge, maps, host, offsets);
         } catch (RuntimeException refused) {
-            enforcer.close();
+            maps.close();
             throw refused;
         }
-    }
-
-    private void load(String name, ProgramHook hook, int clock) {
-        BpfCode code = EndpointProgram.assemble(maps, hook, clock, host, offsets);
-        programs.put(hook, BpfProgram.load(name, BPF_PROG_TYPE_SCHED_CLS, code));
     }
 
     private static List<Integer> predecessorMaps(String bridge) {
@@ -190,16 +176,15 @@ public final class PolicyEnforcer implements AutoCloseable {
      * @param link the bridge, or a port of it that is not a container's
      */
     public synchronized void guardHost(Link link) {
-        attachments.attach(link, PortPrograms.FROM_HOST, programs.get(ProgramHook.BRIDGE_EXIT));
+        attachments.attach(link, PortPrograms.FROM_HOST, programs.of(ProgramHook.BRIDGE_EXIT));
     }
 
     /** Evaluates containers' packets again where they enter the host's stack, after DNAT. */
     public synchronized void guardInput(Link bridge) {
-        BpfProgram program = programs.get(ProgramHook.BRIDGE_INPUT);
-        if (program == null) {
-            attachments.detach(bridge, PortPrograms.TO_HOST);
+        if (maps.has(Table.SUBJECTS)) {
+            attachments.attach(bridge, PortPrograms.TO_HOST, programs.of(ProgramHook.BRIDGE_INPUT));
         } else {
-            attachments.attach(bridge, PortPrograms.TO_HOST, program);
+            attachments.detach(bridge, PortPrograms.TO_HOST);
         }
     }
 
@@ -210,13 +195,19 @@ public final class PolicyEnforcer implements AutoCloseable {
 
     /**
      * Replaces the policies, at all ports at once. Connections that are no longer allowed end with
-     * their next packet. After an exception the previous policies remain.
+     * their next packet. After an exception the previous policies remain. The programs are replaced
+     * when the first rule with a domain name appears, and when the last one goes.
      *
      * @param subjects the sides at each port, by its index
      */
     public synchronized void enforce(PolicyTables tables, Map<Integer, Sides> subjects) {
         before.ifPresent(Epoch::remove);
         before = Optional.empty();
+        if (tables.domains().isNeeded()) {
+            programs.addDomains();
+            programs.learning().ifPresent(learning -> prepare(learning, tables, subjects));
+        }
+        programs.replaceOutdated(attachments);
         Epoch next = new Epoch(maps, epoch.number() + 1, tables, List.copyOf(subjects.keySet()));
         try {
             next.write(tables.groups(), subjects);
@@ -227,6 +218,23 @@ public final class PolicyEnforcer implements AutoCloseable {
         before = Optional.of(epoch);
         epoch = next;
         publishNextGeneration();
+        if (!tables.domains().isNeeded()) {
+            programs.removeDomains(attachments);
+        }
+    }
+
+    private void prepare(
+            LearningTables learning, PolicyTables tables, Map<Integer, Sides> subjects) {
+        Set<Integer> sides =
+                tables.domains().grants().stream()
+                        .map(DomainTables.Grant::side)
+                        .collect(Collectors.toSet());
+        learning.trust(resolvers);
+        learning.removeVanished(subjects.keySet());
+        learning.open(
+                subjects.keySet().stream()
+                        .filter(port -> sides.contains(subjects.get(port).egress()))
+                        .collect(Collectors.toSet()));
     }
 
     private void publishNextGeneration() {
@@ -247,15 +255,20 @@ public final class PolicyEnforcer implements AutoCloseable {
     /**
      * Sets the trusted DNS servers; only differences are written. Call it after {@link #sources}.
      */
-    public synchronized void resolvers(Resolvers trusted) {}
+    public synchronized void resolvers(Resolvers trusted) {
+        resolvers = trusted;
+        programs.learning().ifPresent(learning -> learning.trust(trusted));
+    }
 
     /** The names under which the container at a port has resolved an address, expired ones too. */
     public synchronized List<LearnedName> learnedNames(int port, AddressPrefix address) {
-        return List.of();
+        return programs.learning().map(one -> one.names(port, address)).orElse(List.of());
     }
 
     public synchronized DomainStatus domainStatus() {
-        return DomainStatus.UNUSED;
+        return new DomainStatus(
+                programs.unsupported(),
+                programs.learning().map(LearningTables::counts).orElse(Map.of()));
     }
 
     /** Sets the services; only differences are written. Call it before the first {@link #guard}. */
@@ -346,14 +359,18 @@ public final class PolicyEnforcer implements AutoCloseable {
     }
 
     /** The program for a direction, for tests and measurements. */
-    public BpfProgram program(boolean isFromContainer) {
-        return programs.get(
-                isFromContainer ? ProgramHook.FROM_CONTAINER : ProgramHook.TO_CONTAINER);
+    public synchronized BpfProgram program(boolean isFromContainer) {
+        return programs.of(isFromContainer ? ProgramHook.FROM_CONTAINER : ProgramHook.TO_CONTAINER);
     }
 
     /** The program that a datapath tail-calls to deliver a frame; see {@link PortHandover}. */
-    public BpfProgram pastPort() {
-        return programs.get(ProgramHook.PAST_PORT);
+    synchronized BpfProgram pastPort() {
+        return programs.of(ProgramHook.PAST_PORT);
+    }
+
+    /** Passes that program to a datapath, now and before each successor closes it. */
+    public synchronized void offerPastPort(Consumer<BpfProgram> datapath) {
+        programs.offerPastPort(datapath);
     }
 
     EndpointMaps maps() {
@@ -363,7 +380,7 @@ public final class PolicyEnforcer implements AutoCloseable {
     /** Closes the handles; attached programs keep running. */
     @Override
     public synchronized void close() {
-        programs.values().forEach(BpfProgram::close);
+        programs.close();
         attachments.close();
         flows.ifPresent(FlowTable::stop);
         maps.close();

@@ -118,6 +118,14 @@ public final class PortPrograms implements AutoCloseable {
         return program.isPresent();
     }
 
+    /** Whether it is this very program. */
+    boolean has(Link link, String name, BpfProgram program) {
+        Optional<BpfProgram> attached = find(link, name);
+        attached.ifPresent(BpfProgram::close);
+        return attached.filter(one -> one.description().id() == program.description().id())
+                .isPresent();
+    }
+
     /**
      * The program of that name at a link, whoever put it there; the caller closes it. Without TCX a
      * link has one place for each direction, so its filter can be no other.

@@ -1,5 +1,6 @@
 package weave.kernel.endpoint;
 
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_delete_elem;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_lookup_elem;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_update_elem;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_load_bytes;
@@ -131,6 +132,10 @@ class ProgramWriter {
                 .loadMap(R1, maps.of(table))
                 .mov(R4, flags)
                 .call(BPF_FUNC_map_update_elem);
+    }
+
+    final void delete(Table table, Location key) {
+        asm.address(R2, key).loadMap(R1, maps.of(table)).call(BPF_FUNC_map_delete_elem);
     }
 
     /** Copies packet bytes from the offset in R2 to the stack. */

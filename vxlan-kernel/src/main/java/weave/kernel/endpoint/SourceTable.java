@@ -115,7 +115,7 @@ final class SourceTable {
                 });
     }
 
-    private static void portKey(MemorySegment key, Integer port) {
+    static void portKey(MemorySegment key, Integer port) {
         Scalar.VALUE.set(key, port);
     }
 

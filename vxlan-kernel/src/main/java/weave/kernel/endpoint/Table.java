@@ -66,6 +66,27 @@ enum Table {
     FLOW_QUOTAS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, FlowLayouts.Quota.LAYOUT, FlowAllocator.QUOTAS),
     FLOW_DENIALS(BPF_MAP_TYPE_LRU_HASH, ConnectionKey.LAYOUT, FlowLayouts.Denial.LAYOUT, 8192),
 
+    DNS_PORTS(BPF_MAP_TYPE_HASH, Scalar.LAYOUT, DomainLayouts.PortState.LAYOUT, 16_384),
+    DNS_RINGS(BPF_MAP_TYPE_HASH, DomainLayouts.SlotKey.LAYOUT, DomainLayouts.Key.LAYOUT, 1 << 19),
+    DNS_LEARNED(BPF_MAP_TYPE_HASH, DomainLayouts.Key.LAYOUT, DomainLayouts.Learned.LAYOUT, 1 << 18),
+    DNS_QUERIES(BPF_MAP_TYPE_HASH, DomainLayouts.Key.LAYOUT, DomainLayouts.Entry.LAYOUT, 1 << 18),
+    DNS_STREAMS(BPF_MAP_TYPE_HASH, DomainLayouts.Key.LAYOUT, DomainLayouts.Stream.LAYOUT, 1 << 16),
+    DNS_SERVERS(BPF_MAP_TYPE_HASH, DomainLayouts.Server.KEY, DomainLayouts.Server.LAYOUT, 8192),
+    DNS_EXCLUDED(BPF_MAP_TYPE_LPM_TRIE, GroupKey.LAYOUT, Scalar.LAYOUT, 1 << 20),
+
+    /** The patterns of the epochs with even numbers. */
+    DNS_EVEN(
+            BPF_MAP_TYPE_LPM_TRIE,
+            DomainLayouts.NameKey.LAYOUT,
+            DomainLayouts.Pattern.LAYOUT,
+            1 << 16),
+    DNS_ODD(
+            BPF_MAP_TYPE_LPM_TRIE,
+            DomainLayouts.NameKey.LAYOUT,
+            DomainLayouts.Pattern.LAYOUT,
+            1 << 16),
+    DNS_SCRATCH(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, DomainLayouts.Scratch.LAYOUT, 1),
+
     /** Only adopted, never created. */
     FLOWS(BPF_MAP_TYPE_LRU_HASH, ConnectionKey.LAYOUT, LegacyFlows.LAYOUT, 1 << 18);
 

@@ -41,7 +41,7 @@ final class TestPort implements AutoCloseable {
                             PortSet.of(Protocol.TCP, 80, 80)
                                     .plus(PortSet.of(Protocol.UDP, 53, 53))));
 
-    private static final int FRAME_LENGTH_MAX = 1024;
+    private static final int FRAME_LENGTH_MAX = 2048;
     private static final int CONTEXT_ROOM = 512;
 
     final PolicyEnforcer enforcer;
@@ -84,6 +84,16 @@ final class TestPort implements AutoCloseable {
     /** A frame from elsewhere arrives over the bridge. */
     Result receive(byte[] frame) {
         return run(enforcer.program(false), frame, INDEX + 1, 0);
+    }
+
+    /** The same for UDP payloads of one length that GRO has merged. */
+    Result receiveMerged(byte[] frame, int length) {
+        context.set(JAVA_INT, SkBuff.GSO_SIZE_OFFSET, length);
+        try {
+            return receive(frame);
+        } finally {
+            context.set(JAVA_INT, SkBuff.GSO_SIZE_OFFSET, 0);
+        }
     }
 
     /** The host's own frame arrives. */

@@ -1,0 +1,164 @@
+package weave.kernel.endpoint;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import weave.core.policy.AddressPrefix;
+import weave.kernel.endpoint.DomainLayouts.Entry;
+import weave.kernel.endpoint.DomainLayouts.Key;
+import weave.kernel.endpoint.DomainLayouts.Learned;
+import weave.kernel.endpoint.DomainLayouts.NameKey;
+import weave.kernel.endpoint.DomainLayouts.PortState;
+import weave.kernel.endpoint.DomainLayouts.Server;
+import weave.kernel.endpoint.DomainLayouts.SlotKey;
+import weave.kernel.endpoint.PolicyLayouts.Scalar;
+import weave.kernel.link.Links;
+import weave.linux.bpf.BpfMap;
+
+/** The daemon's access to the maps of the {@link DnsSnooper}, while they exist. */
+final class LearningTables {
+    private final EndpointMaps maps;
+
+    /** The ports that have a {@link PortState}. */
+    private final Set<Integer> ports = new HashSet<>();
+
+    private Resolvers written = Resolvers.NONE;
+
+    LearningTables(EndpointMaps maps) {
+        this.maps = maps;
+        maps.of(Table.DNS_PORTS).forEach((key, _) -> ports.add((int) Scalar.VALUE.get(key)));
+    }
+
+    /** After an exception, no server is trusted that is not in either set. */
+    void trust(Resolvers resolvers) {
+        if (resolvers.equals(written)) {
+            return;
+        }
+        BpfMap map = maps.of(Table.DNS_SERVERS);
+        MapEntries.Encoder<AddressPrefix> key =
+                (struct, address) -> Addresses.setAddress(Server.ADDRESS, struct, address);
+        Set<AddressPrefix> gone = new HashSet<>(written.addresses());
+        gone.removeAll(resolvers.addresses());
+        MapEntries.remove(map, gone, key);
+        // Equals no real value, so that a failure below is retried.
+        written = new Resolvers(resolvers.addresses(), -1);
+        int grace = resolvers.graceSeconds() == 0 ? 0 : Clock.ticks(resolvers.graceSeconds());
+        MapEntries.put(
+                map,
+                resolvers.addresses(),
+                key,
+                (value, _) -> Server.GRACE_TICKS.set(value, grace));
+        written = resolvers;
+    }
+
+    /** Lets these ports learn. */
+    void open(Set<Integer> learning) {
+        for (int port : learning) {
+            if (!ports.contains(port)) {
+                MapEntries.put(
+                        maps.of(Table.DNS_PORTS),
+                        List.of(port),
+                        SourceTable::portKey,
+                        (_, _) -> {});
+                ports.add(port);
+            }
+        }
+    }
+
+    /**
+     * Removes the entries of ports that no longer exist. Any other port keeps its addresses, as its
+     * rules may return.
+     *
+     * @param subjects ports that are known to exist
+     */
+    void removeVanished(Set<Integer> subjects) {
+        List<Integer> missing = ports.stream().filter(port -> !subjects.contains(port)).toList();
+        if (missing.isEmpty()) {
+            return;
+        }
+        try (Links links = new Links()) {
+            missing.stream().filter(port -> links.byIndex(port).isEmpty()).forEach(this::remove);
+        }
+    }
+
+    void remove(int port) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment index = arena.allocateFrom(JAVA_INT, port);
+            MemorySegment state = arena.allocate(PortState.LAYOUT.size(), Long.BYTES);
+            MemorySegment slot = arena.allocate(SlotKey.LAYOUT.size(), Long.BYTES);
+            MemorySegment key = arena.allocate(Key.LAYOUT.size(), Long.BYTES);
+            maps.of(Table.DNS_PORTS).lookup(index, state);
+            SlotKey.IFINDEX.set(slot, port);
+            for (ContainerRing ring : ContainerRing.values()) {
+                SlotKey.RING.set(slot, ring.ordinal());
+                for (int i = 0; i < ring.usedSlots(state); i++) {
+                    SlotKey.SLOT.set(slot, i);
+                    if (maps.of(Table.DNS_RINGS).lookup(slot, key)) {
+                        maps.of(ring.table).delete(key);
+                        maps.of(Table.DNS_RINGS).delete(slot);
+                    }
+                }
+            }
+            maps.of(Table.DNS_PORTS).delete(index);
+        }
+        ports.remove(port);
+    }
+
+    /** Those that last longest come first. */
+    List<LearnedName> names(int port, AddressPrefix address) {
+        if (!ports.contains(port)) {
+            return List.of();
+        }
+        Map<String, Integer> secondsLeft = new HashMap<>();
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment key = arena.allocate(Key.LAYOUT.size(), Long.BYTES);
+            MemorySegment value = arena.allocate(Learned.LAYOUT.size(), Long.BYTES);
+            Addresses.setAddress(Key.ADDRESS, key, address);
+            Key.IFINDEX.set(key, port);
+            for (int way = 0; way < Learned.WAYS; way++) {
+                Key.NUMBER.set(key, way);
+                if (maps.of(Table.DNS_LEARNED).lookup(key, value)) {
+                    int left = Clock.secondsUntil(Entry.EXPIRES.get(value));
+                    secondsLeft.merge(name(Learned.NAME.slice(value)), left, Math::max);
+                }
+            }
+        }
+        return secondsLeft.entrySet().stream()
+                .map(entry -> new LearnedName(entry.getKey(), entry.getValue()))
+                .sorted(Comparator.comparingInt(LearnedName::secondsLeft).reversed())
+                .toList();
+    }
+
+    private static String name(MemorySegment nameKey) {
+        String padded = new String(NameKey.TEXT.slice(nameKey).toArray(JAVA_BYTE), ISO_8859_1);
+        return new StringBuilder(padded.substring(0, padded.indexOf('\0'))).reverse().toString();
+    }
+
+    Map<Integer, DomainStatus.Counts> counts() {
+        Map<Integer, DomainStatus.Counts> counts = new HashMap<>();
+        maps.of(Table.DNS_PORTS)
+                .forEach((key, state) -> counts.put((int) Scalar.VALUE.get(key), counts(state)));
+        return counts;
+    }
+
+    private static DomainStatus.Counts counts(MemorySegment state) {
+        long untrusted = PortState.UNTRUSTED.get(state);
+        return new DomainStatus.Counts(
+                PortState.LEARNED.get(state),
+                untrusted,
+                Optional.of(Addresses.getAddress(PortState.LAST_UNTRUSTED, state))
+                        .filter(_ -> untrusted > 0),
+                PortState.INCOMPLETE.get(state),
+                PortState.EVICTED.get(state));
+    }
+}
