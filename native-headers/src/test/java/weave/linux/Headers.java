@@ -74,6 +74,7 @@ final class Headers {
 
     private static Object value(Field field) {
         try {
+            field.setAccessible(true);
             return field.get(null);
         } catch (IllegalAccessException e) {
             throw new AssertionError(e);

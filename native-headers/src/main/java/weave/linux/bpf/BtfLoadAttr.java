@@ -10,7 +10,7 @@ import weave.linux.Layouts;
 
 /** The part of {@code union bpf_attr} of {@code <linux/bpf.h>} for {@code BPF_BTF_LOAD}. */
 final class BtfLoadAttr {
-    static final StructLayout LAYOUT =
+    public static final StructLayout LAYOUT =
             MemoryLayout.structLayout(
                             JAVA_LONG.withName("btf"),
                             JAVA_LONG.withName("btf_log_buf"),
