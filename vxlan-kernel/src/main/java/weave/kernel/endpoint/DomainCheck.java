@@ -1,7 +1,7 @@
 package weave.kernel.endpoint;
 
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
-import static weave.linux.bpf.Condition.GREATER_OR_EQUAL;
+import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.LESS_OR_EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
@@ -79,16 +79,18 @@ final class DomainCheck {
         pipeline.copy(key.get(Key.ADDRESS), query.peer());
         pipeline.copy(key.get(Key.IFINDEX), query.ifindex());
         asm.store(key.get(Key.PORT), 0);
-        if (query.occasion() != Query.Occasion.NEW) {
-            findPinnedClass(next);
+        // The pin is the loop's last round: Linux 6.1 rejects a jump into the middle of a loop.
+        Label learned = new Label("round for a learned name");
+        asm.label(next).load(R1, way).store(key.get(Key.NUMBER), R1).add(R1, 1).store(way, R1);
+        if (query.occasion() == Query.Occasion.NEW) {
+            asm.jumpIf(R1, GREATER, Learned.WAYS, denied);
+        } else {
+            asm.jumpIf(R1, LESS_OR_EQUAL, Learned.WAYS, learned)
+                    .jumpIf(R1, GREATER, Learned.WAYS + 1, denied);
+            findPinnedClass(denied);
             asm.jump(classified);
         }
-        asm.label(next)
-                .load(R1, way)
-                .jumpIf(R1, GREATER_OR_EQUAL, Learned.WAYS, denied)
-                .store(key.get(Key.NUMBER), R1)
-                .add(R1, 1)
-                .store(way, R1);
+        asm.label(learned);
         findLearnedClass(next);
         asm.label(classified);
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import weave.core.policy.AddressPrefix;
 import weave.testkit.Privileged;
@@ -25,6 +26,7 @@ import weave.testkit.Seed;
 
 /** Compares the programs' parser with an independent one, on generated and damaged answers. */
 @Privileged
+@Tag("bpf-loop")
 class AnswerParserTest {
     private static final List<String> NAMES =
             List.of(

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import weave.testkit.Privileged;
 
 /** Rules with domain names, in the real programs. */
 @Privileged
+@Tag("bpf-loop")
 class DomainRulesTest {
     private static final AddressPrefix ONE = address("198.51.100.1");
     private static final AddressPrefix TWO = address("198.51.100.2");
