@@ -4,11 +4,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import weave.core.policy.PolicyCompiler.Verdicts;
@@ -355,7 +358,10 @@ final class Groups {
          */
         PortSet allowed(List<Integer> holding, Remote example) {
             if (side.isOrdered()) {
-                return side.allowed(example);
+                Set<PolicyRule> matching = Collections.newSetFromMap(new IdentityHashMap<>());
+                matching.addAll(ofAnybody);
+                holding.forEach(place -> matching.addAll(byCondition.get(own[place])));
+                return side.allowed(example, (_, rule) -> matching.contains(rule));
             }
             List<PortSet> allowed = new ArrayList<>();
             ofAnybody.forEach(rule -> allowed.add(rule.ports(side.named(example))));

@@ -82,7 +82,8 @@ public sealed interface Peer {
         @Override
         public boolean fits(
                 String home, Remote remote, Map<String, Map<String, String>> namespaceLabels) {
-            return remote.domainNames().stream().anyMatch(pattern::matches);
+            return !remote.domainNames().isEmpty()
+                    && remote.domainNames().stream().anyMatch(pattern::matches);
         }
     }
 

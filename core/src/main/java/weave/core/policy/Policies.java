@@ -61,7 +61,7 @@ public final class Policies {
 
     /** Whether any rule has a domain name. */
     public boolean hasDomainNames() {
-        return tieredRules().anyMatch(rule -> rule.connections().patterns().findAny().isPresent());
+        return tieredRules().anyMatch(rule -> rule.connections().hasPatterns());
     }
 
     /** What they say of a container's connections in a direction. */

@@ -12,8 +12,12 @@ import java.util.stream.Stream;
  */
 public record PolicyRule(List<Peer> peers, List<PolicyPort> ports) {
     boolean fits(String home, Remote remote, Map<String, Map<String, String>> namespaces) {
-        return peers.isEmpty()
-                || peers.stream().anyMatch(peer -> peer.fits(home, remote, namespaces));
+        for (Peer peer : peers) {
+            if (peer.fits(home, remote, namespaces)) {
+                return true;
+            }
+        }
+        return peers.isEmpty();
     }
 
     PortSet ports(List<Workload.NamedPort> named) {
@@ -27,6 +31,15 @@ public record PolicyRule(List<Peer> peers, List<PolicyPort> ports) {
         return peers.stream()
                 .filter(Peer.Domain.class::isInstance)
                 .map(peer -> ((Peer.Domain) peer).pattern());
+    }
+
+    boolean hasPatterns() {
+        for (Peer peer : peers) {
+            if (peer instanceof Peer.Domain) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean hasNames() {

@@ -90,8 +90,7 @@ public final class Side {
     }
 
     private static boolean isDomainRule(ClusterRule rule) {
-        return rule.action() == ClusterRule.Action.ACCEPT
-                && rule.connections().patterns().findAny().isPresent();
+        return rule.action() == ClusterRule.Action.ACCEPT && rule.connections().hasPatterns();
     }
 
     boolean hasPortNames() {
@@ -114,15 +113,30 @@ public final class Side {
 
     /** The ports of the destination to which connections pass, with somebody at the other end. */
     public PortSet allowed(Remote remote) {
-        Outcome first = apply(admin, remote, PortSet.ALL, (_, _) -> {});
+        return allowed(remote, matcher(remote));
+    }
+
+    /** Tells whether a rule of a policy in a namespace matches the other end. */
+    @FunctionalInterface
+    interface Matcher {
+        boolean matches(String home, PolicyRule rule);
+    }
+
+    private Matcher matcher(Remote remote) {
+        return (home, rule) -> rule.fits(home, remote, namespaces);
+    }
+
+    /** The same for a caller that knows which rules match. */
+    PortSet allowed(Remote remote, Matcher matcher) {
+        Outcome first = apply(admin, remote, matcher, PortSet.ALL, (_, _) -> {});
         if (isolating.isEmpty()) {
-            Outcome last = apply(baseline, remote, first.left, (_, _) -> {});
+            Outcome last = apply(baseline, remote, matcher, first.left, (_, _) -> {});
             return first.accepted.plus(last.accepted).plus(last.left);
         }
         PortSet allowed = first.accepted;
         for (NamespacePolicy policy : isolating) {
             for (PolicyRule rule : policy.rules(direction)) {
-                if (rule.fits(policy.namespace(), remote, namespaces)) {
+                if (matcher.matches(policy.namespace(), rule)) {
                     allowed = allowed.plus(rule.ports(named(remote)).common(first.left));
                 }
             }
@@ -138,12 +152,14 @@ public final class Side {
         if (isolating.isEmpty()) {
             return allowed(remote);
         }
-        Outcome first = apply(admin, remote, PortSet.ALL, (_, _) -> {});
+        Matcher matcher = matcher(remote);
+        Outcome first = apply(admin, remote, matcher, PortSet.ALL, (_, _) -> {});
         return first.accepted.plus(first.left);
     }
 
     /** For each of the {@link #domainRules}, the ports that it allows if a name matches. */
     List<PortSet> allowedByDomainRules(Remote remote) {
+        Matcher matcher = matcher(remote);
         List<PortSet> allowed = new ArrayList<>();
         BiConsumer<ClusterRule, PortSet> collector =
                 (rule, undecided) -> {
@@ -151,9 +167,9 @@ public final class Side {
                         allowed.add(rule.connections().ports(named(remote)).common(undecided));
                     }
                 };
-        Outcome first = apply(admin, remote, PortSet.ALL, collector);
+        Outcome first = apply(admin, remote, matcher, PortSet.ALL, collector);
         if (isolating.isEmpty()) {
-            apply(baseline, remote, first.left, collector);
+            apply(baseline, remote, matcher, first.left, collector);
         }
         return allowed;
     }
@@ -164,6 +180,7 @@ public final class Side {
     private Outcome apply(
             List<ClusterRule> rules,
             Remote remote,
+            Matcher matcher,
             PortSet open,
             BiConsumer<ClusterRule, PortSet> visitor) {
         PortSet accepted = PortSet.NONE;
@@ -171,7 +188,7 @@ public final class Side {
         PortSet left = open;
         for (ClusterRule rule : rules) {
             visitor.accept(rule, left);
-            if (rule.connections().fits("", remote, namespaces)) {
+            if (matcher.matches("", rule.connections())) {
                 PortSet decided = rule.connections().ports(named(remote)).common(left);
                 left = left.minus(decided);
                 switch (rule.action()) {
