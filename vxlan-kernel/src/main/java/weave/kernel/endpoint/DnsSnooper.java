@@ -24,6 +24,7 @@ import weave.kernel.endpoint.DomainLayouts.Entry;
 import weave.kernel.endpoint.DomainLayouts.Key;
 import weave.kernel.endpoint.DomainLayouts.PortState;
 import weave.kernel.endpoint.DomainLayouts.Scratch;
+import weave.kernel.endpoint.DomainLayouts.Server;
 import weave.kernel.endpoint.DomainLayouts.Stream;
 import weave.kernel.endpoint.PolicyLayouts.State;
 import weave.kernel.endpoint.PolicyLayouts.Subject;
@@ -167,6 +168,7 @@ final class DnsSnooper {
         Label lost = new Label("stream is lost");
         pipeline.copy(Scratch.of(Scratch.SIDE), pipeline.side);
         pipeline.copy(Scratch.of(Scratch.EPOCH), pipeline.state.get(State.EPOCH));
+        requireGenuineSource();
         findEnd();
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, tcp);
         asm.load(R1, pipeline.transportOffset)
@@ -193,6 +195,15 @@ final class DnsSnooper {
         asm.jump(done).label(lost);
         pipeline.delete(Table.DNS_STREAMS, flow);
         asm.jump(incomplete);
+    }
+
+    private void requireGenuineSource() {
+        Label genuine = new Label("source is not masqueraded");
+        pipeline.lookUp(Table.DNS_SERVERS, flow.get(Key.ADDRESS), genuine);
+        pipeline.jumpIf(Server.IS_AT_BRIDGE.at(R0), EQUAL, 0, genuine);
+        pipeline.jumpIf(pipeline.isFromHostStack, NOT_EQUAL, 0, genuine);
+        pipeline.jumpIf(pipeline.opener, NOT_EQUAL, Connection.OPENED_BY_HOST, incomplete);
+        asm.label(genuine);
     }
 
     /** Short frames are padded. The length field is 0 above 64 KB. */

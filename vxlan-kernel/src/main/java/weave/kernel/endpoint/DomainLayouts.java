@@ -122,6 +122,9 @@ final class DomainLayouts {
         static final Struct LAYOUT = new Struct();
         static final Field GRACE_TICKS = LAYOUT.u32();
 
+        /** 1 for one of {@link Resolvers#atBridge}. */
+        static final Field IS_AT_BRIDGE = LAYOUT.u32();
+
         private Server() {}
     }
 

@@ -19,7 +19,8 @@ public record DomainStatus(Optional<String> unsupported, Map<Integer, Counts> co
      * @param learned address records that were stored or refreshed
      * @param untrustedQueries UDP queries and TCP connections to port 53 of other servers
      * @param lastUntrusted the latest of those servers
-     * @param incompleteAnswers answers that were fragmented, or that had no room in the tables
+     * @param incompleteAnswers answers that were fragmented, masqueraded, on a TCP connection from
+     *     before the rules, or without room in the tables
      * @param evicted addresses that gave way to others before they had expired
      */
     public record Counts(

@@ -51,13 +51,16 @@ final class LearningTables {
         gone.removeAll(resolvers.addresses());
         MapEntries.remove(map, gone, key);
         // Equals no real value, so that a failure below is retried.
-        written = new Resolvers(resolvers.addresses(), -1);
+        written = new Resolvers(resolvers.addresses(), Set.of(), -1);
         int grace = resolvers.graceSeconds() == 0 ? 0 : Clock.ticks(resolvers.graceSeconds());
         MapEntries.put(
                 map,
                 resolvers.addresses(),
                 key,
-                (value, _) -> Server.GRACE_TICKS.set(value, grace));
+                (value, address) -> {
+                    Server.GRACE_TICKS.set(value, grace);
+                    Server.IS_AT_BRIDGE.set(value, resolvers.atBridge().contains(address) ? 1 : 0);
+                });
         written = resolvers;
     }
 

@@ -148,6 +148,18 @@ class DomainRulesTest {
     }
 
     @Test
+    void shouldLearnOnlyFromTheHostsSocketsWhenTheResolverHasTheBridgesAddress() {
+        byte[] answer =
+                DnsMessages.answer(client.ask(ResolvingPort.BRIDGE, API), API, 30, List.of(ONE));
+
+        client.receive(ResolvingPort.BRIDGE, answer);
+        assertFalse(client.connects(ONE, 443));
+
+        client.port.receiveFromHost(ResolvingPort.reply(ResolvingPort.BRIDGE, answer));
+        assertTrue(client.connects(ONE, 443));
+    }
+
+    @Test
     void shouldExpireEachAddressByItselfWhenTtlAndGraceAreOver() {
         client.resolve(API, 10, ONE);
         client.resolve(API, 3600, TWO);

@@ -36,6 +36,7 @@ final class ResolvingPort implements AutoCloseable {
     static final AddressPrefix CLIENT_V6 = address("fd00::2");
     static final AddressPrefix RESOLVER = address("10.96.0.10");
     static final AddressPrefix RESOLVER_V6 = address("fd01::10");
+    static final AddressPrefix BRIDGE = address("10.32.0.1");
     static final AddressPrefix DENIED_RANGE = address("203.0.113.0/24");
     static final int GRACE_SECONDS = 60;
     static final int DNS_CLIENT_PORT = 40_053;
@@ -83,7 +84,9 @@ final class ResolvingPort implements AutoCloseable {
 
     void allow(String... rules) {
         PolicyTables tables = compile(rules);
-        port.enforcer.resolvers(new Resolvers(Set.of(RESOLVER, RESOLVER_V6), GRACE_SECONDS));
+        port.enforcer.resolvers(
+                new Resolvers(
+                        Set.of(RESOLVER, RESOLVER_V6, BRIDGE), Set.of(BRIDGE), GRACE_SECONDS));
         port.enforcer.enforce(tables, Map.of(TestPort.INDEX, tables.containers().get(WORKLOAD)));
     }
 
