@@ -2,6 +2,7 @@ package weave.tools.policy;
 
 import static weave.tools.policy.PolicyProblem.Kind.DOUBTFUL;
 import static weave.tools.policy.PolicyProblem.Kind.FAULTY;
+import static weave.tools.policy.PolicyProblem.Kind.IGNORED;
 import static weave.tools.policy.PolicyProblem.Kind.NONCONFORMING;
 
 import java.time.OffsetDateTime;
@@ -33,16 +34,42 @@ final class MetadataValidator {
     }
 
     void check(PolicyField object) {
-        Optional<PolicyField> version = object.find("apiVersion");
-        if (version.isEmpty()) {
-            problems.add(NONCONFORMING, object, "apiVersion is missing: expected " + API_VERSION);
-        } else if (!version.get().node().text().equals(API_VERSION)) {
-            problems.invalid(NONCONFORMING, version.get(), API_VERSION);
-        }
+        apiVersion(object, List.of(API_VERSION));
         object.find("status")
                 .ifPresent(status -> problems.invalid(NONCONFORMING, status, "no status"));
         PolicyField metadata = object.required("metadata");
         metadata.children().forEach(field -> field(metadata, field));
+    }
+
+    /** For a ClusterNetworkPolicy, which may have a status. */
+    void checkClusterScoped(PolicyField object) {
+        apiVersion(object, TieredPolicyParser.API_VERSIONS);
+        PolicyField metadata = object.required("metadata");
+        for (PolicyField field : metadata.children().toList()) {
+            if (field.node().key().equals("namespace")) {
+                if (!isUnset(field)) {
+                    problems.add(
+                            IGNORED,
+                            field,
+                            field.path() + " has no effect: select namespaces in spec.subject");
+                }
+            } else if (field.node().key().equals("ingress")
+                    || field.node().key().equals("egress")) {
+                throw field.invalid("it in spec");
+            } else {
+                field(metadata, field);
+            }
+        }
+    }
+
+    private void apiVersion(PolicyField object, List<String> known) {
+        Optional<PolicyField> version = object.find("apiVersion");
+        String expected = String.join(" or ", known);
+        if (version.isEmpty()) {
+            problems.add(NONCONFORMING, object, "apiVersion is missing: expected " + expected);
+        } else if (!known.contains(version.get().node().text())) {
+            problems.invalid(NONCONFORMING, version.get(), expected);
+        }
     }
 
     private void field(PolicyField metadata, PolicyField field) {

@@ -1,7 +1,10 @@
 package weave.tools.policy;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import weave.core.policy.DomainPattern;
 
 /** The syntax of names and labels: Kubernetes' rules, and the looser ones of other runtimes. */
 public final class NameSyntax {
@@ -17,6 +20,9 @@ public final class NameSyntax {
     private static final Pattern DOCKER_LABEL =
             Pattern.compile("[A-Za-z0-9/](?:[-A-Za-z0-9_./:@+]*[A-Za-z0-9/])?");
     private static final Pattern CONTAINER_GLOB = Pattern.compile("[-A-Za-z0-9_.:@+*]+");
+
+    /** As in the CRD, whose range A-z also admits a leading underscore. */
+    private static final Pattern DOMAIN_LABEL = Pattern.compile("[A-z0-9](?:[-\\w]*[A-Za-z0-9])?");
 
     private NameSyntax() {}
 
@@ -43,6 +49,23 @@ public final class NameSyntax {
 
     static boolean isAnnotationKey(String text) {
         return isLabelKey(text.toLowerCase(Locale.ROOT));
+    }
+
+    /** Two or more labels, perhaps after {@code *.} or before a final dot. */
+    static boolean isDomainPattern(String text) {
+        String name = text.startsWith("*.") ? text.substring(2) : text;
+        List<String> labels =
+                List.of(
+                        name.substring(0, name.length() - (name.endsWith(".") ? 1 : 0))
+                                .split("\\.", -1));
+        return labels.size() > 1 && labels.stream().allMatch(DOMAIN_LABEL.asMatchPredicate());
+    }
+
+    /** Whether it matches any name that is short enough for DNS. */
+    static boolean fitsDns(DomainPattern pattern) {
+        return pattern.toString().length() <= DomainPattern.NAME_LENGTH_MAX
+                && Stream.of(pattern.domain().split("\\.", -1))
+                        .allMatch(label -> label.length() <= LABEL_MAX);
     }
 
     static boolean isPortName(String text) {

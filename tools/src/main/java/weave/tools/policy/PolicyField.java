@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * A value within a policy object, with its position for messages. Unknown fields are rejected:
  * ignoring a misspelt one could allow traffic that it was meant to block.
  *
- * @param source the file
+ * @param source the file; empty if messages need no position
  * @param owner the policy's name followed by ": "; empty until it is known
  * @param path from the object's root, such as {@code spec.ingress[0]}
  */
@@ -129,7 +129,9 @@ record PolicyField(String source, String owner, String path, SyntaxNode node) {
 
     /** Such as {@code policy.yaml, line 7: }. Objects from the API server have no lines. */
     String position() {
-        return source + (node.line() > 0 ? ", line " + node.line() : "") + ": ";
+        return source.isEmpty()
+                ? ""
+                : source + (node.line() > 0 ? ", line " + node.line() : "") + ": ";
     }
 
     static String truncate(String text) {

@@ -3,9 +3,7 @@ package weave.tools.policy;
 import static weave.tools.policy.MemoryBudget.OBJECT_BYTES;
 import static weave.tools.policy.MemoryBudget.REFERENCE_BYTES;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -63,6 +61,19 @@ public final class PolicyParser {
         this.isOfCluster = isOfCluster;
     }
 
+    /** For one object of a cluster. */
+    static PolicyParser forCluster() {
+        return new PolicyParser(new MemoryBudget(), true);
+    }
+
+    MemoryBudget budget() {
+        return budget;
+    }
+
+    boolean isOfCluster() {
+        return isOfCluster;
+    }
+
     /**
      * Parses a policy that an API server has validated.
      *
@@ -70,13 +81,11 @@ public final class PolicyParser {
      * @throws PolicyException if it is not a policy, or has an unknown field or value
      */
     public static NamespacePolicy policy(String place, JsonNode object) {
-        MemoryBudget budget = new MemoryBudget();
-        try (JsonParser parser = object.traverse()) {
-            TokenStream in = new TokenStream(parser, budget, () -> {});
-            in.next();
-            return new PolicyParser(budget, true)
-                    .policy(PolicyField.root(place, SyntaxNode.read(in, "", 0)));
-        } catch (IOException | MemoryBudget.Exceeded e) {
+        PolicyParser parser = forCluster();
+        try {
+            return parser.policy(
+                    PolicyField.root(place, SyntaxNode.of(place, object, parser.budget)));
+        } catch (MemoryBudget.Exceeded e) {
             throw new PolicyException(place + ": " + e.getMessage(), e);
         }
     }
@@ -136,16 +145,16 @@ public final class PolicyParser {
         return budget.share(
                 new PolicyRule(
                         budget.share(rule.list(peers).map(this::peer).toList()),
-                        ports(rule.list("ports"))),
+                        merged(rule.list("ports").map(PolicyParser::port))),
                 OBJECT_BYTES);
     }
 
     /** Merges numeric ports into one set, since there may be thousands. */
-    private List<PolicyPort> ports(Stream<PolicyField> all) {
+    List<PolicyPort> merged(Stream<PolicyPort> all) {
         List<PolicyPort> ports = new ArrayList<>();
         List<PortSet> numbers = new ArrayList<>();
         all.forEach(one -> {
-            switch (port(one)) {
+            switch (one) {
                 case PolicyPort.Numbers some -> numbers.add(some.ports());
                 case PolicyPort.Name name ->
                         ports.add(
@@ -195,7 +204,7 @@ public final class PolicyParser {
         return budget.share(new Peer.Block(prefix, budget.share(holes)), OBJECT_BYTES);
     }
 
-    private AddressPrefix prefix(PolicyField text) {
+    AddressPrefix prefix(PolicyField text) {
         return AddressPrefix.parse(text.text())
                 .map(prefix -> budget.share(prefix, RECORD_BYTES))
                 .orElseThrow(() -> text.invalid("a range like 10.0.0.0/8 or fd00::/8"));
@@ -235,18 +244,22 @@ public final class PolicyParser {
     }
 
     private static int number(PolicyField port) {
+        return number(port, "a port, 1 to 65535, or its name");
+    }
+
+    static int number(PolicyField port, String expected) {
         int number =
                 port.node().type() == SyntaxNode.Type.INTEGER
                         ? Integer.parseInt(port.node().text())
                         : 0;
         if (number < 1 || number > PORT_MAX) {
-            throw port.invalid("a port, 1 to 65535, or its name");
+            throw port.invalid(expected);
         }
         return number;
     }
 
     /** Parses a container selector, which may also match names and subnets. */
-    private Selector selector(PolicyField selector) {
+    Selector selector(PolicyField selector) {
         selector.allowOnly("matchLabels", "matchExpressions", "names", "subnets");
         return selector(
                 selector,
@@ -254,7 +267,7 @@ public final class PolicyParser {
                 selector.list("subnets").map(this::prefix).toList());
     }
 
-    private Selector labels(PolicyField selector) {
+    Selector labels(PolicyField selector) {
         return selector(
                 selector.allowOnly("matchLabels", "matchExpressions"), List.of(), List.of());
     }

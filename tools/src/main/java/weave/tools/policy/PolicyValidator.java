@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
 import weave.core.policy.NamespacePolicy;
-import weave.core.policy.Selector;
 import weave.tools.policy.PolicyProblem.Kind;
 
 /**
@@ -22,16 +21,28 @@ import weave.tools.policy.PolicyProblem.Kind;
 final class PolicyValidator {
     private static final Pattern PORT_RANGE = Pattern.compile("(\\d{1,5}) *[-:–] *(\\d{1,5})");
     private static final Pattern LEADING_ZERO = Pattern.compile("(^|[./])0\\d");
+    private static final int CIDR_LENGTH_MAX = 43;
 
-    private final ProblemCollector problems = new ProblemCollector();
+    private final ProblemCollector problems;
 
-    private PolicyValidator() {}
+    /** The kind of problem for a label that only other runtimes than Kubernetes permit. */
+    private final Kind foreignLabel;
+
+    private PolicyValidator(ProblemCollector problems, Kind foreignLabel) {
+        this.problems = problems;
+        this.foreignLabel = foreignLabel;
+    }
+
+    /** For the parts of a custom resource, whose selectors the API server does not validate. */
+    static PolicyValidator ofCustomResource(ProblemCollector problems) {
+        return new PolicyValidator(problems, DOUBTFUL);
+    }
 
     /**
      * @param policy the result of parsing the object
      */
     static List<PolicyProblem> check(PolicyField object, NamespacePolicy policy) {
-        PolicyValidator validator = new PolicyValidator();
+        PolicyValidator validator = new PolicyValidator(new ProblemCollector(), NONCONFORMING);
         PolicyField named = object.withOwner(policy.fullName());
         new MetadataValidator(validator.problems).check(named);
         named.find("spec").ifPresent(spec -> validator.spec(spec, policy));
@@ -49,7 +60,7 @@ final class PolicyValidator {
         spec.find("podSelector")
                 .ifPresent(selector -> {
                     selector(selector);
-                    if (isContradictory(policy.selector())) {
+                    if (Selectors.isContradictory(policy.selector())) {
                         problems.add(
                                 IGNORED,
                                 selector,
@@ -61,15 +72,6 @@ final class PolicyValidator {
         }
         rules(spec, "ingress", "from", policy.directions().contains(Direction.INGRESS));
         rules(spec, "egress", "to", policy.directions().contains(Direction.EGRESS));
-    }
-
-    private static boolean isContradictory(Selector selector) {
-        List<Selector.Term> onFixedLabels =
-                selector.terms().stream()
-                        .filter(term -> selector.labels().containsKey(term.key()))
-                        .toList();
-        return !new Selector(selector.labels(), onFixedLabels, List.of(), List.of())
-                .selects(selector.labels());
     }
 
     private void rules(PolicyField spec, String field, String peers, boolean isEnforced) {
@@ -93,7 +95,7 @@ final class PolicyValidator {
                 });
     }
 
-    private void empty(Kind kind, PolicyField parent, String field, String effect) {
+    void empty(Kind kind, PolicyField parent, String field, String effect) {
         parent.findIncludingNull(field)
                 .filter(_ -> !parent.hasContent(field))
                 .ifPresent(list ->
@@ -123,20 +125,43 @@ final class PolicyValidator {
         String text = field.text();
         AddressPrefix prefix = AddressPrefix.parse(text).orElseThrow();
         int slash = text.indexOf('/');
-        boolean isIpv6 = text.contains(":");
         if (slash < 0) {
             if (needsLength) {
-                problems.invalid(NONCONFORMING, field, text + (isIpv6 ? "/128" : "/32"));
+                problems.invalid(
+                        NONCONFORMING, field, text + (text.contains(":") ? "/128" : "/32"));
             }
             return prefix;
         }
-        AddressPrefix address = AddressPrefix.parse(text.substring(0, slash)).orElseThrow();
-        if (address.high() != prefix.high()
-                || address.low() != prefix.low()
-                || (isIpv6 ? prefix.isIpv4() : LEADING_ZERO.matcher(text).find())) {
+        if (hasHostBits(text, prefix) || isLegacyForm(text, prefix)) {
             problems.add(DOUBTFUL, field, field.describe() + ", which means " + prefix);
         }
         return prefix;
+    }
+
+    /** Checks a range as CEL's {@code isCIDR} does, which rejects the legacy forms. */
+    void strictCidr(PolicyField field, boolean allowsHostBits) {
+        String text = field.text();
+        AddressPrefix prefix = AddressPrefix.parse(text).orElseThrow();
+        if (text.contains("/")
+                && (isLegacyForm(text, prefix)
+                        || text.matches(".*/0\\d+")
+                        || text.length() > CIDR_LENGTH_MAX
+                        || (!allowsHostBits && hasHostBits(text, prefix)))) {
+            problems.invalid(NONCONFORMING, field, prefix.toString());
+        } else {
+            cidr(field, true);
+        }
+    }
+
+    private static boolean hasHostBits(String text, AddressPrefix prefix) {
+        AddressPrefix address =
+                AddressPrefix.parse(text.substring(0, text.indexOf('/'))).orElseThrow();
+        return address.high() != prefix.high() || address.low() != prefix.low();
+    }
+
+    /** An IPv4-mapped address, or one with leading zeros. */
+    private static boolean isLegacyForm(String text, AddressPrefix prefix) {
+        return text.contains(":") ? prefix.isIpv4() : LEADING_ZERO.matcher(text).find();
     }
 
     private void port(PolicyField port) {
@@ -154,14 +179,18 @@ final class PolicyValidator {
                     FAULTY, port, "one number, or a name: up to 15 of a-z, 0-9 and single '-'");
         } else {
             problems.checkQuoted(port);
-            problems.add(
-                    DOUBTFUL,
-                    port,
-                    port.describe() + ", which matches only in Kubernetes pods: use the number");
+            portName(port);
         }
     }
 
-    private void selector(PolicyField selector) {
+    void portName(PolicyField port) {
+        problems.add(
+                DOUBTFUL,
+                port,
+                port.describe() + ", which matches only in Kubernetes pods: use the number");
+    }
+
+    void selector(PolicyField selector) {
         selector.find("matchLabels").stream()
                 .flatMap(PolicyField::children)
                 .forEach(label -> {
@@ -185,7 +214,7 @@ final class PolicyValidator {
 
     private void key(PolicyField at, String key) {
         if (!NameSyntax.isLabelKey(key)) {
-            problems.invalidKey(NameSyntax.isPlausibleKey(key) ? NONCONFORMING : FAULTY, at, key);
+            problems.invalidKey(NameSyntax.isPlausibleKey(key) ? foreignLabel : FAULTY, at, key);
         }
     }
 
@@ -196,7 +225,7 @@ final class PolicyValidator {
                     DOUBTFUL, value, value.path() + " is empty, and matches only an empty label");
         } else if (!NameSyntax.isLabelValue(value.text())) {
             problems.invalid(
-                    NameSyntax.isPlausibleValue(value.text()) ? NONCONFORMING : FAULTY,
+                    NameSyntax.isPlausibleValue(value.text()) ? foreignLabel : FAULTY,
                     value,
                     ProblemCollector.LABEL_VALUE);
         }

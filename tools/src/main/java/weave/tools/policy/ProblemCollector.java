@@ -18,9 +18,18 @@ final class ProblemCollector {
     private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
 
     void add(Kind kind, PolicyField at, String text) {
-        if (counts.merge(kind, 1, Integer::sum) <= PER_KIND_MAX) {
-            all.add(new PolicyProblem(kind, at.position(), at.owner() + text));
+        add(new PolicyProblem(kind, at.position(), at.owner() + text));
+    }
+
+    void add(PolicyProblem problem) {
+        if (counts.merge(problem.kind(), 1, Integer::sum) <= PER_KIND_MAX) {
+            all.add(problem);
         }
+    }
+
+    /** Includes those that were not kept. */
+    int count(Kind kind) {
+        return counts.getOrDefault(kind, 0);
     }
 
     /** Reports an invalid value, and what is expected instead. */

@@ -70,7 +70,7 @@ final class Quarantine {
     }
 
     /** Keeps the valid conditions. For a label with an invalid value, only the key is required. */
-    private static Selector widened(Selector selector) {
+    static Selector widened(Selector selector) {
         Map<String, String> labels = new HashMap<>();
         List<Term> terms = new ArrayList<>();
         selector.labels()

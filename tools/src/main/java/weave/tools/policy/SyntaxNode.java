@@ -3,6 +3,8 @@ package weave.tools.policy;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,6 +42,21 @@ record SyntaxNode(Type type, String key, int line, String text, List<SyntaxNode>
 
     static SyntaxNode object(int line, List<SyntaxNode> fields) {
         return new SyntaxNode(Type.OBJECT, "", line, "", fields);
+    }
+
+    /**
+     * Converts a tree from the API server.
+     *
+     * @param place its origin, for messages
+     */
+    static SyntaxNode of(String place, JsonNode tree, MemoryBudget budget) {
+        try (JsonParser parser = (tree.isMissingNode() ? NullNode.instance : tree).traverse()) {
+            TokenStream in = new TokenStream(parser, budget, () -> {});
+            in.next();
+            return read(in, "", 0);
+        } catch (IOException e) {
+            throw new PolicyException(place + ": " + e.getMessage(), e);
+        }
     }
 
     static int line(JsonParser in) {
