@@ -45,6 +45,7 @@ final class BridgeListeners implements AutoCloseable {
     private Cancellable subscription = () -> {};
     private boolean isClosed;
 
+    private volatile Runnable changed = () -> {};
     private volatile List<InetAddress> served = List.of();
     private volatile Map<InetAddress, String> failures = Map.of();
 
@@ -107,7 +108,11 @@ final class BridgeListeners implements AutoCloseable {
                 open(address).ifPresent(reason -> failed.put(address, reason));
             }
         }
+        List<InetAddress> before = served;
         served = addresses.stream().filter(listeners::containsKey).toList();
+        if (!served.equals(before)) {
+            changed.run();
+        }
         failures = failed;
         return failed.isEmpty();
     }
@@ -142,6 +147,11 @@ final class BridgeListeners implements AutoCloseable {
     /** The addresses that have a listener, the preferred one first. Does not block. */
     List<InetAddress> served() {
         return served;
+    }
+
+    /** Sets the one listener for changes of {@link #served}. It must not block. */
+    void onChange(Runnable listener) {
+        changed = listener;
     }
 
     /** Why an address has no listener; empty if it has one, or should have none. */

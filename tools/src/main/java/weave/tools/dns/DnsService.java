@@ -1,5 +1,6 @@
 package weave.tools.dns;
 
+import weave.tools.workload.DnsListeners;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -275,6 +276,12 @@ public final class DnsService implements Service {
         return bridgeListeners
                 .filter(all -> all.served().isEmpty() && all.trouble().isPresent())
                 .isPresent();
+    }
+
+    /** For network policy, which begins after this service. */
+    public DnsListeners listeners() {
+        return new ServedAddresses(
+                bridgeAddresses.host(), this::listenAddress, () -> bridgeListeners);
     }
 
     private final class ForContainers implements LocalDnsServer {

@@ -8,12 +8,14 @@ import java.util.Optional;
  * @param egressToNode {@code --allow-egress-to-node}; empty if it is not set
  * @param keepsClientAddresses {@code --no-masq-local}
  * @param selectsPodsOnly {@code --select-pods-only}
+ * @param isInCluster whether a cluster supplies the labels of nodes and namespaces
  */
 public record HostBehaviour(
         Optional<Boolean> egressToNode,
         Takeover takeover,
         boolean keepsClientAddresses,
-        boolean selectsPodsOnly) {
+        boolean selectsPodsOnly,
+        boolean isInCluster) {
     /** Whether egress-isolated containers may connect to this host, as Weave Net allowed. */
     boolean isEgressToNodeAllowed() {
         return egressToNode.orElseGet(takeover::isRecorded);

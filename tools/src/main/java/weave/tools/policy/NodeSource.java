@@ -1,5 +1,6 @@
 package weave.tools.policy;
 
+import weave.core.policy.Node;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,22 @@ public record NodeSource(HostService hosts, HostBehaviour behaviour) implements 
 
     @Override
     public Snapshot snapshot() {
-        return new Snapshot(List.of(), Map.of(), List.of(), List.of(), hosts.nodes());
+        List<Node> nodes =
+                behaviour.isInCluster()
+                        ? hosts.nodes()
+                        : hosts.nodes().stream().map(NodeSource::withHostnameLabel).toList();
+        return new Snapshot(List.of(), Map.of(), List.of(), List.of(), nodes);
+    }
+
+    private static Node withHostnameLabel(Node node) {
+        return new Node(
+                node.name(),
+                node.addresses(),
+                node.bridgeAddresses(),
+                node.bridgeMac(),
+                node.interfaceAddresses(),
+                node.isLocal(),
+                Optional.of(Map.of("kubernetes.io/hostname", node.name())));
     }
 
     @Override

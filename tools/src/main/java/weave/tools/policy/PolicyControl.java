@@ -3,11 +3,7 @@ package weave.tools.policy;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,21 +11,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
-import weave.core.policy.AddressRanges;
-import weave.core.policy.Direction;
-import weave.core.policy.NamespacePolicy;
-import weave.core.policy.Network;
 import weave.core.policy.Policies;
-import weave.core.policy.PolicyCompiler;
-import weave.core.policy.PolicyTables;
-import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.LearnedName;
 import weave.kernel.endpoint.PolicyEnforcer;
-import weave.kernel.endpoint.Sources;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.tools.daemon.findings.Finding;
@@ -226,123 +213,15 @@ public final class PolicyControl implements AutoCloseable {
             return;
         }
         long began = System.nanoTime();
-        List<PolicySource.Snapshot> snapshots = new ArrayList<>();
-        Map<String, Workload> byName = new HashMap<>();
-        for (PolicySource source : sources) {
-            snapshots.add(source.snapshot());
-            if (!source.isOfOtherHosts()) {
-                snapshots
-                        .getLast()
-                        .workloads()
-                        .forEach(one -> byName.putIfAbsent(one.fullName(), one));
-            }
-        }
-        PolicySource.Snapshot desired = PolicySource.Snapshot.merge(snapshots);
-        Map<String, Map<String, String>> namespaces = new HashMap<>(desired.namespaces());
-        namespaces.computeIfAbsent(DEFAULT_NAMESPACE, name -> Map.of(NAMESPACE_LABEL, name));
-        Map<Integer, Workload> localByPort = new LinkedHashMap<>();
-        List<LocalEndpoint> unknown = new ArrayList<>();
-        occupants.forEach((port, occupant) ->
-                currentWorkload(occupant, byName)
-                        .ifPresentOrElse(
-                                one -> localByPort.put(port, one),
-                                () -> unknown.add(occupant.endpoint())));
-        Set<String> localNamespaces = new HashSet<>(Set.of(DEFAULT_NAMESPACE));
-        localByPort.values().forEach(one -> localNamespaces.add(one.namespace()));
-        unknown.forEach(one -> localNamespaces.add(one.namespace()));
-        List<NamespacePolicy> expanded = Quarantine.expand(desired.policies(), localNamespaces);
-        boolean isTooLarge = PeerLimit.isExceeded(expanded, localByPort.values());
-        List<NamespacePolicy> all =
-                isTooLarge ? expanded.stream().map(PeerLimit::withoutRules).toList() : expanded;
-        Policies policies = Policies.of(desired.tiered(), all, namespaces);
-        Set<AddressPrefix> localAddresses = new HashSet<>();
-        localByPort.values().forEach(one -> localAddresses.addAll(one.addresses()));
-        List<Workload> workloads = new ArrayList<>(localByPort.values());
-        desired.workloads().stream()
-                .filter(one -> one.addresses().stream().noneMatch(localAddresses::contains))
-                .forEach(workloads::add);
-        Optional<HostBehaviour> host =
-                sources.stream().flatMap(one -> one.hostBehaviour().stream()).findFirst();
-        List<Workload> selectedOutsiders = List.of();
-        if (host.filter(HostBehaviour::selectsPodsOnly).isEmpty()) {
-            selectedOutsiders = workloads.stream().filter(Workload::isOutsider).toList();
-            workloads.replaceAll(one -> one.asOutsider(false));
-            localByPort.replaceAll((_, one) -> one.asOutsider(false));
-        }
-        Network network =
-                new Network(
-                        workloads,
-                        desired.nodes(),
-                        desired.services(),
-                        host.filter(HostBehaviour::isEgressToNodeAllowed).isPresent(),
-                        sources.stream()
-                                .flatMap(one -> one.finalAtBridge().stream())
-                                .collect(Collectors.toSet()),
-                        sources.stream()
-                                .map(PolicySource::ranges)
-                                .reduce(AddressRanges.NONE, AddressRanges::plus));
-        PolicyTables tables = PolicyCompiler.compile(policies, localByPort.values(), network);
-        Map<Integer, Sides> subjects = new HashMap<>();
-        localByPort.forEach((port, one) -> subjects.put(port, tables.containers().get(one)));
-        unknown.forEach(one -> subjects.put(one.port(), sidesOfUnknown(one, all)));
-        Sources verified = sourceTable.build(localByPort, unknown, workloads, desired.nodes());
-        String trouble = enforce(verified, tables, subjects);
+        PolicyPlan plan = new PolicyPlan(sources, occupants);
+        Optional<String> refusal = enforce(plan);
         if (!hasApplied) {
             beforeTakeover.run();
             guard(occupants.keySet());
             hasApplied = true;
         }
-        findings =
-                Stream.concat(
-                                ServiceFindings.of(network, tables).stream(),
-                                OutsiderFindings.of(tables, selectedOutsiders).stream())
-                        .toList();
-        state =
-                new PolicyState(
-                        policies,
-                        localByPort,
-                        workloads,
-                        PolicyStatus.containers(policies, localByPort.values()),
-                        unknown,
-                        Optional.ofNullable(isTooLarge ? PeerLimit.EXCEEDED : trouble),
-                        System.nanoTime() - began,
-                        new PolicyState.Enforced(
-                                network,
-                                trouble == null ? tables : tables.closed(),
-                                subjects,
-                                host.filter(HostBehaviour::keepsClientAddresses).isPresent()));
-    }
-
-    /** The source's current data, else the result of identification, with the local addresses. */
-    private static Optional<Workload> currentWorkload(
-            PortOccupant occupant, Map<String, Workload> byName) {
-        return Optional.ofNullable(byName.get(occupant.endpoint().name()))
-                .or(occupant::workload)
-                .map(one -> one.at(occupant.endpoint().addresses()));
-    }
-
-    /**
-     * An unidentified container is blocked in each direction that its namespace has a policy for.
-     */
-    private static Sides sidesOfUnknown(LocalEndpoint endpoint, List<NamespacePolicy> policies) {
-        if (endpoint.isUnidentifiedPod() && !policies.isEmpty()) {
-            // It may be in any namespace, and other hosts would take it for a plain container.
-            return new Sides(PolicyTables.CLOSED, PolicyTables.CLOSED);
-        }
-        String namespace = endpoint.namespace();
-        return new Sides(
-                sideOfUnknown(namespace, Direction.INGRESS, policies),
-                sideOfUnknown(namespace, Direction.EGRESS, policies));
-    }
-
-    private static int sideOfUnknown(
-            String namespace, Direction direction, List<NamespacePolicy> policies) {
-        return policies.stream()
-                        .anyMatch(policy ->
-                                policy.namespace().equals(namespace)
-                                        && policy.directions().contains(direction))
-                ? PolicyTables.CLOSED
-                : PolicyTables.OPEN;
+        findings = plan.findings();
+        state = plan.enforced(refusal, began);
     }
 
     /** Existing ports have the previous daemon's policy programs, or none. */
@@ -355,21 +234,22 @@ public final class PolicyControl implements AutoCloseable {
         }
     }
 
-    /** Returns an error message, or {@code null} on success. */
-    private String enforce(Sources verified, PolicyTables tables, Map<Integer, Sides> subjects) {
+    /** Returns the error message if the kernel refuses. */
+    private Optional<String> enforce(PolicyPlan plan) {
         try {
-            enforcer.sources(verified);
-            enforcer.enforce(tables, subjects);
-            return null;
+            enforcer.sources(plan.sources(sourceTable));
+            enforcer.resolvers(plan.resolvers());
+            enforcer.enforce(plan.tables(), plan.subjects());
+            return Optional.empty();
         } catch (LinuxException refused) {
-            enforcer.enforce(tables.closed(), subjects);
+            enforcer.enforce(plan.tables().closed(), plan.subjects());
             String message =
                     "the kernel rejected the policies, so all isolated containers are blocked: "
                             + refused.getMessage();
             if (state.trouble().isEmpty()) {
                 LOG.log(Level.ERROR, message);
             }
-            return message;
+            return Optional.of(message);
         }
     }
 

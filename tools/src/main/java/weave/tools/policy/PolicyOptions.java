@@ -56,6 +56,23 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
                             + " only its own pods. [they match other containers of the mesh too]")
     boolean selectsPodsOnly;
 
+    @Option(
+            names = ResolverSettings.FLAG,
+            paramLabel = "<list>",
+            description =
+                    "DNS servers whose answers count for domainNames rules: addresses,"
+                            + " <namespace>/<service>, cluster (its DNS) and weave (this daemon's)."
+                            + " [cluster,weave]")
+    List<String> resolvers = new ArrayList<>();
+
+    @Option(
+            names = ResolverSettings.GRACE_FLAG,
+            paramLabel = "<time>",
+            description =
+                    "How long a domainNames rule allows an address after its TTL, from 1s to 1h."
+                            + " [1m]")
+    String grace;
+
     @Override
     public PolicySettings settings(NodeConfig node, Environment environment) {
         String accepted = "the path of a file";
@@ -67,6 +84,7 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
                 Arguments.path("--policy", file, accepted),
                 ofCluster && node.isKubernetesNode(),
                 SourceRules.parse(isStrict, exempt),
-                selectsPodsOnly);
+                selectsPodsOnly,
+                ResolverSettings.parse(resolvers, grace));
     }
 }

@@ -103,6 +103,7 @@ public final class PolicyService implements Service, WorkloadListener {
      *     enforced
      * @param nodePods called only while pods that Weave Net attached are unidentified
      * @param nodeSources creates the sources of the hosts' addresses
+     * @param addressSources supply the address ranges and the trusted resolvers
      * @param askPeers asks the other hosts for their workloads
      * @return empty if policy is off
      * @throws HostException if the policy file is invalid, or the kernel too old
@@ -114,6 +115,7 @@ public final class PolicyService implements Service, WorkloadListener {
             Supplier<PolicySource> clusterSource,
             InheritedPods.Lister nodePods,
             Supplier<List<PolicySource>> nodeSources,
+            List<PolicySource> addressSources,
             Supplier<RemoteHosts> askPeers,
             WorkloadRegistry registry,
             ControlLoop loop) {
@@ -141,6 +143,7 @@ public final class PolicyService implements Service, WorkloadListener {
         }
         List<PolicySource> hosts = nodeSources.get();
         all.addAll(hosts);
+        all.addAll(addressSources);
         all.add(new MeshSource(registry, loop, cluster, memory(node, registry, peers, hosts)));
         all.add(new HostSource(registry, cluster.isPresent()));
         PolicyService service =

@@ -10,9 +10,14 @@ import java.util.Optional;
  * @param ofCluster whether the Kubernetes cluster's policies are enforced
  * @param sources how source addresses are verified while policy is on
  * @param selectsPodsOnly whether the peer selectors of the cluster's policies match only its pods
+ * @param resolvers whose answers count for rules with domain names
  */
 public record PolicySettings(
-        Optional<Path> file, boolean ofCluster, SourceRules sources, boolean selectsPodsOnly) {
+        Optional<Path> file,
+        boolean ofCluster,
+        SourceRules sources,
+        boolean selectsPodsOnly,
+        ResolverSettings resolvers) {
     /** Whether network policy is enabled. */
     public boolean isOn() {
         return file.isPresent() || ofCluster;

@@ -1,5 +1,6 @@
 package weave.tools.policy;
 
+import weave.core.policy.Network;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -127,6 +128,11 @@ public interface PolicySource extends AutoCloseable {
     /** The address ranges of the network that this source knows. */
     default AddressRanges ranges() {
         return AddressRanges.NONE;
+    }
+
+    /** The DNS servers that this source trusts; asked only while a rule has a domain name. */
+    default Optional<TrustedResolvers> resolvers(Network network) {
+        return Optional.empty();
     }
 
     /** The source's current error in one line; empty if there is none. */

@@ -174,7 +174,8 @@ final class NodeServices {
         var translation = services.add(ServiceTranslation.NAME, this::translation);
         services.require("endpoints", this::endpoints);
         var hosts = services.require("hosts", () -> hosts(ring));
-        var policy = services.require("policy", () -> hosts.flatMap(all -> policy(all, directory)));
+        var policy =
+                services.require("policy", () -> hosts.flatMap(all -> policy(all, directory, dns)));
         var metadata =
                 services.add(
                         ClusterMetadataService.NAME,
@@ -357,7 +358,7 @@ final class NodeServices {
     }
 
     private Optional<PolicyService> policy(
-            HostService hosts, Optional<DirectoryService> directory) {
+            HostService hosts, Optional<DirectoryService> directory, Optional<DnsService> dns) {
         PolicySources sources = new PolicySources(config, store, hosts, cluster);
         boolean showsCallers = ipamSettings.filter(IpamSettings::showsCallers).isPresent();
         Supplier<List<PolicySource>> nodes = () -> sources.nodes(showsCallers);
@@ -373,6 +374,7 @@ final class NodeServices {
                                 () -> sources.cluster(workloads),
                                 sources::nodePods,
                                 nodes,
+                                sources.addresses(workloads, dns.map(DnsService::listeners)),
                                 () -> directory.orElseThrow().askPeers(mesh),
                                 workloads,
                                 loop));

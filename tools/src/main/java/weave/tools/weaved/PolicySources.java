@@ -1,5 +1,12 @@
 package weave.tools.weaved;
 
+import weave.tools.workload.DnsListeners;
+import weave.tools.policy.ResolverSource;
+import weave.tools.policy.RangeSource;
+import weave.tools.policy.PolicySettings;
+import weave.tools.ipam.IpamOptions;
+import weave.gossip.ipam.Cidr;
+import java.util.ArrayList;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +69,20 @@ final class PolicySources {
                 all -> NodePeers.find(node, all.snapshot().nodes(), hosts.peers()));
     }
 
+    /** The sources of the overlay's ranges and of the trusted resolvers. */
+    List<PolicySource> addresses(WorkloadRegistry workloads, Optional<DnsListeners> dns) {
+        PolicySettings settings = config.of(PolicyOptions.class);
+        List<Cidr> ranges = new ArrayList<>();
+        config.of(IpamOptions.class)
+                .ifPresent(ipam -> {
+                    ranges.add(ipam.range());
+                    ipam.ipv6().mapping(ipam.range()).ifPresent(ipv6 -> ranges.add(ipv6.prefix()));
+                });
+        return List.of(
+                new RangeSource(ranges, workloads::snapshot, config.node().isKubernetesNode()),
+                new ResolverSource(settings.resolvers(), workloads.host(), dns));
+    }
+
     /** The cluster's nodes come first, so that their names are kept. */
     List<PolicySource> nodes(boolean keepsClientAddresses) {
         Takeover takeover = new Takeover(store);
@@ -72,7 +93,8 @@ final class PolicySources {
                                 config.of(NodeEgressOptions.class),
                                 takeover,
                                 keepsClientAddresses,
-                                config.of(PolicyOptions.class).selectsPodsOnly()));
+                                config.of(PolicyOptions.class).selectsPodsOnly(),
+                                config.of(PolicyOptions.class).ofCluster()));
         clusterNodes =
                 watches.filter(_ -> config.of(PolicyOptions.class).ofCluster())
                         .map(shared -> new ClusterNodes(shared, takeover));
