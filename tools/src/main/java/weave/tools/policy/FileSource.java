@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import weave.core.policy.NamespacePolicy;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
@@ -33,7 +32,7 @@ public final class FileSource implements PolicySource {
     private final Task watch = new Task("policy file", this::poll).every(INTERVAL);
 
     private Runnable changed = () -> {};
-    private volatile List<NamespacePolicy> policies = List.of();
+    private volatile Snapshot snapshot = Snapshot.EMPTY;
     private volatile List<Finding> findings = List.of();
     private volatile String trouble;
 
@@ -78,7 +77,14 @@ public final class FileSource implements PolicySource {
     }
 
     private void adopt(LoadedPolicies loaded) {
-        policies = loaded.policies();
+        snapshot =
+                new Snapshot(
+                        loaded.policies(),
+                        Map.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        loaded.tiered());
         findings = loaded.findings();
         trouble = null;
         isLoaded = true;
@@ -123,7 +129,8 @@ public final class FileSource implements PolicySource {
                 return;
             }
             adopt(loaded);
-            LOG.log(Level.INFO, path + " read; policies: " + policies.size());
+            int count = snapshot.policies().size() + snapshot.tiered().size();
+            LOG.log(Level.INFO, path + " read; policies: " + count);
             changed.run();
         } catch (PolicyException broken) {
             reject(broken);
@@ -167,7 +174,7 @@ public final class FileSource implements PolicySource {
 
     @Override
     public Snapshot snapshot() {
-        return new Snapshot(policies, Map.of(), List.of());
+        return snapshot;
     }
 
     @Override

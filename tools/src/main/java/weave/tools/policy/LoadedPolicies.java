@@ -1,5 +1,6 @@
 package weave.tools.policy;
 
+import weave.core.policy.TieredPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -17,6 +18,7 @@ final class LoadedPolicies implements PolicyFile.Listener {
 
     private final String file;
     private final List<NamespacePolicy> policies = new ArrayList<>();
+    private final List<TieredPolicy> tiered = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
     private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
 
@@ -27,6 +29,16 @@ final class LoadedPolicies implements PolicyFile.Listener {
     @Override
     public void policy(String name, List<NamespacePolicy> enforced, List<PolicyProblem> problems) {
         policies.addAll(enforced);
+        report(name, problems, "the policy isolates its containers and allows nothing");
+    }
+
+    @Override
+    public void tiered(TieredPolicyParser.Checked checked) {
+        tiered.add(checked.policy());
+        report(checked.policy().name(), checked.problems(), TieredPolicyParser.EFFECT_OF_FAULT);
+    }
+
+    private void report(String name, List<PolicyProblem> problems, String effectOfFault) {
         Optional<PolicyProblem> worst =
                 problems.stream()
                         .filter(problem -> problem.kind() != Kind.DOUBTFUL)
@@ -34,7 +46,9 @@ final class LoadedPolicies implements PolicyFile.Listener {
         if (worst.isPresent()
                 && counts.merge(worst.get().kind(), 1, Integer::sum) <= FINDINGS_MAX) {
             String subject = PolicyException.oneLine(PolicyField.truncate(name));
-            findings.add(finding(worst.get().kind(), subject, worst.get().message()));
+            Kind kind = worst.get().kind();
+            String effect = kind == Kind.FAULTY ? "; " + effectOfFault : "";
+            findings.add(finding(kind, subject, worst.get().message() + effect));
         }
     }
 
@@ -50,7 +64,7 @@ final class LoadedPolicies implements PolicyFile.Listener {
                     Finding.fail(
                             "PolicyInvalid",
                             subject,
-                            message + "; the policy isolates its containers and allows nothing",
+                            message,
                             remedy);
             case NONCONFORMING ->
                     Finding.warn(
@@ -64,6 +78,10 @@ final class LoadedPolicies implements PolicyFile.Listener {
 
     List<NamespacePolicy> policies() {
         return List.copyOf(policies);
+    }
+
+    List<TieredPolicy> tiered() {
+        return List.copyOf(tiered);
     }
 
     List<Finding> findings() {

@@ -1,5 +1,7 @@
 package weave.tools.policy;
 
+import weave.core.policy.TieredPolicy;
+import weave.core.policy.ClusterRule;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -22,15 +24,36 @@ final class PeerLimit {
 
     private PeerLimit() {}
 
-    /** Counts only the policies that select one of these containers. */
+    /** Without tiers. */
     static boolean isExceeded(List<NamespacePolicy> policies, Collection<Workload> local) {
-        if (policies.stream().flatMap(PeerLimit::peers).count() <= PEERS_MAX) {
+        return isExceeded(policies, List.of(), Map.of(), local);
+    }
+
+    /**
+     * Counts only the policies that select one of these containers.
+     *
+     * @param namespaces the labels of each
+     */
+    static boolean isExceeded(
+            List<NamespacePolicy> policies,
+            List<TieredPolicy> tiered,
+            Map<String, Map<String, String>> namespaces,
+            Collection<Workload> local) {
+        List<ClusterRule> rules = tiered.stream().flatMap(one -> one.rules().stream()).toList();
+        if (peers(policies.stream(), rules.stream()).count() <= PEERS_MAX) {
             return false;
         }
         Set<Object> distinct = new HashSet<>();
-        return policies.stream()
-                .filter(policy -> local.stream().anyMatch(one -> selects(policy, one)))
-                .flatMap(PeerLimit::peers)
+        return peers(
+                        policies.stream()
+                                .filter(policy ->
+                                        local.stream().anyMatch(one -> selects(policy, one))),
+                        rules.stream()
+                                .filter(rule ->
+                                        local.stream()
+                                                .anyMatch(one ->
+                                                        rule.maySelect(one.namespace(), namespaces)
+                                                                && rule.selector().selects(one))))
                 .anyMatch(peer -> distinct.add(peer) && distinct.size() > PEERS_MAX);
     }
 
@@ -40,9 +63,10 @@ final class PeerLimit {
     }
 
     /** The peers, and the exceptions of address ranges. */
-    private static Stream<Object> peers(NamespacePolicy policy) {
-        return policy.rules().values().stream()
-                .flatMap(List::stream)
+    private static Stream<Object> peers(Stream<NamespacePolicy> policies, Stream<ClusterRule> tiered) {
+        return Stream.concat(
+                        policies.flatMap(one -> one.rules().values().stream()).flatMap(List::stream),
+                        tiered.map(ClusterRule::connections))
                 .flatMap(rule -> rule.peers().stream())
                 .mapMulti((peer, sink) -> {
                     sink.accept(peer);

@@ -1,5 +1,18 @@
 package weave.tools.policy;
 
+import weave.tools.policy.TieredPolicyParser.Checked;
+import weave.core.policy.TieredPolicy.Tier;
+import weave.core.policy.TieredPolicy;
+import weave.core.policy.Selector;
+import weave.core.policy.Peer;
+import weave.core.policy.Direction;
+import java.util.Set;
+import java.util.Optional;
+import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.HashSet;
+import java.util.Comparator;
+import java.util.ArrayList;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,6 +26,14 @@ public final class PolicyCheck implements PolicyFile.Listener {
     private final Consumer<String> out;
     private final Consumer<String> err;
     private final Consumer<NamespacePolicy> parsed;
+    private final List<Checked> tiered = new ArrayList<>();
+
+    /** The tiered policies that are not enforced as written. */
+    private final Set<String> faulty = new HashSet<>();
+
+    /** The subjects of the NetworkPolicies for egress. */
+    private final Set<Peer.Workloads> isolated = new LinkedHashSet<>();
+
     private int policies;
     private int errors;
     private int warnings;
@@ -25,7 +46,7 @@ public final class PolicyCheck implements PolicyFile.Listener {
         this(out, err, _ -> {});
     }
 
-    /** Also passes each policy to {@code parsed}. */
+    /** Also passes each NetworkPolicy to {@code parsed}. */
     public PolicyCheck(
             Consumer<String> out, Consumer<String> err, Consumer<NamespacePolicy> parsed) {
         this.parsed = parsed;
@@ -45,6 +66,11 @@ public final class PolicyCheck implements PolicyFile.Listener {
             errors++;
             err.accept(unreadable.getMessage());
         }
+        tiered.sort(Comparator.comparing(Checked::policy, TieredPolicy.PRECEDENCE));
+        describeTiers();
+        if (errors == 0 && !tiered.isEmpty()) {
+            analyseTiers(file);
+        }
         if (errors > SHOWN_MAX || warnings > SHOWN_MAX) {
             err.accept(
                     "%s: errors: %d, warnings: %d; only the first %d of each are shown"
@@ -57,25 +83,94 @@ public final class PolicyCheck implements PolicyFile.Listener {
         return errors == 0 && (warnings == 0 || !isStrict);
     }
 
+    /** The ClusterNetworkPolicies that {@link #run} has read. */
+    public List<TieredPolicy> tiered() {
+        return tiered.stream().map(Checked::policy).toList();
+    }
+
+    private void describeTiers() {
+        Tier tier = null;
+        for (Checked one : tiered) {
+            if (one.policy().tier() != tier) {
+                tier = one.policy().tier();
+                out.accept(PolicyFormatter.heading(tier));
+            }
+            if (faulty.contains(one.policy().name())) {
+                announceReplacement(one.policy().name());
+            }
+            PolicyFormatter.describe(one.policy(), one.subject())
+                    .forEach(line -> out.accept(PolicyException.oneLine(line)));
+        }
+    }
+
+    private void analyseTiers(Path file) {
+        boolean isComplete =
+                TierAnalysis.run(
+                        tiered,
+                        List.copyOf(isolated),
+                        (rule, text) ->
+                                report(
+                                        new PolicyProblem(
+                                                PolicyProblem.Kind.DOUBTFUL,
+                                                file + ", line " + rule.line() + ": ",
+                                                rule.policy().name()
+                                                        + ": "
+                                                        + rule.path()
+                                                        + " "
+                                                        + text)));
+        if (!isComplete) {
+            out.accept(file + ": too many tiered rules to compare all with each other");
+        }
+    }
+
+    @Override
+    public void tiered(Checked checked) {
+        policies++;
+        checked.problems().forEach(this::report);
+        tiered.add(new Checked(checked.policy(), checked.subject(), checked.lines(), List.of()));
+        if (isFaulty(checked.problems())) {
+            faulty.add(checked.policy().name());
+        }
+    }
+
     @Override
     public void policy(String name, List<NamespacePolicy> enforced, List<PolicyProblem> problems) {
         policies++;
         enforced.forEach(parsed);
-        for (PolicyProblem problem : problems) {
-            int count = problem.isError() ? ++errors : ++warnings;
-            if (count <= SHOWN_MAX) {
-                err.accept(problem.message());
-            }
-        }
-        if (problems.stream().anyMatch(one -> one.kind() == PolicyProblem.Kind.FAULTY)) {
-            out.accept(PolicyException.oneLine(name) + " is faulty; the daemon enforces instead:");
+        problems.forEach(this::report);
+        if (isFaulty(problems)) {
+            announceReplacement(name);
         }
         for (NamespacePolicy policy : enforced) {
+            if (policy.directions().contains(Direction.EGRESS)) {
+                isolated.add(subject(policy));
+            }
             for (String line : PolicyFormatter.describe(policy)) {
                 // Only invalid names and labels have control characters.
                 out.accept(problems.isEmpty() ? line : PolicyException.oneLine(line));
             }
         }
+    }
+
+    private static Peer.Workloads subject(NamespacePolicy policy) {
+        Map<String, String> name = Map.of(PolicyControl.NAMESPACE_LABEL, policy.namespace());
+        return new Peer.Workloads(
+                policy.selector(), Optional.of(new Selector(name, List.of(), List.of(), List.of())));
+    }
+
+    private void report(PolicyProblem problem) {
+        int count = problem.isError() ? ++errors : ++warnings;
+        if (count <= SHOWN_MAX) {
+            err.accept(problem.message());
+        }
+    }
+
+    private static boolean isFaulty(List<PolicyProblem> problems) {
+        return problems.stream().anyMatch(one -> one.kind() == PolicyProblem.Kind.FAULTY);
+    }
+
+    private void announceReplacement(String name) {
+        out.accept(PolicyException.oneLine(name) + " is faulty; the daemon enforces instead:");
     }
 
     @Override

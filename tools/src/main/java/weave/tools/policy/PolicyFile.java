@@ -25,8 +25,8 @@ import weave.core.policy.NamespacePolicy;
 import weave.tools.support.FileTrouble;
 
 /**
- * Reads a file of policies: YAML documents or JSON, each a NetworkPolicy or a List of them. Only
- * one policy's syntax tree is in memory at a time.
+ * Reads a file of policies: YAML documents or JSON, each a NetworkPolicy, a ClusterNetworkPolicy
+ * or a List of them. Only one policy's syntax tree is in memory at a time.
  */
 public final class PolicyFile {
     /** The content that explicitly declares an empty set of policies. */
@@ -49,7 +49,7 @@ public final class PolicyFile {
     private final TokenStream in;
     private final PolicyParser parser;
 
-    /** The names so far, by namespace. */
+    /** The names so far, by namespace; ClusterNetworkPolicies have the empty one. */
     private final Map<String, Set<String>> names = new HashMap<>();
 
     /** Whether the file has had a policy or a list of items, even an empty one. */
@@ -61,6 +61,9 @@ public final class PolicyFile {
          * @param enforced the policy itself or, if it is faulty, its {@link Quarantine}
          */
         void policy(String name, List<NamespacePolicy> enforced, List<PolicyProblem> problems);
+
+        /** A ClusterNetworkPolicy. */
+        void tiered(TieredPolicyParser.Checked checked);
 
         /** An object is not a valid policy. Reading continues unless this throws. */
         void refused(PolicyException reason);
@@ -223,21 +226,36 @@ public final class PolicyFile {
             return;
         }
         PolicyField object = PolicyField.root(source, node);
-        NamespacePolicy policy;
         try {
-            if (isList(object)) {
-                // The items were already read; this only rejects a value that is not a list.
-                object.allowOnly("apiVersion", "kind", "metadata", "items").list("items").close();
-                return;
+            PolicyField at = object.find("kind").orElse(object);
+            String kind = object.find("kind").map(field -> field.node().text()).orElse("");
+            switch (kind) {
+                case "List", "NetworkPolicyList", "ClusterNetworkPolicyList" -> {
+                    // The items were already read; this only rejects a value that is not a list.
+                    object.allowOnly("apiVersion", "kind", "metadata", "items")
+                            .list("items")
+                            .close();
+                    return;
+                }
+                case "NetworkPolicy" -> acceptNetworkPolicy(object);
+                case "ClusterNetworkPolicy" -> acceptTiered(object);
+                default -> throw unknownKind(at, kind);
             }
-            policy = parser.policy(object);
-            requireNewName(object, policy);
         } catch (PolicyException refused) {
-            hasContent = true;
             listener.refused(refused);
-            return;
         }
         hasContent = true;
+    }
+
+    private void acceptTiered(PolicyField object) {
+        TieredPolicyParser.Checked checked = TieredPolicyParser.policy(parser, object);
+        requireNewName(object, "", checked.policy().name());
+        listener.tiered(checked);
+    }
+
+    private void acceptNetworkPolicy(PolicyField object) {
+        NamespacePolicy policy = parser.policy(object);
+        requireNewName(object, policy.namespace(), policy.name());
         List<PolicyProblem> problems = PolicyValidator.check(object, policy);
         List<NamespacePolicy> enforced = List.of(policy);
         if (problems.stream().anyMatch(one -> one.kind() == PolicyProblem.Kind.FAULTY)) {
@@ -247,29 +265,31 @@ public final class PolicyFile {
         listener.policy(policy.fullName(), enforced, problems);
     }
 
-    private static boolean isList(PolicyField object) {
-        PolicyField at = object.find("kind").orElse(object);
-        String kind = object.find("kind").map(field -> field.node().text()).orElse("");
-        return switch (kind) {
-            case "List", "NetworkPolicyList" -> true;
-            case "NetworkPolicy" -> false;
-            default ->
-                    throw new PolicyException(
-                            "%skind is \"%s\": expected NetworkPolicy"
-                                    .formatted(at.position(), PolicyField.truncate(kind)));
-        };
+    private static PolicyException unknownKind(PolicyField at, String kind) {
+        String remedy =
+                switch (kind) {
+                    case "AdminNetworkPolicy", "AdminNetworkPolicyList" -> replacedBy("Admin");
+                    case "BaselineAdminNetworkPolicy", "BaselineAdminNetworkPolicyList" ->
+                            replacedBy("Baseline");
+                    default -> "expected NetworkPolicy or ClusterNetworkPolicy";
+                };
+        return new PolicyException(
+                "%skind is \"%s\": %s".formatted(at.position(), PolicyField.truncate(kind), remedy));
     }
 
-    private void requireNewName(PolicyField object, NamespacePolicy policy) {
-        if (!names.containsKey(policy.namespace())) {
+    private static String replacedBy(String tier) {
+        return "not supported; write its successor, a ClusterNetworkPolicy with tier: " + tier;
+    }
+
+    private void requireNewName(PolicyField object, String namespace, String name) {
+        if (!names.containsKey(namespace)) {
             in.budget().retain(NAME_SET_BYTES);
-            names.put(policy.namespace(), HashSet.newHashSet(1));
+            names.put(namespace, HashSet.newHashSet(1));
         }
-        if (!names.get(policy.namespace()).add(policy.name())) {
+        if (!names.get(namespace).add(name)) {
+            String fullName = namespace.isEmpty() ? name : namespace + "/" + name;
             throw new PolicyException(
-                    object.position()
-                            + PolicyField.truncate(policy.fullName())
-                            + " is defined twice");
+                    object.position() + PolicyField.truncate(fullName) + " is defined twice");
         }
     }
 }

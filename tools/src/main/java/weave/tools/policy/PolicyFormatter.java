@@ -1,5 +1,9 @@
 package weave.tools.policy;
 
+import weave.core.policy.TieredPolicy;
+import weave.core.policy.ClusterRule;
+import java.util.function.Function;
+import java.util.Locale;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,31 +44,71 @@ public final class PolicyFormatter {
                 lines.add("  they " + verb + " " + towards + " nobody");
             }
             for (PolicyRule rule : rules) {
-                lines.add("  they may " + verb + " " + towards + " " + rule(policy, rule));
+                lines.add("  they may " + verb + " " + towards + " " + rule(policy.namespace(), rule, PolicyFormatter::port));
             }
         }
         return lines;
     }
 
-    private static String rule(NamespacePolicy policy, PolicyRule rule) {
+    /** The line above the policies of a tier. */
+    static String heading(TieredPolicy.Tier tier) {
+        return switch (tier) {
+            case ADMIN -> "Admin tier, before all NetworkPolicies; the first matching rule decides:";
+            case BASELINE ->
+                    "Baseline tier, where no NetworkPolicy isolates; the first matching rule"
+                            + " decides:";
+        };
+    }
+
+    /** The description's lines; the first names the selected containers. */
+    static List<String> describe(TieredPolicy policy, Peer.Workloads subject) {
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "%s, priority %d: for %s in %s"
+                        .formatted(
+                                policy.name(),
+                                policy.priority(),
+                                containers(subject.selector()),
+                                namespaces("", subject.namespaces().or(() -> Optional.of(Selector.ALL)))));
+        for (ClusterRule rule : policy.rules()) {
+            lines.add(
+                    "  %s: %s connections %s %s"
+                            .formatted(
+                                    rule.name(),
+                                    rule.action().name().toLowerCase(Locale.ROOT),
+                                    rule.direction() == Direction.INGRESS ? "from" : "to",
+                                    rule("", rule.connections(), PolicyFormatter::tieredPort)));
+        }
+        return lines;
+    }
+
+    /** A name stands for one port of each protocol. */
+    private static String tieredPort(PolicyPort port) {
+        return port instanceof PolicyPort.Name name ? "port \"" + name.name() + "\"" : port(port);
+    }
+
+    private static String rule(String home, PolicyRule rule, Function<PolicyPort, String> port) {
         String peers =
                 rule.peers().isEmpty()
                         ? "anybody"
                         : rule.peers().stream()
-                                .map(peer -> peer(policy.namespace(), peer))
+                                .map(peer -> peer(home, peer))
                                 .collect(Collectors.joining(", or "));
         return rule.ports().isEmpty()
                 ? peers
                 : peers
                         + ", on "
                         + rule.ports().stream()
-                                .map(PolicyFormatter::port)
+                                .map(port).distinct()
                                 .collect(Collectors.joining(", "));
     }
 
     private static String peer(String home, Peer peer) {
         return switch (peer) {
-            case Peer.Nodes _ -> "nodes";
+            case Peer.Nodes nodes ->
+                    nodes.selector().equals(Selector.ALL)
+                            ? "all nodes"
+                            : "nodes with " + conditions(nodes.selector());
             case Peer.Domain domain -> domain.pattern().toString();
             case Peer.UnknownPods _ -> "pods that are not known yet";
             case Peer.Block block ->

@@ -60,7 +60,7 @@ final class PolicyValidator {
         spec.find("podSelector")
                 .ifPresent(selector -> {
                     selector(selector);
-                    if (Selectors.isContradictory(policy.selector())) {
+                    if (Selection.isContradictory(policy.selector())) {
                         problems.add(
                                 IGNORED,
                                 selector,

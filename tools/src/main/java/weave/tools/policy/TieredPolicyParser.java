@@ -25,9 +25,11 @@ import weave.tools.support.TerminalText;
  * that depends on it is dropped, and any other rule denies all that the part might have matched.
  */
 public final class TieredPolicyParser {
-    static final String KIND = "ClusterNetworkPolicy";
-    static final String V1BETA1 = "policy.networking.k8s.io/v1beta1";
+    private static final String V1BETA1 = "policy.networking.k8s.io/v1beta1";
     static final List<String> API_VERSIONS = List.of("policy.networking.k8s.io/v1alpha2", V1BETA1);
+
+    static final String EFFECT_OF_FAULT =
+            "the affected Accept rules allow nothing, and the other affected rules deny";
 
     /** The priority of a policy whose place is unknown: before all valid ones. */
     private static final int PRIORITY_UNKNOWN = -1;
@@ -35,7 +37,7 @@ public final class TieredPolicyParser {
     private static final int PRIORITY_MAX = 1000;
     private static final int RULE_NAME_MAX = 100;
     private static final int RULE_BYTES = 80;
-    private static final int POLICY_BYTES = 96;
+    private static final int POLICY_BYTES = 256;
     private static final PolicyRule EVERYTHING = new PolicyRule(List.of(), List.of());
     private static final Peer.Workloads EVERY_POD =
             new Peer.Workloads(Selector.ALL, Optional.empty());
@@ -43,7 +45,7 @@ public final class TieredPolicyParser {
     private final MemoryBudget budget;
     private final ProblemCollector problems = new ProblemCollector();
     private final TieredRuleParser parts;
-    private final List<RuleSource> sources = new ArrayList<>();
+    private final List<Integer> lines = new ArrayList<>();
 
     /**
      * A policy of a cluster.
@@ -54,22 +56,15 @@ public final class TieredPolicyParser {
     public record Parsed(TieredPolicy policy, List<String> problems) {}
 
     /**
-     * Where a rule is written.
-     *
-     * @param path such as {@code spec.egress[2]}
-     */
-    public record RuleSource(String position, String path) {}
-
-    /**
      * A policy of a file.
      *
      * @param policy what to enforce
-     * @param sources one for each of the policy's rules
+     * @param lines those of the policy's rules
      */
     public record Checked(
             TieredPolicy policy,
             Peer.Workloads subject,
-            List<RuleSource> sources,
+            List<Integer> lines,
             List<PolicyProblem> problems) {}
 
     /**
@@ -156,14 +151,14 @@ public final class TieredPolicyParser {
                         tier.flatMap(_ -> priority).orElse(PRIORITY_UNKNOWN),
                         List.copyOf(rules)),
                 subject,
-                List.copyOf(sources),
+                List.copyOf(lines),
                 problems.all());
     }
 
     private void add(List<ClusterRule> rules, ClusterRule rule, PolicyField at) {
         budget.retain(RULE_BYTES);
         rules.add(rule);
-        sources.add(new RuleSource(at.position(), at.path()));
+        lines.add(at.node().line());
     }
 
     private static String key(Direction direction) {

@@ -177,7 +177,7 @@ final class TieredRuleParser {
 
     private Selector checked(PolicyField field, Selector selector) {
         validator.selector(field);
-        if (Selectors.isContradictory(selector)) {
+        if (Selection.isContradictory(selector)) {
             problems.add(IGNORED, field, field.path() + " contradicts itself and selects nothing");
         }
         return selector;
