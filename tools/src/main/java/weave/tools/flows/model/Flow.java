@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  * @param port the destination's; 0 if the protocol has none
  * @param policies that decided; empty if none selects either end
  * @param firstSeen within the report's period, in milliseconds since the Unix epoch
+ * @param domain the name under which the source had resolved the destination, if a domain rule
+ *     matched it; otherwise empty
  */
 public record Flow(
         FlowEnd source,
@@ -29,7 +31,8 @@ public record Flow(
         FlowCounts counts,
         long firstSeen,
         long lastSeen,
-        Gateways gateways) {
+        Gateways gateways,
+        String domain) {
     /** The port of a flow that sums the traffic beyond a limit, such as a port scan. */
     public static final int MANY_PORTS = -1;
 
@@ -38,6 +41,36 @@ public record Flow(
         ALLOWED,
         DENIED_AT_EGRESS,
         DENIED_AT_INGRESS
+    }
+
+    /** Without a domain name. */
+    public Flow(
+            FlowEnd source,
+            FlowEnd destination,
+            Optional<FlowEnd> masqueradedAs,
+            String service,
+            String protocol,
+            int port,
+            Verdict verdict,
+            List<String> policies,
+            FlowCounts counts,
+            long firstSeen,
+            long lastSeen,
+            Gateways gateways) {
+        this(
+                source,
+                destination,
+                masqueradedAs,
+                service,
+                protocol,
+                port,
+                verdict,
+                policies,
+                counts,
+                firstSeen,
+                lastSeen,
+                gateways,
+                "");
     }
 
     /** Without gateways. */
@@ -75,7 +108,7 @@ public record Flow(
     public Flow withEnds(FlowEnd client, FlowEnd server, Optional<FlowEnd> seenAs) {
         return new Flow(
                 client, server, seenAs, service, protocol, port, verdict, policies, counts,
-                firstSeen, lastSeen, gateways);
+                firstSeen, lastSeen, gateways, domain);
     }
 
     public Flow withGateways(Gateways all) {
@@ -91,7 +124,8 @@ public record Flow(
                 counts,
                 firstSeen,
                 lastSeen,
-                all);
+                all,
+                domain);
     }
 
     /** With further gateways. */
@@ -117,7 +151,25 @@ public record Flow(
                 counts,
                 firstSeen,
                 lastSeen,
-                gateways);
+                gateways,
+                domain);
+    }
+
+    public Flow withDomain(String name) {
+        return new Flow(
+                source,
+                destination,
+                masqueradedAs,
+                service,
+                protocol,
+                port,
+                verdict,
+                policies,
+                counts,
+                firstSeen,
+                lastSeen,
+                gateways,
+                name);
     }
 
     public Flow withCounts(FlowCounts totals, long first, long last) {
@@ -133,7 +185,8 @@ public record Flow(
                 totals,
                 first,
                 last,
-                gateways);
+                gateways,
+                domain);
     }
 
     /** Whether its ports, and perhaps one end, are unknown. */

@@ -63,7 +63,8 @@ public final class FlowJson {
             long firstSeen,
             long lastSeen,
             List<Integer> enteredGateways,
-            List<Integer> leftGateways) {}
+            List<Integer> leftGateways,
+            String domain) {}
 
     private final Map<FlowEnd, Integer> indexes = new LinkedHashMap<>();
 
@@ -120,7 +121,8 @@ public final class FlowJson {
                 flow.firstSeen(),
                 flow.lastSeen(),
                 flow.gateways().entered().stream().map(this::index).toList(),
-                flow.gateways().left().stream().map(this::index).toList());
+                flow.gateways().left().stream().map(this::index).toList(),
+                flow.domain());
     }
 
     /**
@@ -172,6 +174,7 @@ public final class FlowJson {
                 row.lastSeen(),
                 new Gateways(
                         row.enteredGateways().stream().map(ends::get).toList(),
-                        row.leftGateways().stream().map(ends::get).toList()));
+                        row.leftGateways().stream().map(ends::get).toList()),
+                row.domain());
     }
 }
