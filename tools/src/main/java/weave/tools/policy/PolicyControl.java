@@ -1,5 +1,6 @@
 package weave.tools.policy;
 
+import java.util.function.BiConsumer;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -73,6 +74,7 @@ public final class PolicyControl implements AutoCloseable {
     private volatile PolicyState state = PolicyState.NONE;
     private volatile List<Finding> findings = List.of();
     private volatile Runnable beforeTakeover = () -> {};
+    private volatile BiConsumer<PolicyState, Set<AddressPrefix>> afterApply = (_, _) -> {};
 
     /**
      * @param sources queried in this order to identify a container
@@ -93,6 +95,11 @@ public final class PolicyControl implements AutoCloseable {
     /** Sets what runs once the first policies are written, before the ports are guarded. */
     void beforeTakeover(Runnable task) {
         beforeTakeover = task;
+    }
+
+    /** Sets what receives each new state, with the trusted resolvers. It must not block. */
+    void afterApply(BiConsumer<PolicyState, Set<AddressPrefix>> listener) {
+        afterApply = listener;
     }
 
     /**
@@ -222,6 +229,7 @@ public final class PolicyControl implements AutoCloseable {
         }
         findings = plan.findings();
         state = plan.enforced(refusal, began);
+        afterApply.accept(state, plan.resolvers().addresses());
     }
 
     /** Existing ports have the previous daemon's policy programs, or none. */

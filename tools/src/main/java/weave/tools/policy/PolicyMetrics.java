@@ -30,6 +30,22 @@ public final class PolicyMetrics implements MetricGroup {
     private static final Series APPLIED =
             Series.gauge(
                     "weave_policy_apply_seconds", "Time taken to apply the last policy change.");
+    private static final Series LEARNED =
+            Series.counter(
+                    "weave_policy_dns_learned_addresses_total",
+                    "Addresses in DNS answers that were stored or refreshed for domainNames rules.");
+    private static final Series UNTRUSTED =
+            Series.counter(
+                    "weave_policy_dns_untrusted_queries_total",
+                    "DNS queries that containers with domainNames rules sent to untrusted servers.");
+    private static final Series INCOMPLETE =
+            Series.counter(
+                    "weave_policy_dns_incomplete_answers_total",
+                    "DNS answers of which not all addresses were stored.");
+    private static final Series EVICTED =
+            Series.counter(
+                    "weave_policy_dns_evicted_addresses_total",
+                    "Addresses that were removed from a full table before they expired.");
 
     private final Supplier<Snapshot> numbers;
 
@@ -39,7 +55,8 @@ public final class PolicyMetrics implements MetricGroup {
             boolean hasTrouble,
             double appliedSeconds,
             Map<DropWatch.Blocked, Long> blocked,
-            long spoofed) {}
+            long spoofed,
+            Map<DomainWatch.Counter, Long> domains) {}
 
     public PolicyMetrics(Supplier<Snapshot> numbers) {
         this.numbers = numbers;
@@ -64,5 +81,9 @@ public final class PolicyMetrics implements MetricGroup {
         samples.add(ERRORS, now.hasTrouble() ? 1 : 0);
         samples.add(POLICIES, now.policies());
         samples.add(APPLIED, now.appliedSeconds());
+        samples.add(LEARNED, now.domains().getOrDefault(DomainWatch.Counter.LEARNED, 0L));
+        samples.add(UNTRUSTED, now.domains().getOrDefault(DomainWatch.Counter.UNTRUSTED, 0L));
+        samples.add(INCOMPLETE, now.domains().getOrDefault(DomainWatch.Counter.INCOMPLETE, 0L));
+        samples.add(EVICTED, now.domains().getOrDefault(DomainWatch.Counter.EVICTED, 0L));
     }
 }

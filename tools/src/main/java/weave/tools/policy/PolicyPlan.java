@@ -66,7 +66,7 @@ final class PolicyPlan {
         namespaces.computeIfAbsent(DEFAULT_NAMESPACE, PolicyPlan::nameLabel);
 
         List<NamespacePolicy> expanded = Quarantine.expand(desired.policies(), localNamespaces);
-        isTooLarge = PeerLimit.isExceeded(expanded, localByPort.values());
+        isTooLarge = PeerLimit.isExceeded(expanded, desired.tiered(), labels, localByPort.values());
         ofNamespaces =
                 isTooLarge ? expanded.stream().map(PeerLimit::withoutRules).toList() : expanded;
         List<TieredPolicy> tiered =

@@ -51,6 +51,8 @@ public final class PolicyService implements Service, WorkloadListener {
     private final PolicyEnforcer enforcer;
     private final PolicyControl control;
     private final DropWatch drops;
+    private final DomainWatch domains;
+    private final BypassWatch bypasses;
     private final EndpointService endpoints;
     private final WorkloadRegistry registry;
     private final Optional<PolicySource> cluster;
@@ -89,6 +91,12 @@ public final class PolicyService implements Service, WorkloadListener {
         control.beforeTakeover(endpoints::takeOverBridge);
         this.endpoints = endpoints;
         drops = new DropWatch(enforcer::drops, control::state);
+        domains = new DomainWatch(enforcer::domainStatus, System::nanoTime);
+        bypasses = new BypassWatch(registry.host(), bridge);
+        control.afterApply((state, resolvers) -> {
+            domains.follow(state, resolvers);
+            bypasses.follow(state);
+        });
     }
 
     private List<LocalEndpoint> localEndpoints() {
@@ -207,6 +215,8 @@ public final class PolicyService implements Service, WorkloadListener {
                 control.begin(scheduler, this::sourceChanged);
                 isEnforcing = true;
                 drops.begin(scheduler);
+                domains.begin(scheduler);
+                bypasses.begin(scheduler);
             }
             awaitPoliciesOrBlock();
             endpoints.reconcile();
@@ -307,7 +317,8 @@ public final class PolicyService implements Service, WorkloadListener {
                             control.trouble().isPresent(),
                             now.applyNanos() / NANOS,
                             drops.byPort(),
-                            drops.spoofed().total());
+                            drops.spoofed().total(),
+                            domains.totals());
                 }));
     }
 
@@ -325,7 +336,12 @@ public final class PolicyService implements Service, WorkloadListener {
 
     @Override
     public List<Finding> findings() {
-        return Stream.concat(control.findings().stream(), drops.spoofed().findings().stream())
+        return Stream.of(
+                        control.findings(),
+                        drops.spoofed().findings(),
+                        domains.findings(),
+                        bypasses.findings())
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -333,6 +349,8 @@ public final class PolicyService implements Service, WorkloadListener {
     @Override
     public void close() {
         drops.close();
+        domains.close();
+        bypasses.close();
         control.close();
     }
 }
