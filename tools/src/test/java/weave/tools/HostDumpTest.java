@@ -31,6 +31,7 @@ class HostDumpTest {
                     "AddressesInUse",
                     "AttachedContainers",
                     "ContainerInterface",
+                    "EgressPaths",
                     // Only a dump makes the kernel assign the ids of those namespaces.
                     "ProcessNamespaces",
                     // Before the monitor starts, in a rehearsal, or in a reset.

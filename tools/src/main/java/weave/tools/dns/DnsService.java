@@ -1,6 +1,5 @@
 package weave.tools.dns;
 
-import weave.tools.workload.DnsListeners;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,6 +44,7 @@ import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Threads;
 import weave.tools.workload.AddressTwins;
 import weave.tools.workload.AttachException;
+import weave.tools.workload.DnsListeners;
 import weave.tools.workload.EndpointListener;
 import weave.tools.workload.Exposures;
 import weave.tools.workload.Liveness;

@@ -119,10 +119,7 @@ public final class DomainWatch implements AutoCloseable {
     private void addIncreases(int port, Counts counts) {
         for (Counter counter : Counter.values()) {
             long value = counter.in(counts);
-            long before =
-                    lastCounts.containsKey(port)
-                            ? counter.in(lastCounts.get(port))
-                            : 0;
+            long before = lastCounts.containsKey(port) ? counter.in(lastCounts.get(port)) : 0;
             // A lower value means that the counter has restarted from zero.
             long more = value >= before ? value - before : value;
             if (more > 0) {

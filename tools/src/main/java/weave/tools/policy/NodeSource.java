@@ -1,11 +1,11 @@
 package weave.tools.policy;
 
-import weave.core.policy.Node;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import weave.core.policy.AddressPrefix;
+import weave.core.policy.Node;
 import weave.tools.mesh.hosts.HostService;
 import weave.tools.support.task.Scheduler;
 

@@ -1,6 +1,5 @@
 package weave.tools.policy;
 
-import java.util.function.BiConsumer;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -10,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
-import weave.core.policy.Policies;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.LearnedName;
 import weave.kernel.endpoint.PolicyEnforcer;

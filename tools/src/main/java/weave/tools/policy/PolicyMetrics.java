@@ -33,11 +33,13 @@ public final class PolicyMetrics implements MetricGroup {
     private static final Series LEARNED =
             Series.counter(
                     "weave_policy_dns_learned_addresses_total",
-                    "Addresses in DNS answers that were stored or refreshed for domainNames rules.");
+                    "Addresses in DNS answers that were stored or refreshed for domainNames"
+                            + " rules.");
     private static final Series UNTRUSTED =
             Series.counter(
                     "weave_policy_dns_untrusted_queries_total",
-                    "DNS queries that containers with domainNames rules sent to untrusted servers.");
+                    "DNS queries that containers with domainNames rules sent to untrusted"
+                            + " servers.");
     private static final Series INCOMPLETE =
             Series.counter(
                     "weave_policy_dns_incomplete_answers_total",

@@ -185,7 +185,8 @@ final class PolicyPlan {
         }
         Set<Direction> undecided =
                 policies.tieredRules()
-                        .filter(rule -> !rule.namespaces().orElse(Selector.ALL).equals(Selector.ALL))
+                        .filter(rule ->
+                                !rule.namespaces().orElse(Selector.ALL).equals(Selector.ALL))
                         .filter(rule -> rule.selector().selects(workload))
                         .map(ClusterRule::direction)
                         .collect(Collectors.toSet());

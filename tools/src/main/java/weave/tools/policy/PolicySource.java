@@ -1,6 +1,5 @@
 package weave.tools.policy;
 
-import weave.core.policy.Network;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Set;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.AddressRanges;
 import weave.core.policy.NamespacePolicy;
+import weave.core.policy.Network;
 import weave.core.policy.Node;
 import weave.core.policy.Service;
 import weave.core.policy.TieredPolicy;

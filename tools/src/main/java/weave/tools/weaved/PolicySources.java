@@ -1,18 +1,14 @@
 package weave.tools.weaved;
 
-import weave.tools.workload.DnsListeners;
-import weave.tools.policy.ResolverSource;
-import weave.tools.policy.RangeSource;
-import weave.tools.policy.PolicySettings;
-import weave.tools.ipam.IpamOptions;
-import weave.gossip.ipam.Cidr;
-import java.util.ArrayList;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import weave.core.peer.PeerName;
 import weave.core.policy.Workload;
+import weave.gossip.ipam.Cidr;
 import weave.gossip.store.StateStore;
+import weave.tools.ipam.IpamOptions;
 import weave.tools.kubernetes.cluster.ClusterNodes;
 import weave.tools.kubernetes.cluster.ClusterPolicies;
 import weave.tools.kubernetes.cluster.ClusterWatches;
@@ -25,8 +21,12 @@ import weave.tools.policy.NodePeers;
 import weave.tools.policy.NodeSource;
 import weave.tools.policy.PodAddresses;
 import weave.tools.policy.PolicyOptions;
+import weave.tools.policy.PolicySettings;
 import weave.tools.policy.PolicySource;
+import weave.tools.policy.RangeSource;
+import weave.tools.policy.ResolverSource;
 import weave.tools.policy.Takeover;
+import weave.tools.workload.DnsListeners;
 import weave.tools.workload.WorkloadRegistry;
 
 /** Creates the sources of network policy that describe the cluster and the hosts. */

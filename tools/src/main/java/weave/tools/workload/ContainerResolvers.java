@@ -53,7 +53,8 @@ record ContainerResolvers(List<InetAddress> own, List<InetAddress> viaHost) {
     private static final Pattern OF_HOST = Pattern.compile("host\\((.*)\\)");
 
     static ContainerResolvers parse(String text) {
-        List<InetAddress> listed = addresses(NAMESERVER.matcher(text).results().map(m -> m.group(1)));
+        List<InetAddress> listed =
+                addresses(NAMESERVER.matcher(text).results().map(m -> m.group(1)));
         Matcher forwarders = FORWARDERS.matcher(text);
         if (listed.stream().noneMatch(InetAddress::isLoopbackAddress) || !forwarders.find()) {
             return new ContainerResolvers(listed, List.of());

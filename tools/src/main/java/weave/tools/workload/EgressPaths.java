@@ -71,9 +71,7 @@ public final class EgressPaths {
         }
         HostSnapshot now = host.snapshot();
         Set<Integer> ports =
-                now.bridgeAndPorts(bridge).stream()
-                        .map(Link::index)
-                        .collect(Collectors.toSet());
+                now.bridgeAndPorts(bridge).stream().map(Link::index).collect(Collectors.toSet());
         try (Namespace own = Namespace.current();
                 Namespace inside = AttachedContainers.open(place.entrances, place.inode)) {
             if (inside == null) {
@@ -115,7 +113,8 @@ public final class EgressPaths {
             Map<Integer, String> others =
                     links.all().stream()
                             .filter(link -> link.isUp() && leadsOut(link))
-                            .filter(link -> overlay.stream().noneMatch(o -> o.index() == link.index()))
+                            .filter(link ->
+                                    overlay.stream().noneMatch(o -> o.index() == link.index()))
                             .collect(Collectors.toMap(Link::index, Link::name));
             Optional<Route> ipv4 = firstDefault(routes.all());
             Optional<Route> ipv6 = firstDefault(routes.allOfIpv6());

@@ -29,7 +29,9 @@ public final class MockResolver implements AutoCloseable {
 
     public MockResolver(NetworkNamespace namespace, String address) throws Exception {
         InetAddress own = InetAddress.ofLiteral(address);
-        udp = namespace.call(() -> new DatagramSocket(new InetSocketAddress(own, DnsMessages.PORT)));
+        udp =
+                namespace.call(
+                        () -> new DatagramSocket(new InetSocketAddress(own, DnsMessages.PORT)));
         tcp =
                 new Acceptor(
                         namespace.call(() -> new ServerSocket(DnsMessages.PORT, 0, own)),
@@ -63,7 +65,8 @@ public final class MockResolver implements AutoCloseable {
         Supplier<List<InetAddress>> next =
                 () -> {
                     long step = counter.getAsLong();
-                    String text = "198.19.%d.%d".formatted(third + step / 250 % 128, step % 250 + 1);
+                    String text =
+                            "198.19.%d.%d".formatted(third + step / 250 % 128, step % 250 + 1);
                     return List.of(InetAddress.ofLiteral(text));
                 };
         names.put(name, new Records(1, next));

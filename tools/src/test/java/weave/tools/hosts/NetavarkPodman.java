@@ -110,6 +110,13 @@ final class NetavarkPodman {
                         .formatted(options, folder.resolve("root")));
     }
 
+    /** Runs a command of BusyBox as the first process of a new container. */
+    NetworkNamespace.Result runToEnd(String options, String command) {
+        return run(
+                "run --rm %s --rootfs %s /bin/busybox %s"
+                        .formatted(options, folder.resolve("root"), command));
+    }
+
     /** Runs a command of BusyBox in a container. */
     NetworkNamespace.Result exec(String container, String command) {
         return run("exec " + container + " /bin/busybox " + command);

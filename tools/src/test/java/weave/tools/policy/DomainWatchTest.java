@@ -50,7 +50,13 @@ final class DomainWatchTest {
                         new PolicyRule(List.of(name), List.of()));
         Policies policies = new Policies(List.of(rule), List.of(), List.of(), Map.of());
         return new PolicyState(
-                policies, Map.of(PORT, WEB), List.of(WEB), List.of(), List.of(), Optional.empty(), 1);
+                policies,
+                Map.of(PORT, WEB),
+                List.of(WEB),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                1);
     }
 
     private void count(long each) {

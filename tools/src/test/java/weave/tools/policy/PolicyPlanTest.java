@@ -1,21 +1,20 @@
 package weave.tools.policy;
 
-import weave.gossip.store.StateStore;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.BeforeEach;
-import java.nio.file.Path;
-import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.core.policy.PolicyTables.CLOSED;
 import static weave.core.policy.PolicyTables.OPEN;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.ClusterRule;
 import weave.core.policy.ClusterRule.Action;
@@ -27,6 +26,7 @@ import weave.core.policy.Selector;
 import weave.core.policy.TableLookup;
 import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
+import weave.gossip.store.StateStore;
 import weave.tools.support.task.Scheduler;
 
 final class PolicyPlanTest {
@@ -76,7 +76,8 @@ final class PolicyPlanTest {
                                 List.of(),
                                 List.of(policy)),
                         Optional.of(
-new HostBehaviour(Optional.empty(), takeover, false, false, isInCluster)));
+                                new HostBehaviour(
+                                        Optional.empty(), takeover, false, false, isInCluster)));
         var occupant = new PortOccupant(new LocalEndpoint(PORT, "c1", name, OWN), identified);
         return new PolicyPlan(List.of(source), Map.of(PORT, occupant));
     }
@@ -122,7 +123,8 @@ new HostBehaviour(Optional.empty(), takeover, false, false, isInCluster)));
                         .<Peer>mapToObj(n -> new Peer.Block(AddressPrefix.ofIpv4(n), List.of()))
                         .toList();
 
-        PolicyPlan plan = plan(egress(Map.of(), Action.ACCEPT, peers), "shop/web", Optional.of(WEB));
+        PolicyPlan plan =
+                plan(egress(Map.of(), Action.ACCEPT, peers), "shop/web", Optional.of(WEB));
 
         assertEquals(Optional.of(PeerLimit.EXCEEDED), plan.enforced(Optional.empty(), 0).trouble());
         Sides sides = plan.subjects().get(PORT);

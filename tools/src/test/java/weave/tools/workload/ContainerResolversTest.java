@@ -33,7 +33,10 @@ final class ContainerResolversTest {
         assertEquals(
                 new ContainerResolvers(addresses("192.0.2.1", "fd00::1"), List.of()),
                 ContainerResolvers.parse(
-                        ONE + "nameserver dns.test\n#nameserver 192.0.2.9\nnameserver\tfd00::1\r\n"
+                        ONE
+                                + "nameserver dns.test\n"
+                                + "#nameserver 192.0.2.9\n"
+                                + "nameserver\tfd00::1\r\n"
                                 + comment));
     }
 
