@@ -87,12 +87,15 @@ final class BoundaryChecker {
         }
         for (boolean hasNetfilter : List.of(false, true)) {
             lab.setBridgeNetfilter(hasNetfilter);
+            // Each password and each setting of netfilter occurs with and without tiers.
+            boolean hasTiers = hasNetfilter != (password == Password.SET);
+            lab.setTiers(hasTiers);
             try (BulkStreams _ = lab.startStreams(password, isFast)) {
-                send(new State(Daemon.RUNNING, hasNetfilter, password, isFast));
+                send(new State(Daemon.RUNNING, hasNetfilter, password, isFast, hasTiers));
                 lab.host.kill();
-                send(new State(Daemon.ABSENT, hasNetfilter, password, isFast));
+                send(new State(Daemon.ABSENT, hasNetfilter, password, isFast, hasTiers));
             }
-            State starting = new State(Daemon.STARTING, hasNetfilter, password, isFast);
+            State starting = new State(Daemon.STARTING, hasNetfilter, password, isFast, hasTiers);
             List<Case> all = cases.apply(starting);
             lab.launch(lab.host, password);
             sendUntilStarted(starting, all, overlay);

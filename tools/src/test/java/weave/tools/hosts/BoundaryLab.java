@@ -15,9 +15,13 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.Stream;
 import weave.kernel.uplink.OffloadLimits;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
+import weave.tools.domains.DnsMessages;
+import weave.tools.domains.DomainClient;
+import weave.tools.domains.MockResolver;
 import weave.tools.hosts.BoundaryModel.Case;
 import weave.tools.hosts.BoundaryModel.Password;
 import weave.tools.hosts.BoundaryModel.Receiver;
@@ -32,14 +36,15 @@ import weave.tools.hosts.BoundaryPacket.Tag;
  * The senders and receivers of {@link BoundaryModel}, around the host that enforces policy.
  *
  * <pre>
- *   OPEN, ISOLATED, LOCAL, JAILED, guests ── host ──┬── peer ── REMOTE, FRIEND
- *                                                   └── stranger
+ *   OPEN, ISOLATED, LOCAL, JAILED, NAMED, guests ── host ──┬── peer ── REMOTE, FRIEND, DENIED
+ *                                                          └── stranger, also the resolver
  * </pre>
  */
 final class BoundaryLab implements AutoCloseable {
     private static final String GATEWAY = "10.32.1.9";
     private static final long UNKNOWN_MAC = 0x0200_0000_0099L;
     private static final int STREAMS = 3;
+    private static final int DAY_SECONDS = 86_400;
 
     final Host host;
     final Host peer;
@@ -56,6 +61,10 @@ final class BoundaryLab implements AutoCloseable {
     private Container streamSource;
     private Container streamSink;
     private int networkId;
+    private BoundaryPolicies texts;
+    private DomainClient named;
+    private End outsideOfNamed;
+    private boolean hasTiers;
 
     /**
      * @param port for frames or, for a machine, IPv4 packets
@@ -85,6 +94,7 @@ final class BoundaryLab implements AutoCloseable {
                         "--no-dns",
                         "--ipv6-prefix=fd48::/64",
                         "--strict-sources",
+                        "--policy-resolvers=" + stranger.address(),
                         "--refuse-container-peers");
         // As kube-proxy's rules do, these make netfilter reassemble packets.
         for (String tool : List.of("iptables", "ip6tables")) {
@@ -131,7 +141,12 @@ final class BoundaryLab implements AutoCloseable {
         receivers.put(Receiver.OPEN, end(lab.attached(host), true));
         receivers.put(Receiver.ISOLATED, end(isolated, true));
         senders.put(Sender.JAILED, end(jailed, false));
-        senders.put(Sender.FRIEND, end(lab.attached(peer), false));
+        Container friend = lab.attached(peer);
+        senders.put(Sender.FRIEND, end(friend, false));
+        Container denied = lab.attached(peer);
+        Container resolving = lab.attached(host);
+        senders.put(Sender.DENIED, end(denied, false));
+        senders.put(Sender.NAMED, end(resolving, false));
         for (Sender sender : List.of(Sender.LOCAL, Sender.REMOTE)) {
             Container container = lab.attached(sender == Sender.LOCAL ? host : peer);
             senders.put(sender, end(container, false));
@@ -143,30 +158,33 @@ final class BoundaryLab implements AutoCloseable {
         }
         addGuests();
         addMachines();
-        End friend = senders.get(Sender.FRIEND);
-        Files.writeString(policies, policies(isolated, friend, jailed));
+        resolving.namespace().ip("route add default via " + GATEWAY);
+        named = new DomainClient(resolving.namespace(), stranger.address());
+        String[] addresses =
+                Stream.concat(receivers.values().stream(), Stream.of(outsideOfNamed))
+                        .flatMap(end -> Stream.of(end.ipv4, end.ipv6))
+                        .map(InetAddress::getHostAddress)
+                        .toArray(String[]::new);
+        keep(new MockResolver(stranger.namespace(), stranger.address()))
+                .set(BoundaryPolicies.NAME, DAY_SECONDS, addresses);
+        texts = new BoundaryPolicies(isolated, friend, denied, jailed, resolving);
+        Files.writeString(policies, texts.networkPolicies());
         jailed.awaitCutOffFrom(isolated, Host.SOON);
     }
 
-    private static String policies(Container isolated, End friend, Container jailed) {
-        return """
-        apiVersion: networking.k8s.io/v1
-        kind: NetworkPolicy
-        metadata: {name: isolated}
-        spec:
-          podSelector: {subnets: [%s/32]}
-          ingress: [{from: [{ipBlock: {cidr: %s/32}}, {ipBlock: {cidr: "%s/128"}}]}]
-        ---
-        apiVersion: networking.k8s.io/v1
-        kind: NetworkPolicy
-        metadata: {name: jailed}
-        spec: {podSelector: {subnets: [%s/32]}, policyTypes: [Egress]}
-        """
-                .formatted(
-                        isolated.ip(),
-                        friend.ipv4.getHostAddress(),
-                        friend.ipv6.getHostAddress(),
-                        jailed.ip());
+    /** Adds or removes the tiered policies, while the daemon runs. */
+    void setTiers(boolean isOn) throws Exception {
+        if (isOn == hasTiers) {
+            return;
+        }
+        hasTiers = isOn;
+        double before = host.metric("weave_policies");
+        Files.writeString(policies, texts.networkPolicies() + (isOn ? texts.tiers() : ""));
+        Await.until("other policies", Host.SOON, () -> host.metric("weave_policies") != before);
+        if (isOn) {
+            named.resolve(BoundaryPolicies.NAME, DnsMessages.A);
+            named.resolve(BoundaryPolicies.NAME, DnsMessages.AAAA);
+        }
     }
 
     private void addGuests() throws Exception {
@@ -208,6 +226,13 @@ final class BoundaryLab implements AutoCloseable {
         receivers.put(
                 Receiver.OUTSIDE,
                 new End(senders.get(Sender.HOST).mac, ipv4, ipv6, capture, capture));
+        // Two containers cannot masquerade a protocol without ports to the same address.
+        String second = Lab.address(0, 99);
+        String second6 = Lab.ipv6Address(0, 99);
+        stranger.namespace().ip("addr add " + second + "/24 dev port3");
+        stranger.namespace().ip("addr add " + second6 + "/64 dev port3 nodad preferred_lft 0");
+        long gateway = senders.get(Sender.HOST).mac;
+        outsideOfNamed = new End(gateway, literal(second), literal(second6), capture, capture);
     }
 
     private End machine(Host machine, String link, InetAddress ipv4, InetAddress ipv6)
@@ -319,7 +344,8 @@ final class BoundaryLab implements AutoCloseable {
         Wrapper wrapper = one.route().wrapper();
         Sender sender = wrapper == Wrapper.NONE ? one.route().sender() : Sender.FRIEND;
         End from = senders.get(sender);
-        End end = receivers.get(receiver);
+        boolean isByName = sender == Sender.NAMED && receiver == Receiver.OUTSIDE;
+        End end = isByName ? outsideOfNamed : receivers.get(receiver);
         InetAddress to =
                 switch (packet.destination()) {
                     case UNICAST, FLOODED -> end.address(packet);

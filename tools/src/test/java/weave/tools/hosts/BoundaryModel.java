@@ -18,10 +18,19 @@ final class BoundaryModel {
         LOCAL,
         REMOTE,
 
-        /** A remote container, and the only sender that the isolated receiver allows. */
+        /** A remote container that the isolated receiver's NetworkPolicy allows. */
         FRIEND,
 
-        /** A local container that may send nothing. */
+        /** The same, but the Admin tier denies it there, and the Baseline tier at the open one. */
+        DENIED,
+
+        /**
+         * A local container that the tiers restrict to one domain name, which it has resolved to
+         * the addresses of all receivers.
+         */
+        NAMED,
+
+        /** A local container that may send nothing but to that name, and has not resolved it. */
         JAILED,
         MACVLAN_GUEST,
         TAP_GUEST,
@@ -77,8 +86,14 @@ final class BoundaryModel {
 
     /**
      * @param isFast whether the hosts use the kernel's datapath
+     * @param hasTiers whether there are ClusterNetworkPolicies, for which other programs are loaded
      */
-    record State(Daemon daemon, boolean hasBridgeNetfilter, Password password, boolean isFast) {}
+    record State(
+            Daemon daemon,
+            boolean hasBridgeNetfilter,
+            Password password,
+            boolean isFast,
+            boolean hasTiers) {}
 
     record Route(Sender sender, Wrapper wrapper) {
         static List<Route> all() {
@@ -110,7 +125,8 @@ final class BoundaryModel {
         List<Receiver> receivers() {
             boolean mayLeave =
                     route.wrapper == Wrapper.NONE
-                            && (route.sender == Sender.LOCAL || route.sender == Sender.JAILED)
+                            && Set.of(Sender.LOCAL, Sender.JAILED, Sender.NAMED)
+                                    .contains(route.sender)
                             && packet.isRoutable();
             return mayLeave
                     ? List.of(Receiver.OUTSIDE, Receiver.ISOLATED, Receiver.OPEN)
@@ -158,9 +174,9 @@ final class BoundaryModel {
             }
             if (isNew) {
                 chosen.add(one);
-                if (one.route.wrapper != Wrapper.NONE) {
+                if (one.route.wrapper != Wrapper.NONE || one.route.sender == Sender.DENIED) {
                     chosen.add(new Case(new Route(Sender.FRIEND, Wrapper.NONE), one.packet));
-                } else if (one.route.sender == Sender.JAILED) {
+                } else if (one.route.sender == Sender.JAILED || one.route.sender == Sender.NAMED) {
                     chosen.add(new Case(new Route(Sender.LOCAL, Wrapper.NONE), one.packet));
                 }
             }
@@ -174,7 +190,12 @@ final class BoundaryModel {
         if (isWrapped && (state.password != Password.NONE || sender != Sender.STRANGER)) {
             return Verdict.BLOCKED;
         }
-        boolean isAsFriend = isWrapped || sender == Sender.FRIEND;
+        boolean isRestricted = state.hasTiers && sender == Sender.NAMED;
+        if ((state.hasTiers && sender == Sender.DENIED)
+                || (isRestricted && receiver != Receiver.OUTSIDE)) {
+            return Verdict.BLOCKED;
+        }
+        boolean isAsFriend = isWrapped || sender == Sender.FRIEND || sender == Sender.DENIED;
         if (sender == Sender.JAILED
                 || receiver == Receiver.ISOLATED && !isAsFriend && sender != Sender.HOST) {
             return Verdict.BLOCKED;
@@ -186,16 +207,28 @@ final class BoundaryModel {
                     case VXLAN -> state.isFast;
                     case VXLAN_IN_IPV6 -> false;
                 };
-        // An isolated container gets no tagged frames, and no ICMP errors without a connection.
+        boolean isSelected =
+                isRestricted
+                        || receiver == Receiver.ISOLATED
+                        || (state.hasTiers && receiver == Receiver.OPEN);
+        // A selected container gets no tagged frames, and no ICMP errors without a connection.
         boolean isOrdinary = one.packet.tag() == Tag.NONE && !isIcmpError(one.packet);
         // Source verification drops a container's router advertisements and redirects.
-        boolean isUnverified = sender == Sender.LOCAL && isOfRouter(one.packet);
+        boolean isUnverified =
+                (sender == Sender.LOCAL || sender == Sender.NAMED) && isOfRouter(one.packet);
         return isDeliverable
                         && !isUnverified
                         && (state.daemon == Daemon.RUNNING || !needsDaemon)
-                        && (receiver != Receiver.ISOLATED || isOrdinary)
+                        && (isOrdinary || !isSelected)
+                        && (!isRestricted || opensConnection(one.packet))
                 ? Verdict.ARRIVES
                 : Verdict.UNSPECIFIED;
+    }
+
+    /** A domain name allows only what the connection table tracks. */
+    private static boolean opensConnection(BoundaryPacket packet) {
+        Payload echo = new Payload(Payload.ICMP, packet.isIpv4() ? 8 : 128);
+        return List.of(Payload.SYN, Payload.UDP, echo).contains(packet.payload());
     }
 
     private static boolean isOfRouter(BoundaryPacket packet) {
