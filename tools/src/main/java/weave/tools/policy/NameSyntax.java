@@ -21,6 +21,8 @@ public final class NameSyntax {
             Pattern.compile("[A-Za-z0-9/](?:[-A-Za-z0-9_./:@+]*[A-Za-z0-9/])?");
     private static final Pattern CONTAINER_GLOB = Pattern.compile("[-A-Za-z0-9_.:@+*]+");
 
+    private static final Pattern HOST_NAME = Pattern.compile("[-\\w.]+");
+
     /** As in the CRD, whose range A-z also admits a leading underscore. */
     private static final Pattern DOMAIN_LABEL = Pattern.compile("[A-z0-9](?:[-\\w]*[A-Za-z0-9])?");
 
@@ -59,6 +61,11 @@ public final class NameSyntax {
                         name.substring(0, name.length() - (name.endsWith(".") ? 1 : 0))
                                 .split("\\.", -1));
         return labels.size() > 1 && labels.stream().allMatch(DOMAIN_LABEL.asMatchPredicate());
+    }
+
+    /** A valid entry of {@code domainNames} with no wildcard, and nothing that needs escaping. */
+    public static boolean isHostName(String text) {
+        return isDomainPattern(text) && HOST_NAME.matcher(text).matches();
     }
 
     /** Whether it matches any name that is short enough for DNS. */

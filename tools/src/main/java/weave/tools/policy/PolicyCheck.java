@@ -1,27 +1,30 @@
 package weave.tools.policy;
 
-import weave.tools.policy.TieredPolicyParser.Checked;
-import weave.core.policy.TieredPolicy.Tier;
-import weave.core.policy.TieredPolicy;
-import weave.core.policy.Selector;
-import weave.core.policy.Peer;
-import weave.core.policy.Direction;
-import java.util.Set;
-import java.util.Optional;
-import java.util.Map;
-import java.util.LinkedHashSet;
-import java.util.HashSet;
-import java.util.Comparator;
-import java.util.ArrayList;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import weave.core.policy.Direction;
 import weave.core.policy.NamespacePolicy;
+import weave.core.policy.Peer;
+import weave.core.policy.Selector;
+import weave.core.policy.TieredPolicy;
+import weave.core.policy.TieredPolicy.Tier;
+import weave.tools.policy.TieredPolicyParser.Checked;
 
 /** {@code weave policy check}: describes each policy of a file, and lists errors and warnings. */
 public final class PolicyCheck implements PolicyFile.Listener {
     /** Errors, and warnings, that are printed; the rest are counted. */
     private static final int SHOWN_MAX = 100;
+
+    /** With more subjects than this, any container is taken to be isolated. */
+    private static final int ISOLATED_MAX = 10_000;
 
     private final Consumer<String> out;
     private final Consumer<String> err;
@@ -143,7 +146,10 @@ public final class PolicyCheck implements PolicyFile.Listener {
         }
         for (NamespacePolicy policy : enforced) {
             if (policy.directions().contains(Direction.EGRESS)) {
-                isolated.add(subject(policy));
+                isolated.add(
+                        isolated.size() < ISOLATED_MAX
+                                ? subject(policy)
+                                : new Peer.Workloads(Selector.ALL, Optional.empty()));
             }
             for (String line : PolicyFormatter.describe(policy)) {
                 // Only invalid names and labels have control characters.
@@ -155,7 +161,8 @@ public final class PolicyCheck implements PolicyFile.Listener {
     private static Peer.Workloads subject(NamespacePolicy policy) {
         Map<String, String> name = Map.of(PolicyControl.NAMESPACE_LABEL, policy.namespace());
         return new Peer.Workloads(
-                policy.selector(), Optional.of(new Selector(name, List.of(), List.of(), List.of())));
+                policy.selector(),
+                Optional.of(new Selector(name, List.of(), List.of(), List.of())));
     }
 
     private void report(PolicyProblem problem) {

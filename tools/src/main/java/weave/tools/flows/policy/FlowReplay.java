@@ -1,40 +1,92 @@
 package weave.tools.flows.policy;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
+import weave.core.policy.Judgement;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Network;
-import weave.core.policy.Policies;
-import weave.core.policy.PortSet;
+import weave.core.policy.Node;
 import weave.core.policy.Remote;
 import weave.core.policy.Side;
+import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
+import weave.tools.flows.policy.ReplayedPolicies.Assumption;
 import weave.tools.mesh.hosts.KnownHosts;
+import weave.tools.policy.PolicyControl;
 
 /** Evaluates observed flows as the hosts would if they enforced only the given policies. */
 public final class FlowReplay {
+    private static final Comparator<Outcome> BY_RESULT = Comparator.comparing(Outcome::result);
+
     private final Observation observation;
     private final Inventory inventory;
     private final KnownHosts hosts;
     private final Network network;
-    private final Policies policies;
-    private final Map<Direction, Map<Workload, Side>> sides =
-            Map.of(Direction.INGRESS, new HashMap<>(), Direction.EGRESS, new HashMap<>());
+    private final ReplayedPolicies policies;
 
+    /** In ascending order of severity. */
+    private enum Result {
+        ALLOWED,
+        UNDECIDED,
+        BLOCKED
+    }
+
+    /**
+     * What would happen at one container.
+     *
+     * @param policies that would block the flow
+     */
+    private record Outcome(Result result, Direction direction, List<String> policies) {}
+
+    /** Without tiers. */
     public FlowReplay(Observation observation, KnownHosts hosts, List<NamespacePolicy> policies) {
+        this(observation, hosts, policies, List.of());
+    }
+
+    public FlowReplay(
+            Observation observation,
+            KnownHosts hosts,
+            List<NamespacePolicy> policies,
+            List<TieredPolicy> tiered) {
         this.observation = observation;
         this.inventory = observation.inventory();
         this.hosts = hosts;
         // Without workloads: addresses are reused, so each flow names its own.
-        this.network = new Network(List.of(), hosts.nodes(), List.of(), false);
-        this.policies = new Policies(List.of(), policies, List.of(), inventory.namespaces());
+        this.network =
+                new Network(
+                        List.of(),
+                        hosts.nodes().stream().map(FlowReplay::withHostnameLabel).toList(),
+                        List.of(),
+                        false);
+        Map<String, Map<String, String>> namespaces = new HashMap<>(inventory.namespaces());
+        for (WorkloadId id : inventory.replicas().keySet()) {
+            namespaces.putIfAbsent(
+                    id.namespace(), Map.of(PolicyControl.NAMESPACE_LABEL, id.namespace()));
+        }
+        this.policies = new ReplayedPolicies(tiered, policies, namespaces);
+    }
+
+    /** As outside Kubernetes. In a cluster, the labels of nodes are not known here. */
+    private static Node withHostnameLabel(Node node) {
+        return new Node(
+                node.name(),
+                node.addresses(),
+                node.bridgeAddresses(),
+                node.bridgeMac(),
+                node.interfaceAddresses(),
+                node.isLocal(),
+                Optional.of(Map.of("kubernetes.io/hostname", node.name())));
     }
 
     /** The successful flows that would be blocked, each with its new verdict and policies. */
@@ -47,23 +99,38 @@ public final class FlowReplay {
         return blocked(Observation.Category.PORTLESS);
     }
 
+    /**
+     * The successful flows that depend on a domain name or node labels, which were not recorded.
+     */
+    public List<Flow> undecided() {
+        return observation.flows(Observation.Category.REQUIRED).stream()
+                .filter(flow ->
+                        worst(flow).filter(one -> one.result() == Result.UNDECIDED).isPresent())
+                .toList();
+    }
+
     private List<Flow> blocked(Observation.Category category) {
         return observation.flows(category).stream()
                 .flatMap(flow ->
-                        atEgress(flow)
-                                .or(() -> atGateways(flow))
-                                .or(() -> atIngress(flow))
+                        worst(flow)
+                                .filter(outcome -> outcome.result() == Result.BLOCKED)
+                                .map(outcome -> denied(flow, outcome))
                                 .stream())
                 .toList();
     }
 
-    private Optional<Flow> atEgress(Flow flow) {
-        List<FlowEnd> targets = observation.targets(flow);
-        if (!flow.source().isContainer()
-                || targets.stream().anyMatch(target -> isExempt(flow.source(), target))) {
-            return Optional.empty();
-        }
-        return denial(flow, flow.source(), Direction.EGRESS, targets);
+    /** The first of the worst outcomes along the flow's path. */
+    private Optional<Outcome> worst(Flow flow) {
+        return Stream.of(atEgress(flow), atGateways(flow), atIngress(flow))
+                .flatMap(outcomes -> outcomes)
+                .reduce(BinaryOperator.maxBy(BY_RESULT));
+    }
+
+    private Stream<Outcome> atEgress(Flow flow) {
+        return flow.source().isContainer()
+                ? Stream.of(
+                        outcome(flow, flow.source(), Direction.EGRESS, observation.targets(flow)))
+                : Stream.empty();
     }
 
     private boolean isExempt(FlowEnd client, FlowEnd target) {
@@ -76,72 +143,122 @@ public final class FlowReplay {
                         .anyMatch(node -> node.name().equals(client.host()));
     }
 
-    private Optional<Flow> atGateways(Flow flow) {
-        Stream<Optional<Flow>> entering =
+    private Stream<Outcome> atGateways(Flow flow) {
+        Stream<Outcome> entering =
                 observation.identified(flow.gateways().entered()).stream()
                         .filter(one -> Observation.hasIngress(flow, one))
                         .map(one ->
-                                denial(
+                                outcome(
                                         flow,
                                         one,
                                         Direction.INGRESS,
                                         Observation.clientsAt(one, flow, hosts)));
-        Stream<Optional<Flow>> leaving =
+        Stream<Outcome> leaving =
                 observation.identified(flow.gateways().left()).stream()
-                        .map(one -> denial(flow, one, Direction.EGRESS, observation.targets(flow)));
-        return Stream.concat(entering, leaving).flatMap(Optional::stream).findFirst();
+                        .map(one ->
+                                outcome(flow, one, Direction.EGRESS, observation.targets(flow)));
+        return Stream.concat(entering, leaving);
     }
 
-    private Optional<Flow> atIngress(Flow flow) {
+    private Stream<Outcome> atIngress(Flow flow) {
         if (!Observation.hasIngress(flow, flow.destination())) {
-            return Optional.empty();
+            return Stream.empty();
         }
         FlowEnd client = Observation.arrivingClient(flow, hosts);
-        return denial(flow, flow.destination(), Direction.INGRESS, List.of(client));
+        return Stream.of(outcome(flow, flow.destination(), Direction.INGRESS, List.of(client)));
     }
 
     /**
-     * Empty if any of the remote ends is allowed, as for the backends of a service. Flows do not
-     * record their address family, so that must hold in each one that both ends have.
+     * Allowed if any of the remote ends is, as for the backends of a service. Flows do not record
+     * their address family, so that must hold in each one that both ends have.
      */
-    private Optional<Flow> denial(
+    private Outcome outcome(
             Flow flow, FlowEnd subject, Direction direction, List<FlowEnd> remotes) {
-        Side side =
-                sides.get(direction)
-                        .computeIfAbsent(
-                                inventory.workload(subject), one -> policies.side(one, direction));
-        PortSet port = Observation.ports(flow);
-        Map<Boolean, Boolean> isAllowedByFamily =
-                remotes.stream()
-                        .flatMap(this::remotes)
-                        .collect(
-                                Collectors.toMap(
-                                        remote -> remote.address().isIpv4(),
-                                        remote -> side.judge(remote, port).isAllowed(),
-                                        Boolean::logicalOr));
-        if (isAllowedByFamily.containsValue(true)
-                && inventory.workload(subject).addresses().stream()
-                        .allMatch(own -> isAllowedByFamily.getOrDefault(own.isIpv4(), true))) {
-            return Optional.empty();
+        Map<Boolean, Outcome> byFamily = new TreeMap<>();
+        for (FlowEnd end : remotes) {
+            remotes(end)
+                    .forEach(remote ->
+                            byFamily.merge(
+                                    remote.address().isIpv4(),
+                                    outcome(flow, subject, direction, end, remote),
+                                    BinaryOperator.minBy(BY_RESULT)));
         }
-        Flow.Verdict verdict =
-                direction == Direction.EGRESS
+        Workload workload = inventory.workload(subject);
+        return workload.addresses().stream()
+                .map(AddressPrefix::isIpv4)
+                .filter(byFamily::containsKey)
+                .map(byFamily::get)
+                .max(BY_RESULT)
+                .or(() -> byFamily.values().stream().min(BY_RESULT))
+                .orElseGet(() ->
+                        new Outcome(
+                                Result.BLOCKED,
+                                direction,
+                                policies.side(Assumption.NONE, workload, direction).policies()));
+    }
+
+    private Outcome outcome(
+            Flow flow, FlowEnd subject, Direction direction, FlowEnd end, Remote remote) {
+        boolean isEgress = direction == Direction.EGRESS;
+        boolean isLearnable =
+                isEgress
+                        && flow.destination().kind() == FlowEnd.Kind.EXTERNAL
+                        && network.isLearnable(remote.address());
+        // A gateway has not resolved its clients' names.
+        boolean isNamed = isLearnable && subject.equals(flow.source()) && !flow.domain().isEmpty();
+        Remote named = isNamed ? remote.named(List.of(flow.domain())) : remote;
+        Function<Assumption, Judgement> judge =
+                assumption -> {
+                    Side side = policies.side(assumption, inventory.workload(subject), direction);
+                    return isEgress && isExempt(subject, end)
+                            ? side.judgeAtOwnNode(named, Observation.ports(flow))
+                            : side.judge(named, Observation.ports(flow));
+                };
+        Judgement judgement;
+        boolean isUndecided;
+        if (isEgress && inventory.isCluster() && remote.nodeLabels().isPresent()) {
+            judgement = judge.apply(Assumption.NO_NODE_SELECTOR_MATCHES);
+            isUndecided =
+                    !path(judgement)
+                            .equals(path(judge.apply(Assumption.EVERY_NODE_SELECTOR_MATCHES)));
+        } else {
+            judgement = judge.apply(Assumption.NONE);
+            isUndecided =
+                    isLearnable
+                            && !isNamed
+                            && !judgement.isAllowed()
+                            && judge.apply(Assumption.EVERY_NAME_MATCHES).isAllowed();
+        }
+        Result result = judgement.isAllowed() ? Result.ALLOWED : Result.BLOCKED;
+        return new Outcome(
+                isUndecided ? Result.UNDECIDED : result, direction, judgement.policies());
+    }
+
+    /** The tiered rules that matched. */
+    private static List<List<Object>> path(Judgement judgement) {
+        return Stream.concat(judgement.passes().stream(), judgement.decision().stream())
+                .map(Judgement.Match::rule)
+                .map(rule -> List.<Object>of(rule.policy(), rule.name(), rule.action()))
+                .toList();
+    }
+
+    private static Flow denied(Flow flow, Outcome outcome) {
+        return new Flow(
+                flow.source(),
+                flow.destination(),
+                flow.masqueradedAs(),
+                flow.service(),
+                flow.protocol(),
+                flow.port(),
+                outcome.direction() == Direction.EGRESS
                         ? Flow.Verdict.DENIED_AT_EGRESS
-                        : Flow.Verdict.DENIED_AT_INGRESS;
-        return Optional.of(
-                new Flow(
-                        flow.source(),
-                        flow.destination(),
-                        flow.masqueradedAs(),
-                        flow.service(),
-                        flow.protocol(),
-                        flow.port(),
-                        verdict,
-                        side.policies(),
-                        flow.counts(),
-                        flow.firstSeen(),
-                        flow.lastSeen(),
-                        flow.gateways()));
+                        : Flow.Verdict.DENIED_AT_INGRESS,
+                outcome.policies(),
+                flow.counts(),
+                flow.firstSeen(),
+                flow.lastSeen(),
+                flow.gateways(),
+                flow.domain());
     }
 
     private Stream<Remote> remotes(FlowEnd end) {

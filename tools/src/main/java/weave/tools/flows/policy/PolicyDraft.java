@@ -15,6 +15,9 @@ import weave.core.policy.PortSet;
 
 /** Collects the rules and comments of one suggested policy. */
 final class PolicyDraft {
+    /** The API's limit for each list in a ClusterNetworkPolicy. */
+    static final int ITEMS_MAX = 25;
+
     /** More public addresses on one port are a sample of the Internet, not a fixed set. */
     private static final int PUBLIC_ADDRESSES_MAX = 32;
 
@@ -39,6 +42,8 @@ final class PolicyDraft {
     private final Map<Direction, Map<RulePeer, PortSet>> rules =
             Map.of(Direction.INGRESS, new HashMap<>(), Direction.EGRESS, new HashMap<>());
     private final Map<PublicPort, Set<AddressPrefix>> publicAddresses = new HashMap<>();
+
+    private final Map<String, PortSet> domains = new HashMap<>();
 
     private record PublicPort(Direction direction, RulePeer.Block internet, PortSet port) {}
 
@@ -67,6 +72,28 @@ final class PolicyDraft {
                             new PublicPort(direction, internet.get(), port), _ -> new HashSet<>())
                     .add(address);
         }
+    }
+
+    /** Returns false if one ClusterNetworkPolicy might have no room for it. */
+    boolean allowDomain(String name, PortSet port) {
+        PortSet ports = domains.getOrDefault(name, PortSet.NONE).plus(port);
+        if (ports.equals(domains.get(name))) {
+            return true;
+        }
+        Map<String, PortSet> all = new HashMap<>(domains);
+        all.put(name, ports);
+        boolean fits =
+                all.size() <= ITEMS_MAX * ITEMS_MAX
+                        && ports.ranges().size() <= ITEMS_MAX
+                        && Set.copyOf(all.values()).size() <= ITEMS_MAX;
+        if (fits) {
+            domains.put(name, ports);
+        }
+        return fits;
+    }
+
+    Map<String, PortSet> domains() {
+        return domains;
     }
 
     void finish() {

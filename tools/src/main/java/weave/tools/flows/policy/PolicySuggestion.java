@@ -23,6 +23,7 @@ import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowReport;
 import weave.tools.flows.policy.Observation.Category;
 import weave.tools.mesh.hosts.KnownHosts;
+import weave.tools.policy.NameSyntax;
 
 /**
  * One policy for each workload, which allows its observed traffic and DNS. A policy gets the rules
@@ -66,6 +67,12 @@ public final class PolicySuggestion {
         }
         if (dns.isEmpty()) {
             notes.add("No rule for weaved's DNS: no host has a known address on the overlay.");
+        }
+        // Only the names of NetworkPolicies have a namespace.
+        if (observation.report().flows().stream()
+                .flatMap(flow -> flow.policies().stream())
+                .anyMatch(name -> !name.contains("/"))) {
+            notes.add("Admin policies override these policies, and these override Baseline ones.");
         }
         EnumSet.complementOf(EnumSet.of(Category.REQUIRED)).forEach(this::noteOmissions);
     }
@@ -192,7 +199,15 @@ public final class PolicySuggestion {
     private void addRule(Flow flow, FlowEnd subject, Direction direction, FlowEnd remote) {
         PortSet observed = Observation.ports(flow);
         PortSet ports = flow.port() == DnsServers.PORT ? observed.plus(DnsServers.PORTS) : observed;
+        // A DNS answer chose the name, so it may be anything.
+        boolean isNamed =
+                direction == Direction.EGRESS
+                        && subject.equals(flow.source())
+                        && NameSyntax.isHostName(flow.domain());
         for (PolicyDraft draft : draftsByContainer.get(inventory.current(subject))) {
+            if (isNamed && draft.allowDomain(flow.domain(), ports)) {
+                continue;
+            }
             if (remote.kind() == FlowEnd.Kind.EXTERNAL) {
                 Inventory.addresses(remote)
                         .forEach(address -> draft.allowExternal(direction, address, ports));

@@ -1,5 +1,6 @@
 package weave.tools.flows.policy;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
@@ -57,24 +59,82 @@ final class PolicyYaml {
                   policyTypes: [Ingress, Egress]
                 """
                         .formatted(
-                                name(draft.id()),
+                                name(draft.id().namespace(), shortName(draft.id())),
                                 scalar(draft.id().namespace()),
                                 selector(draft.selector())));
         rules(draft, Direction.INGRESS, "ingress", "from");
         rules(draft, Direction.EGRESS, "egress", "to");
+        if (!draft.domains().isEmpty()) {
+            domainPolicy(draft);
+        }
+    }
+
+    /** Only the Admin tier can add to what a NetworkPolicy allows; it comes last there. */
+    private void domainPolicy(PolicyDraft draft) {
+        text.append(
+                """
+                ---
+                # These destinations were allowed by name, which needs a ClusterNetworkPolicy.
+                apiVersion: policy.networking.k8s.io/v1alpha2
+                kind: ClusterNetworkPolicy
+                metadata:
+                  name: %s
+                spec:
+                  tier: Admin
+                  priority: 1000
+                  subject:
+                    pods:
+                      namespaceSelector: %s
+                      podSelector: %s
+                  egress:
+                """
+                        .formatted(
+                                name("", draft.id().namespace() + "-" + shortName(draft.id())),
+                                named(draft.id().namespace()),
+                                selector(draft.selector())));
+        SortedMap<String, List<String>> namesByPorts = new TreeMap<>();
+        new TreeMap<>(draft.domains())
+                .forEach((name, ports) ->
+                        namesByPorts
+                                .computeIfAbsent(protocols(ports), _ -> new ArrayList<>())
+                                .add(scalar(name)));
+        namesByPorts.forEach((protocols, names) -> {
+            text.append("  - action: Accept\n    to:\n");
+            names.stream()
+                    .gather(Gatherers.windowFixed(PolicyDraft.ITEMS_MAX))
+                    .forEach(some ->
+                            text.append("    - domainNames: " + list(some.stream()) + "\n"));
+            text.append("    protocols:\n").append(protocols);
+        });
+    }
+
+    private static String protocols(PortSet ports) {
+        return ports.ranges().stream()
+                .map(range ->
+                        "    - %s: {destinationPort: {%s}}\n"
+                                .formatted(
+                                        range.protocol().name().toLowerCase(Locale.ROOT),
+                                        range.first() == range.last()
+                                                ? "number: " + range.first()
+                                                : "range: {start: %d, end: %d}"
+                                                        .formatted(range.first(), range.last())))
+                .collect(Collectors.joining());
+    }
+
+    private static String shortName(WorkloadId id) {
+        return id.group().equals(id.namespace()) ? id.name() : id.toString();
     }
 
     /** The prefix keeps {@code kubectl apply} from replacing a handwritten policy. */
-    private String name(WorkloadId id) {
-        String whole =
-                "observed-" + (id.group().equals(id.namespace()) ? id.name() : id.toString());
+    private String name(String namespace, String workload) {
+        String whole = "observed-" + workload;
         String base =
                 whole.substring(0, Math.min(whole.length(), NAME_LENGTH_MAX))
                         .toLowerCase(Locale.ROOT)
                         .replaceAll("[^a-z0-9]+", "-")
                         .replaceFirst("-$", "");
         String name = base;
-        for (int number = 2; !usedNames.add(id.namespace() + "/" + name); number++) {
+        for (int number = 2; !usedNames.add(namespace + "/" + name); number++) {
             name = base + "-" + number;
         }
         return name;
@@ -131,12 +191,14 @@ final class PolicyYaml {
         };
     }
 
-    /** Outside Kubernetes, the namespaces of pods have no labels. */
+    /** Outside Kubernetes, older daemons give the namespaces of pods no labels. */
     private String namespace(PodSelector pods) {
         boolean isLabelled = pods.names().isEmpty() || namespaces.containsKey(pods.namespace());
-        return isLabelled
-                ? "{" + matchLabels(Map.of(PolicyControl.NAMESPACE_LABEL, pods.namespace())) + "}"
-                : "{}";
+        return isLabelled ? named(pods.namespace()) : "{}";
+    }
+
+    private static String named(String namespace) {
+        return "{" + matchLabels(Map.of(PolicyControl.NAMESPACE_LABEL, namespace)) + "}";
     }
 
     private static String selector(PodSelector selector) {

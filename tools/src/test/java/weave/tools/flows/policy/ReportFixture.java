@@ -149,13 +149,18 @@ public final class ReportFixture {
 
     /** The flows that a valid file would block. */
     List<Flow> blockedBy(String yaml, KnownHosts hosts, Path folder) throws IOException {
+        return replay(yaml, hosts, folder).blocked();
+    }
+
+    FlowReplay replay(String yaml, KnownHosts hosts, Path folder) throws IOException {
         List<NamespacePolicy> policies = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         Path file = Files.writeString(folder.resolve("policy.yaml"), yaml);
-        new PolicyCheck(_ -> {}, problems::add, policies::add).run(file, true);
+        PolicyCheck check = new PolicyCheck(_ -> {}, problems::add, policies::add);
+        check.run(file, true);
         // A named port is always a warning in a file.
         problems.removeIf(line -> line.contains("\"http\""));
         assertEquals(List.of(), problems, yaml);
-        return new FlowReplay(new Observation(report(2), ""), hosts, policies).blocked();
+        return new FlowReplay(new Observation(report(2), ""), hosts, policies, check.tiered());
     }
 }
