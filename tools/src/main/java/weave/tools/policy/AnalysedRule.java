@@ -45,7 +45,8 @@ record AnalysedRule(
         return ports.isEmpty()
                 ? PortSet.ALL
                 : ports.stream()
-                        .map(port -> port instanceof PolicyPort.Numbers some ? some.ports() : ofName)
+                        .map(port ->
+                                port instanceof PolicyPort.Numbers some ? some.ports() : ofName)
                         .reduce(PortSet::plus)
                         .orElseThrow();
     }
@@ -54,7 +55,9 @@ record AnalysedRule(
         return policy.name().equals(other.name());
     }
 
-    /** Whether the API leaves the order of the two to the implementation, if their policies differ. */
+    /**
+     * Whether the API leaves the order of the two to the implementation, if their policies differ.
+     */
     boolean hasPriorityOf(AnalysedRule other) {
         return policy.tier() == other.policy.tier() && policy.priority() == other.policy.priority();
     }

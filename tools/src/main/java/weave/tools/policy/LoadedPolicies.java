@@ -1,6 +1,5 @@
 package weave.tools.policy;
 
-import weave.core.policy.TieredPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import weave.core.policy.NamespacePolicy;
+import weave.core.policy.TieredPolicy;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.policy.PolicyProblem.Kind;
 
@@ -60,12 +60,7 @@ final class LoadedPolicies implements PolicyFile.Listener {
     private Finding finding(Kind kind, String subject, String message) {
         String remedy = "correct the file; for all problems: weave policy check " + file;
         return switch (kind) {
-            case FAULTY ->
-                    Finding.fail(
-                            "PolicyInvalid",
-                            subject,
-                            message,
-                            remedy);
+            case FAULTY -> Finding.fail("PolicyInvalid", subject, message, remedy);
             case NONCONFORMING ->
                     Finding.warn(
                             "PolicyNonconforming",

@@ -45,20 +45,25 @@ final class MetadataValidator {
     void checkClusterScoped(PolicyField object) {
         apiVersion(object, TieredPolicyParser.API_VERSIONS);
         PolicyField metadata = object.required("metadata");
-        for (PolicyField field : metadata.children().toList()) {
-            if (field.node().key().equals("namespace")) {
-                if (!isUnset(field)) {
-                    problems.add(
-                            IGNORED,
-                            field,
-                            field.path() + " has no effect: select namespaces in spec.subject");
-                }
-            } else if (field.node().key().equals("ingress")
-                    || field.node().key().equals("egress")) {
-                throw field.invalid("it in spec");
-            } else {
-                field(metadata, field);
-            }
+        object.find("status").stream()
+                .flatMap(PolicyField::children)
+                .filter(field -> !field.node().key().equals("conditions"))
+                .forEach(field -> problems.invalid(NONCONFORMING, field, "only conditions"));
+        metadata.children().forEach(field -> clusterScopedField(metadata, field));
+    }
+
+    private void clusterScopedField(PolicyField metadata, PolicyField field) {
+        if (isMisplaced(field)) {
+            throw field.invalid("it in spec");
+        }
+        boolean isNamespace = field.node().key().equals("namespace");
+        if (!isNamespace && !isMisspeltNamespace(field)) {
+            field(metadata, field);
+        } else if (!isNamespace || !isUnset(field)) {
+            problems.add(
+                    isNamespace ? IGNORED : NONCONFORMING,
+                    field,
+                    field.path() + " has no effect: select namespaces in spec.subject");
         }
     }
 

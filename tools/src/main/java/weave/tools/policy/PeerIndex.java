@@ -97,7 +97,9 @@ final class PeerIndex {
         return !one.excludes(other);
     }
 
-    /** For each address family that a peer has, IPv4 first, the keys of the peers that contain it. */
+    /**
+     * For each address family that a peer has, IPv4 first, the keys of the peers that contain it.
+     */
     List<List<?>> containingByFamily(Peer peer) {
         return switch (peer) {
             case Peer.Block block -> List.of(supernets(block.prefix()));

@@ -1,15 +1,15 @@
 package weave.tools.policy;
 
-import weave.core.policy.TieredPolicy;
-import weave.core.policy.ClusterRule;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import weave.core.policy.ClusterRule;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Peer;
+import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 
 /** Keeps the compiler within the daemon's heap: it needs about 500 bytes for each peer. */
@@ -63,9 +63,11 @@ final class PeerLimit {
     }
 
     /** The peers, and the exceptions of address ranges. */
-    private static Stream<Object> peers(Stream<NamespacePolicy> policies, Stream<ClusterRule> tiered) {
+    private static Stream<Object> peers(
+            Stream<NamespacePolicy> policies, Stream<ClusterRule> tiered) {
         return Stream.concat(
-                        policies.flatMap(one -> one.rules().values().stream()).flatMap(List::stream),
+                        policies.flatMap(one -> one.rules().values().stream())
+                                .flatMap(List::stream),
                         tiered.map(ClusterRule::connections))
                 .flatMap(rule -> rule.peers().stream())
                 .mapMulti((peer, sink) -> {

@@ -25,8 +25,8 @@ import weave.core.policy.NamespacePolicy;
 import weave.tools.support.FileTrouble;
 
 /**
- * Reads a file of policies: YAML documents or JSON, each a NetworkPolicy, a ClusterNetworkPolicy
- * or a List of them. Only one policy's syntax tree is in memory at a time.
+ * Reads a file of policies: YAML documents or JSON, each a NetworkPolicy, a ClusterNetworkPolicy or
+ * a List of them. Only one policy's syntax tree is in memory at a time.
  */
 public final class PolicyFile {
     /** The content that explicitly declares an empty set of policies. */
@@ -274,7 +274,8 @@ public final class PolicyFile {
                     default -> "expected NetworkPolicy or ClusterNetworkPolicy";
                 };
         return new PolicyException(
-                "%skind is \"%s\": %s".formatted(at.position(), PolicyField.truncate(kind), remedy));
+                "%skind is \"%s\": %s"
+                        .formatted(at.position(), PolicyField.truncate(kind), remedy));
     }
 
     private static String replacedBy(String tier) {

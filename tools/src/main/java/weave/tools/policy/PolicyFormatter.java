@@ -1,16 +1,15 @@
 package weave.tools.policy;
 
-import weave.core.policy.TieredPolicy;
-import weave.core.policy.ClusterRule;
-import java.util.function.Function;
-import java.util.Locale;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
+import weave.core.policy.ClusterRule;
 import weave.core.policy.Direction;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Peer;
@@ -18,6 +17,7 @@ import weave.core.policy.PolicyPort;
 import weave.core.policy.PolicyRule;
 import weave.core.policy.PortSet;
 import weave.core.policy.Selector;
+import weave.core.policy.TieredPolicy;
 
 /**
  * Describes a policy in words. A single dash in YAML makes the difference between "web in ops" and
@@ -44,7 +44,13 @@ public final class PolicyFormatter {
                 lines.add("  they " + verb + " " + towards + " nobody");
             }
             for (PolicyRule rule : rules) {
-                lines.add("  they may " + verb + " " + towards + " " + rule(policy.namespace(), rule, PolicyFormatter::port));
+                lines.add(
+                        "  they may "
+                                + verb
+                                + " "
+                                + towards
+                                + " "
+                                + rule(policy.namespace(), rule, PolicyFormatter::port));
             }
         }
         return lines;
@@ -53,7 +59,8 @@ public final class PolicyFormatter {
     /** The line above the policies of a tier. */
     static String heading(TieredPolicy.Tier tier) {
         return switch (tier) {
-            case ADMIN -> "Admin tier, before all NetworkPolicies; the first matching rule decides:";
+            case ADMIN ->
+                    "Admin tier, before all NetworkPolicies; the first matching rule decides:";
             case BASELINE ->
                     "Baseline tier, where no NetworkPolicy isolates; the first matching rule"
                             + " decides:";
@@ -69,7 +76,9 @@ public final class PolicyFormatter {
                                 policy.name(),
                                 policy.priority(),
                                 containers(subject.selector()),
-                                namespaces("", subject.namespaces().or(() -> Optional.of(Selector.ALL)))));
+                                namespaces(
+                                        "",
+                                        subject.namespaces().or(() -> Optional.of(Selector.ALL)))));
         for (ClusterRule rule : policy.rules()) {
             lines.add(
                     "  %s: %s connections %s %s"
@@ -99,7 +108,8 @@ public final class PolicyFormatter {
                 : peers
                         + ", on "
                         + rule.ports().stream()
-                                .map(port).distinct()
+                                .map(port)
+                                .distinct()
                                 .collect(Collectors.joining(", "));
     }
 

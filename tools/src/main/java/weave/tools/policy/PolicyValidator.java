@@ -21,6 +21,7 @@ import weave.tools.policy.PolicyProblem.Kind;
 final class PolicyValidator {
     private static final Pattern PORT_RANGE = Pattern.compile("(\\d{1,5}) *[-:–] *(\\d{1,5})");
     private static final Pattern LEADING_ZERO = Pattern.compile("(^|[./])0\\d");
+    private static final Pattern PADDED = Pattern.compile("/0\\d|\\p{XDigit}{5}");
     private static final int CIDR_LENGTH_MAX = 43;
 
     private final ProblemCollector problems;
@@ -132,7 +133,7 @@ final class PolicyValidator {
             }
             return prefix;
         }
-        if (hasHostBits(text, prefix) || isLegacyForm(text, prefix)) {
+        if (hasHostBits(text, prefix) || isLegacyForm(text)) {
             problems.add(DOUBTFUL, field, field.describe() + ", which means " + prefix);
         }
         return prefix;
@@ -143,8 +144,8 @@ final class PolicyValidator {
         String text = field.text();
         AddressPrefix prefix = AddressPrefix.parse(text).orElseThrow();
         if (text.contains("/")
-                && (isLegacyForm(text, prefix)
-                        || text.matches(".*/0\\d+")
+                && (isLegacyForm(text)
+                        || PADDED.matcher(text).find()
                         || text.length() > CIDR_LENGTH_MAX
                         || (!allowsHostBits && hasHostBits(text, prefix)))) {
             problems.invalid(NONCONFORMING, field, prefix.toString());
@@ -153,15 +154,18 @@ final class PolicyValidator {
         }
     }
 
+    private static AddressPrefix address(String cidr) {
+        return AddressPrefix.parse(cidr.substring(0, cidr.indexOf('/'))).orElseThrow();
+    }
+
     private static boolean hasHostBits(String text, AddressPrefix prefix) {
-        AddressPrefix address =
-                AddressPrefix.parse(text.substring(0, text.indexOf('/'))).orElseThrow();
+        AddressPrefix address = address(text);
         return address.high() != prefix.high() || address.low() != prefix.low();
     }
 
     /** An IPv4-mapped address, or one with leading zeros. */
-    private static boolean isLegacyForm(String text, AddressPrefix prefix) {
-        return text.contains(":") ? prefix.isIpv4() : LEADING_ZERO.matcher(text).find();
+    private static boolean isLegacyForm(String text) {
+        return text.contains(":") ? address(text).isIpv4() : LEADING_ZERO.matcher(text).find();
     }
 
     private void port(PolicyField port) {

@@ -73,13 +73,13 @@ class PolicyIT {
     }
 
     /** Connections wait to be accepted, as many as are tried while a policy comes into force. */
-    private static ServerSocketChannel listen(Container at, int port) throws Exception {
+    static ServerSocketChannel listen(Container at, int port) throws Exception {
         ServerSocketChannel server = at.call(ServerSocketChannel::open);
         server.bind(new InetSocketAddress(at.ip(), port), BACKLOG);
         return server;
     }
 
-    private static SocketChannel connect(Container from, Container to, int port) throws Exception {
+    static SocketChannel connect(Container from, Container to, int port) throws Exception {
         return connect(from, to, port, PATIENT_MILLIS);
     }
 
@@ -95,7 +95,7 @@ class PolicyIT {
         }
     }
 
-    private static boolean connects(Container from, Container to, int port) {
+    static boolean connects(Container from, Container to, int port) {
         try (SocketChannel channel = connect(from, to, port, CONNECT_MILLIS)) {
             return channel.isConnected();
         } catch (SocketTimeoutException | NoRouteToHostException blocked) {

@@ -258,7 +258,7 @@ class PolicyFileTest {
     }
 
     /** The file with some words duplicated, removed or swapped, or a character corrupted. */
-    private static String mutant(Random random, List<String> words) {
+    static String mutant(Random random, List<String> words) {
         List<String> all = new ArrayList<>(words);
         for (int i = random.nextInt(3); i >= 0; i--) {
             int at = random.nextInt(all.size());

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,11 +25,7 @@ class PolicyValidatorTest {
 
     @Test
     void shouldGiveTheVerdictsOfTheApiServer() throws IOException {
-        List<String> cases;
-        try (InputStream in = getClass().getResourceAsStream("api-server-verdicts.txt")) {
-            String all = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            cases = all.lines().filter(line -> !line.startsWith("#")).toList();
-        }
+        List<String> cases = Texts.verdicts("api-server-verdicts.txt");
         List<String> different = new ArrayList<>();
         for (String line : cases) {
             if (passes(line.substring(line.indexOf(' '))) != line.startsWith("accepted")) {

@@ -2,6 +2,7 @@ package weave.tools.policy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,54 @@ final class Texts {
         spec: %s
         """
                 .formatted(name, namespace, spec);
+    }
+
+    /**
+     * A ClusterNetworkPolicy.
+     *
+     * @param subject a podSelector
+     * @param rules such as {@code Deny {nodes: {}} @53 @54}, with UDP ports
+     */
+    static String tiered(
+            String name, String tier, int priority, String subject, String key, String... rules) {
+        return """
+        ---
+        apiVersion: policy.networking.k8s.io/v1alpha2
+        kind: ClusterNetworkPolicy
+        metadata: {name: %s}
+        spec: {tier: %s, priority: %d, subject: {pods: {podSelector: %s}}, %s: %s}
+        """
+                .formatted(
+                        name,
+                        tier,
+                        priority,
+                        subject,
+                        key,
+                        Stream.of(rules).map(rule -> rule(key, rule)).toList());
+    }
+
+    private static String rule(String key, String rule) {
+        String[] parts = rule.split(" @", -1);
+        String[] head = parts[0].split(" ", 2);
+        List<String> ports =
+                Stream.of(parts)
+                        .skip(1)
+                        .map(port -> "{udp: {destinationPort: {number: " + port + "}}}")
+                        .toList();
+        return "{action: %s, %s: [%s]%s}"
+                .formatted(
+                        head[0],
+                        key.equals("ingress") ? "from" : "to",
+                        head[1],
+                        ports.isEmpty() ? "" : ", protocols: " + ports);
+    }
+
+    /** The cases in a resource of an API server's verdicts. */
+    static List<String> verdicts(String resource) throws IOException {
+        try (InputStream in = Texts.class.getResourceAsStream(resource)) {
+            String all = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            return all.lines().filter(line -> !line.startsWith("#")).toList();
+        }
     }
 
     static List<NamespacePolicy> policies(String... files) {
