@@ -24,11 +24,6 @@ final class PeerLimit {
 
     private PeerLimit() {}
 
-    /** Without tiers. */
-    static boolean isExceeded(List<NamespacePolicy> policies, Collection<Workload> local) {
-        return isExceeded(policies, List.of(), Map.of(), local);
-    }
-
     /**
      * Counts only the policies that select one of these containers.
      *
