@@ -31,6 +31,7 @@ import weave.bench.goals.Selection;
             "  weave-bench goals --only direct                  about 5 minutes",
             "  weave-bench goals --only big-tcp                 about 12 minutes",
             "  weave-bench goals --only ipv6                    about 5 minutes",
+            "  weave-bench goals --only tiers                   about 4 minutes",
             "  weave-bench goals --only sleeve-c --rounds 15",
             "  weave-bench goals --small                        smoke test",
             "  weave-bench goals --weaved /path/to/bin/weaved   another build",
@@ -51,8 +52,8 @@ final class GoalsCommand implements Runnable {
             description =
                     "The goals to measure: ${COMPLETION-CANDIDATES}. speed selects the four main"
                         + " goals of sleeve, kubernetes the three for Kubernetes nodes, direct the"
-                        + " four of direct routing; big-tcp, lanes and ipv6 select theirs. [all but"
-                        + " those that a stronger goal has replaced]")
+                        + " four of direct routing; big-tcp, lanes, ipv6 and tiers select theirs."
+                        + " [all but those that a stronger goal has replaced]")
     private List<String> only = List.of();
 
     @Option(

@@ -15,6 +15,7 @@ import weave.bench.policy.GuardedWeaved;
 import weave.bench.policy.IpsetVxlan;
 import weave.bench.policy.ManyPolicies;
 import weave.bench.policy.ProgramTimes;
+import weave.bench.policy.TieredWeaved;
 
 /** The command {@code weave-bench policy}. */
 @Command(
@@ -31,6 +32,7 @@ import weave.bench.policy.ProgramTimes;
             "  weave-bench policy --json policy.json",
             "  weave-bench policy --policies 10 --rounds 15",
             "  weave-bench policy --measure connections",
+            "  weave-bench policy --tiers --measure connections",
         })
 final class PolicyCommand implements Runnable {
     private static final String OURS = "policies";
@@ -60,14 +62,30 @@ final class PolicyCommand implements Runnable {
             description = "Measurements to run: tcp, udp, latency, connections, idle. [all]")
     private List<String> measures = MEASURES;
 
+    @Option(
+            names = "--tiers",
+            description =
+                    "Instead, compare 100 tiered policies that have 1,000 domain names with"
+                            + " NetworkPolicies alone.")
+    private boolean isTiered;
+
     @Mixin private RoundOptions rounds = new RoundOptions(/* rounds= */ 9, /* seconds= */ 2);
     @Mixin private Runner runner;
 
     @Override
     public void run() {
         Plan plan = plan();
-        ManyPolicies many = new ManyPolicies(policies);
         String program = weaved.path();
+        if (isTiered) {
+            TrafficMeasurements.run(
+                    plan,
+                    TieredWeaved.ours(program, FLAGS),
+                    TieredWeaved.references(program, FLAGS),
+                    List.of(),
+                    runner);
+            return;
+        }
+        ManyPolicies many = new ManyPolicies(policies);
         List<Carrier> references = new ArrayList<>();
         references.add(Weaved.attaching(OPEN, program, FLAGS));
         List<String> notes = new ArrayList<>();
@@ -91,6 +109,10 @@ final class PolicyCommand implements Runnable {
 
     private Plan plan() {
         Options.checkRange(spec, "--policies", policies, 1, ManyPolicies.COUNT_MAX);
+        Options.check(
+                spec,
+                !isTiered || !spec.commandLine().getParseResult().hasMatchedOption("--policies"),
+                "--policies cannot be combined with --tiers");
         for (String measure : measures) {
             Options.check(
                     spec,

@@ -52,6 +52,11 @@ public record Ends(
         Patience.until(
                 atMost,
                 () -> carrier + ": no traffic within " + atMost.toSeconds() + " s",
-                () -> left.run("ping", "-n", "-c", "1", "-W", "1", rightIp).exit() == 0);
+                this::isAnswered);
+    }
+
+    /** Whether one echo request is answered within a second. */
+    public boolean isAnswered() {
+        return left.run("ping", "-n", "-c", "1", "-W", "1", rightIp).exit() == 0;
     }
 }

@@ -41,7 +41,8 @@ public record Names(int count) {
         return queries;
     }
 
-    private static byte[] query(String name) {
+    /** Makes a query for an A record, without an id. */
+    public static byte[] query(String name) {
         ByteBuffer query = ByteBuffer.allocate(12 + name.length() + 2 + 4);
         query.putShort((short) 0).putShort((short) RECURSION_DESIRED);
         query.putShort((short) 1).putShort((short) 0).putInt(0);

@@ -52,6 +52,7 @@ import weave.bench.kubernetes.NodeProfile;
 import weave.bench.kubernetes.Services;
 import weave.bench.lab.BenchException;
 import weave.bench.macs.MacRace;
+import weave.bench.policy.TieredWeaved;
 import weave.bench.traffic.HeapProbe;
 import weave.bench.traffic.Probe;
 import weave.bench.traffic.ServiceProbe;
@@ -112,7 +113,7 @@ public final class Goals {
                 new Plan(
                         rounds,
                         warmsUp ? 1 : 0,
-                        warmsUp ? Plan.WARMUP_SECONDS : 0,
+                        warmsUp && selection.needsWarmUp() ? Plan.WARMUP_SECONDS : 0,
                         seconds,
                         Plan.MEASURES,
                         UDP_LENGTHS,
@@ -155,6 +156,8 @@ public final class Goals {
                 .forEach(weaved -> addIfInstalled(TunedLink.limited(weaved), ours));
         addNodes(kernelFlags);
         addIpv6();
+        addNeeded(TieredWeaved.ours(program, kernelFlags), ours);
+        addNeeded(TieredWeaved.references(program, kernelFlags), references);
     }
 
     private void addBigTcp() {

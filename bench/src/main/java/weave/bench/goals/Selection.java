@@ -29,6 +29,9 @@ public final class Selection {
     /** The name for the goals of lanes together. */
     public static final String LANES = "lanes";
 
+    /** The name for the goals of policy tiers together. */
+    public static final String TIERS = "tiers";
+
     /** The name for all goals, the replaced ones too. */
     public static final String ALL = "all";
 
@@ -69,6 +72,7 @@ public final class Selection {
                 || (names.isEmpty() && !Wanted.REPLACED.contains(goal.id()))
                 || (names.contains(BIG_TCP) && BigTcpGoals.GOALS.contains(goal))
                 || (names.contains(LANES) && Wanted.LANES.contains(goal))
+                || (names.contains(TIERS) && Wanted.TIERS.contains(goal))
                 || (names.contains(SPEED) && Wanted.SPEED.contains(goal))
                 || (names.contains(KUBERNETES) && Wanted.KUBERNETES.contains(goal))
                 || (names.contains(DIRECT) && Wanted.DIRECT.contains(goal))
@@ -78,7 +82,8 @@ public final class Selection {
     /** Returns the names of the groups and the ids of all goals. */
     public static List<String> names() {
         List<String> names =
-                new ArrayList<>(List.of(ALL, SPEED, KUBERNETES, DIRECT, BIG_TCP, LANES, IPV6));
+                new ArrayList<>(
+                        List.of(ALL, SPEED, KUBERNETES, DIRECT, BIG_TCP, LANES, IPV6, TIERS));
         Wanted.GOALS.forEach(goal -> names.add(goal.id()));
         return names;
     }
@@ -91,7 +96,7 @@ public final class Selection {
     private static String measurementOf(String metric) {
         return switch (metric) {
             case TCP, "tcp-cpu" -> TCP;
-            case "tcp-8", "tcp-16", "udp-64", ServiceProbe.NAME -> metric;
+            case "tcp-8", "tcp-16", "udp-64", "connections", ServiceProbe.NAME -> metric;
             case "latency-typical", "latency-p50" -> "latency";
             case "loaded-p99.9" -> LOADED;
             case "idle-cpu" -> "idle";
@@ -107,6 +112,11 @@ public final class Selection {
 
     List<Goal> goals() {
         return goals;
+    }
+
+    /** Whether a stream of TCP should warm the daemons up. The goals of tiers need none. */
+    boolean needsWarmUp() {
+        return !Wanted.TIERS.containsAll(goals);
     }
 
     boolean needs(String measurement) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import weave.bench.macs.MacRace;
+import weave.bench.policy.TieredWeaved;
 import weave.bench.traffic.ServiceProbe;
 import weave.bench.xdp.XdpRace;
 
@@ -173,6 +174,22 @@ final class Wanted {
                             1.0,
                             ratio("tcp", SEALED, ONE_LANE)));
 
+    /** 100 tiered policies with 1,000 domain names, against NetworkPolicies alone. */
+    static final List<Goal> TIERS =
+            List.of(
+                    Goal.atLeast(
+                            "tiers-connections",
+                            "100 tiered policies, new connections, against NetworkPolicy alone",
+                            0.9,
+                            0.97,
+                            ratio("connections", TieredWeaved.TIERS, TieredWeaved.WITHOUT_TIERS)),
+                    Goal.atLeast(
+                            "tiers-names",
+                            "1,000 domain names, new connections by name, against an ipBlock",
+                            0.9,
+                            0.97,
+                            ratio("connections", TieredWeaved.BY_NAME, TieredWeaved.BY_ADDRESS)));
+
     private static final List<Goal> OTHERS =
             List.of(
                     Goal.atLeast(
@@ -324,7 +341,7 @@ final class Wanted {
                             figure(EngineProbe.RATE.name(), PLAIN, "M frames/s")));
 
     static final List<Goal> GOALS =
-            Stream.of(SPEED, KUBERNETES, DIRECT, BigTcpGoals.GOALS, LANES, IPV6, OTHERS)
+            Stream.of(SPEED, KUBERNETES, DIRECT, BigTcpGoals.GOALS, LANES, IPV6, TIERS, OTHERS)
                     .flatMap(List::stream)
                     .toList();
 

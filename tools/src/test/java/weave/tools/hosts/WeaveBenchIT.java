@@ -113,7 +113,7 @@ class WeaveBenchIT {
                 unmeasured.add(text);
             }
         }
-        assertEquals(48, goals.size());
+        assertEquals(50, goals.size());
         return unmeasured;
     }
 
