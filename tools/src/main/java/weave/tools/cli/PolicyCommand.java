@@ -58,6 +58,7 @@ final class PolicyCommand extends Subcommand {
                 "  weave policy explain web db 5432",
                 "  weave policy explain shop/web-1 10.32.0.7 udp/53",
                 "  weave policy explain node1 shop/checkout 443",
+                "  weave policy explain web api.example.com 443",
                 "  weave policy explain web db              # all allowed ports"
             })
     int explain(
@@ -69,7 +70,7 @@ final class PolicyCommand extends Subcommand {
             @Parameters(
                             index = "1",
                             paramLabel = "<to>",
-                            description = "Destination: a container, service, node or address.")
+                            description = "Destination: the same, or a domain name.")
                     String to,
             @Parameters(
                             index = "2",

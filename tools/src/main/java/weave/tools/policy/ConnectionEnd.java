@@ -9,6 +9,7 @@ import weave.core.policy.Workload;
 /**
  * One end of a connection that is explained.
  *
+ * @param address for a domain name, a range of outside addresses
  * @param label its name in the output
  * @param workload empty for hosts and for containers that are not identified yet
  * @param sides for a container on this host, its entry in the kernel's tables
@@ -20,6 +21,11 @@ record ConnectionEnd(
         Optional<Workload> workload,
         Optional<Sides> sides,
         Optional<Node> node) {
+    /** Whether the label is a domain name. */
+    boolean isDomain() {
+        return !address.isSingle();
+    }
+
     boolean isLocalContainer() {
         return sides.isPresent();
     }

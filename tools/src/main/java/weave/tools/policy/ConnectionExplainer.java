@@ -24,12 +24,14 @@ public final class ConnectionExplainer {
             new Verdict(true, "as the connection stays inside the container");
 
     private final PolicyState state;
+    private final LearnedNames learned;
     private final EndResolver resolver;
     private final EndVerdicts verdicts;
     private final ServiceExplainer services;
 
-    public ConnectionExplainer(PolicyState state) {
+    public ConnectionExplainer(PolicyState state, LearnedNames learned) {
         this.state = state;
+        this.learned = learned;
         this.resolver = new EndResolver(state);
         this.verdicts = new EndVerdicts(state);
         this.services = new ServiceExplainer(state, resolver, verdicts);
@@ -39,6 +41,7 @@ public final class ConnectionExplainer {
      * Explains one connection; in both address families if their verdicts differ.
      *
      * @param from an IP address, or the name of a container, service or node
+     * @param to the same, or a domain name
      * @param port such as {@code 5432} or {@code udp/53}; empty for all ports
      * @throws PolicyException if an argument is invalid or names nothing
      */
@@ -52,7 +55,7 @@ public final class ConnectionExplainer {
                     "the enforced policies are not known yet: "
                             + state.trouble().orElse("the daemon is starting"));
         }
-        Argument destinations = resolver.resolve(to);
+        Argument destinations = resolver.resolveDestination(to);
         Set<Boolean> families = new HashSet<>();
         Map<String, Explanation> byVerdict = new LinkedHashMap<>();
         for (ConnectionEnd source : resolver.resolve(from).ends()) {
@@ -128,9 +131,20 @@ public final class ConnectionExplainer {
             ConnectionEnd destination,
             Optional<Service> frontend,
             PortSet port) {
-        if (frontend.isPresent()) {
-            return services.explain(subject, source, destination, frontend.get());
-        }
+        DomainExplainer domains = new DomainExplainer(state, learned, source, destination);
+        return domains.annotate(
+                frontend.isPresent()
+                        ? services.explain(subject, source, destination, frontend.get())
+                        : direct(subject, source, destination, domains.names(), port),
+                port);
+    }
+
+    private Explanation direct(
+            String subject,
+            ConnectionEnd source,
+            ConnectionEnd destination,
+            List<String> names,
+            PortSet port) {
         if (isWithinContainer(source, destination)) {
             return Explanation.of(subject, WITHIN_CONTAINER, WITHIN_CONTAINER);
         }
@@ -138,7 +152,7 @@ public final class ConnectionExplainer {
         Explanation result =
                 Explanation.of(
                         subject,
-                        verdicts.at(source, Direction.EGRESS, destination.address(), port),
+                        verdicts.leaves(source, destination.address(), names, port),
                         isFromOwnHost(source, destination)
                                 ? Verdict.FROM_OWN_HOST
                                 : verdicts.at(destination, Direction.INGRESS, seen, port));
@@ -208,16 +222,17 @@ public final class ConnectionExplainer {
         if (!frontends.isEmpty()) {
             return allFrontends(source, destination, frontends);
         }
+        DomainExplainer domains = new DomainExplainer(state, learned, source, destination);
         boolean isInside = isWithinContainer(source, destination);
+        AddressPrefix seen = seenSource(source, destination);
         PortSet egress =
                 isInside
                         ? PortSet.ALL
-                        : verdicts.allowed(source, Direction.EGRESS, destination.address());
+                        : verdicts.mayLeave(source, destination.address(), domains.names());
         PortSet ingress =
                 isInside || isFromOwnHost(source, destination)
                         ? PortSet.ALL
-                        : verdicts.allowed(
-                                destination, Direction.INGRESS, seenSource(source, destination));
+                        : verdicts.allowed(destination, Direction.INGRESS, seen);
         Explanation result =
                 new Explanation(
                         source.label() + " -> " + destination.label(),
@@ -227,10 +242,17 @@ public final class ConnectionExplainer {
                         List.of(
                                 "may leave:  " + formatPorts(egress),
                                 "may arrive: " + formatPorts(ingress)));
+        for (String rule :
+                verdicts.denials(source, Direction.EGRESS, destination.address(), egress)) {
+            result = result.with("denied at egress by " + rule);
+        }
+        for (String rule : verdicts.denials(destination, Direction.INGRESS, seen, ingress)) {
+            result = result.with("denied at ingress by " + rule);
+        }
         if (!services.frontendsAt(destination).isEmpty()) {
             result = result.with("note: services use this address; add a port for their backends");
         }
-        return result.passing(egress.common(ingress));
+        return domains.annotate(result, PortSet.ALL).passing(egress.common(ingress));
     }
 
     private Explanation allFrontends(

@@ -15,6 +15,7 @@ import weave.core.policy.Judgement;
 import weave.core.policy.PortSet;
 import weave.core.policy.Protocol;
 import weave.core.policy.Remote;
+import weave.core.policy.Side;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.Drop;
 import weave.linux.LinuxException;
@@ -35,6 +36,9 @@ public final class DropWatch implements AutoCloseable {
 
     /** A port scan must not create a metric series for each port. */
     private static final int SERIES_MAX = 500;
+
+    /** Each tiered rule is a reason of its own, and status has a line for each. */
+    private static final int REASONS_MAX = 200;
 
     private final Supplier<List<Drop>> drops;
     private final Supplier<PolicyState> state;
@@ -148,7 +152,8 @@ public final class DropWatch implements AutoCloseable {
         byPort.merge(hasRoom ? blocked : new Blocked(protocol, 0), packets, Long::sum);
         Workload local = now.localByPort().get(drop.port());
         String reason = reason(drop, now, local, other);
-        byPolicy.merge(reason, packets, Long::sum);
+        boolean isListed = byPolicy.size() < REASONS_MAX || byPolicy.containsKey(reason);
+        byPolicy.merge(isListed ? reason : "other policies", packets, Long::sum);
         if (stream.isRead()) {
             stream.offer("drop", line(drop, protocol, packets, local, other, reason));
         }
@@ -167,10 +172,17 @@ public final class DropWatch implements AutoCloseable {
             return "a container that is not known yet";
         }
         PortSet port = PortSet.ofPacket(drop.protocol(), drop.destination());
-        Judgement judgement = now.policies().side(local, drop.direction()).judge(other, port);
-        return judgement.policies().isEmpty() || judgement.isAllowed()
-                ? "policies of before"
-                : String.join(", ", PolicyStatus.listed(judgement.policies()));
+        Side side = now.policies().side(local, drop.direction());
+        return Judgements.behind(
+                        /* isAllowed= */ false, side, now.enforced().network(), other, port)
+                .map(denial -> reason(denial, other))
+                .orElse("policies of before");
+    }
+
+    private static String reason(Judgement denial, Remote other) {
+        return denial.decision()
+                .map(rule -> RuleText.withCause(rule, other))
+                .orElseGet(() -> String.join(", ", PolicyStatus.listed(denial.policies())));
     }
 
     private static String line(

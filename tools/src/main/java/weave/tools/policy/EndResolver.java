@@ -4,8 +4,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
+import weave.core.policy.DomainPattern;
 import weave.core.policy.Network;
 import weave.core.policy.Node;
 import weave.core.policy.PolicyTables;
@@ -13,11 +15,22 @@ import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.Service;
 import weave.core.policy.Workload;
 import weave.gossip.mesh.AddressText;
+import weave.tools.support.EditDistance;
 
 /** Resolves the arguments of {@code explain} to containers, services, nodes and addresses. */
 final class EndResolver {
     /** The kernel blocks a port that has no entry. */
     private static final Sides BLOCKED = new Sides(PolicyTables.CLOSED, PolicyTables.CLOSED);
+
+    /** Public ranges, so wide that only the rules for most of the Internet match them. */
+    private static final List<AddressPrefix> OUTSIDE =
+            Stream.of("64.0.0.0/5", "2a00::/12")
+                    .map(range -> AddressPrefix.parse(range).orElseThrow())
+                    .toList();
+
+    private static final Pattern DOMAIN =
+            Pattern.compile("(?:[a-z0-9_-]{1,63}\\.)+[a-z][a-z0-9-]{1,62}");
+    private static final int TYPOS_MAX = 2;
 
     private final PolicyState state;
     private final Network network;
@@ -76,16 +89,62 @@ final class EndResolver {
      * @throws PolicyException if the text is no address, and names nothing or several
      */
     Argument resolve(String text) {
+        return find(text).orElseThrow(() -> unknown(text));
+    }
+
+    /** The same, or else a domain name. */
+    Argument resolveDestination(String text) {
+        return find(text).or(() -> domain(text)).orElseThrow(() -> unknown(text));
+    }
+
+    private Optional<Argument> find(String text) {
         Optional<AddressPrefix> address =
                 AddressPrefix.parseSingle(AddressText.withoutBrackets(text));
         if (address.isPresent()) {
-            return new Argument(List.of(at(address.get())), "");
+            return Optional.of(new Argument(List.of(at(address.get())), ""));
         }
         return container(text)
                 .or(() -> unidentified(text))
                 .or(() -> service(text))
-                .or(() -> node(text))
-                .orElseThrow(() -> unknown(text));
+                .or(() -> node(text));
+    }
+
+    /** Containers and nodes may have dots in their names too. A trailing dot removes the doubt. */
+    private Optional<Argument> domain(String text) {
+        String name = DomainPattern.normalise(text);
+        boolean isDomain =
+                name.length() <= DomainPattern.NAME_LENGTH_MAX
+                        && DOMAIN.matcher(name).matches()
+                        && (text.endsWith(".") || isListed(name) || !looksInternal(name));
+        Stream<ConnectionEnd> ends =
+                OUTSIDE.stream()
+                        .map(range ->
+                                new ConnectionEnd(
+                                        range,
+                                        name,
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.empty()));
+        return isDomain ? Optional.of(argument(name, ends, "")) : Optional.empty();
+    }
+
+    private boolean isListed(String name) {
+        return state.policies()
+                .tieredRules()
+                .flatMap(rule -> rule.connections().patterns())
+                .anyMatch(pattern -> pattern.matches(name));
+    }
+
+    /** Whether it is in weaved's or a cluster's default DNS domain, or resembles a known name. */
+    private boolean looksInternal(String name) {
+        return name.endsWith(".local")
+                || Stream.of(
+                                state.workloads().stream().map(Workload::name),
+                                state.workloads().stream().map(Workload::fullName),
+                                network.services().stream().map(Service::name),
+                                network.nodes().stream().map(Node::name))
+                        .flatMap(names -> names)
+                        .anyMatch(known -> EditDistance.isAtMost(TYPOS_MAX, name, known));
     }
 
     private PolicyException unknown(String name) {

@@ -1,6 +1,8 @@
 package weave.tools.policy;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
 import weave.core.policy.Judgement;
@@ -9,6 +11,7 @@ import weave.core.policy.Node;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.PortSet;
+import weave.core.policy.Remote;
 import weave.core.policy.Side;
 import weave.core.policy.TableLookup;
 
@@ -17,6 +20,9 @@ import weave.core.policy.TableLookup;
  * decide, and the policies only supply the reason. For the others the policies decide.
  */
 final class EndVerdicts {
+    private static final int DENIALS_MAX = 3;
+    private static final int RANGES_MAX = 32;
+
     private final PolicyState state;
     private final Network network;
     private final TableLookup tables;
@@ -64,6 +70,48 @@ final class EndVerdicts {
                 .orElse(PortSet.ALL);
     }
 
+    /** The same for egress to an address that the subject has resolved under these names. */
+    PortSet mayLeave(ConnectionEnd subject, AddressPrefix other, List<String> names) {
+        if (names.isEmpty()) {
+            return allowed(subject, Direction.EGRESS, other);
+        }
+        if (subject.sides().isPresent()) {
+            return tables.allowed(subject.sides().get().egress(), other, names);
+        }
+        return side(subject, Direction.EGRESS)
+                .map(side -> side.allowed(network.remote(other).named(names)))
+                .orElse(PortSet.ALL);
+    }
+
+    /** The verdict of {@link #mayLeave} for a single port. */
+    Verdict leaves(ConnectionEnd subject, AddressPrefix other, List<String> names, PortSet port) {
+        return explained(
+                !mayLeave(subject, other, names).common(port).isEmpty(),
+                subject,
+                Direction.EGRESS,
+                network.remote(other).named(names),
+                port);
+    }
+
+    /** Some of the tiered rules that deny the other ports; first that for ICMP. */
+    List<String> denials(
+            ConnectionEnd subject, Direction direction, AddressPrefix other, PortSet allowed) {
+        Remote remote = network.remote(other);
+        PortSet denied = PortSet.ALL.minus(allowed);
+        Stream<PortSet> samples =
+                Stream.concat(
+                        Stream.of(PortSet.WITHOUT_PORTS).filter(_ -> denied.containsOthers()),
+                        denied.ranges().stream().limit(RANGES_MAX).map(Judgements::firstOf));
+        return side(subject, direction).stream()
+                .flatMap(side -> samples.map(port -> side.judge(remote, port)))
+                .filter(judgement -> !judgement.isAllowed())
+                .flatMap(judgement -> judgement.decision().stream())
+                .map(match -> RuleText.withCause(match, remote))
+                .distinct()
+                .limit(DENIALS_MAX)
+                .toList();
+    }
+
     private static int number(Sides sides, Direction direction) {
         return direction == Direction.INGRESS ? sides.ingress() : sides.egress();
     }
@@ -100,36 +148,55 @@ final class EndVerdicts {
             Direction direction,
             AddressPrefix other,
             PortSet port) {
+        return explained(isAllowed, subject, direction, network.remote(other), port);
+    }
+
+    private Verdict explained(
+            boolean isAllowed,
+            ConnectionEnd subject,
+            Direction direction,
+            Remote other,
+            PortSet port) {
         Optional<Side> side = side(subject, direction);
         if (side.isEmpty()) {
             return isAllowed
                     ? new Verdict(true, "as no policy applies to " + subject.label())
                     : new Verdict(false, "as " + subject.label() + " is not identified yet");
         }
-        Judgement judgement = side.get().judge(network.remote(other), port);
-        String names = String.join(", ", judgement.policies());
-        if (isAllowed && judgement.isAllowed()) {
-            return new Verdict(
-                    true,
-                    names.isEmpty() ? "as no policy isolates " + subject.label() : "by " + names);
-        }
-        boolean isOwnHost =
-                direction == Direction.EGRESS
+        Judgement judgement = side.get().judge(other, port);
+        boolean isExempt =
+                !judgement.isAllowed()
+                        && direction == Direction.EGRESS
                         && subject.isLocalContainer()
-                        && network.isAlwaysReachable(other);
-        if (isAllowed) {
-            return new Verdict(
-                    true,
-                    isOwnHost
+                        && network.isAlwaysReachable(other.address())
+                        && side.get().judgeAtOwnNode(other, port).isAllowed();
+        if (isAllowed == (judgement.isAllowed() || isExempt)) {
+            String reason =
+                    isExempt
                             ? "as --allow-egress-to-node is on"
-                            : "as this backend is outside the overlay, where this node cannot check"
-                                    + " it, and another one is allowed");
+                            : reason(judgement, subject, side.get(), other);
+            return new Verdict(isAllowed, reason + RuleText.passes(judgement));
         }
         return new Verdict(
-                false,
-                judgement.isAllowed() || isOwnHost
-                        ? closedReason(subject, direction)
-                        : "as no rule in " + names + " matches");
+                isAllowed,
+                isAllowed
+                        ? "as this backend is outside the overlay, where this node cannot check"
+                                + " it, and another one is allowed"
+                        : closedReason(subject, direction));
+    }
+
+    private static String reason(
+            Judgement judgement, ConnectionEnd subject, Side side, Remote other) {
+        if (judgement.decision().isPresent()) {
+            return "by " + RuleText.withCause(judgement.decision().get(), other);
+        }
+        if (judgement.policies().isEmpty()) {
+            return side.isOpen()
+                    ? "as no policy isolates " + subject.label()
+                    : "as no tier decides and no NetworkPolicy isolates " + subject.label();
+        }
+        String names = String.join(", ", judgement.policies());
+        return judgement.isAllowed() ? "by " + names : "as no rule in " + names + " matches";
     }
 
     /** Why the tables block what the policies allow. */

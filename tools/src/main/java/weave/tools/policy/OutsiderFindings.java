@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import weave.core.policy.Judgement;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.PortSet;
 import weave.core.policy.Remote;
@@ -29,7 +30,7 @@ final class OutsiderFindings {
         for (Side side : tables.sides()) {
             for (Workload outsider : outsiders) {
                 List<String> policies = policiesAllowing(side, outsider);
-                policies.forEach(name -> byPolicy.putIfAbsent(name, finding(name, outsider)));
+                policies.forEach(name -> byPolicy.putIfAbsent(name, finding(name, side, outsider)));
                 if (!policies.isEmpty()) {
                     break;
                 }
@@ -44,19 +45,35 @@ final class OutsiderFindings {
         }
         Remote selected = remote(outsider.asOutsider(false));
         PortSet extra = side.allowed(selected).minus(side.allowed(remote(outsider)));
-        return extra.isEmpty() ? List.of() : side.judge(selected, extra).policies();
+        if (extra.isEmpty()) {
+            return List.of();
+        }
+        PortSet port = Judgements.oneOf(extra);
+        Judgement allowing = side.judge(selected, port);
+        List<Judgement.Match> passesAnyway = side.judge(remote(outsider), port).passes();
+        // A Pass may take the container past the rule that would deny it.
+        return allowing.passes().stream()
+                .filter(pass -> passesAnyway.stream().noneMatch(one -> one.tier() == pass.tier()))
+                .findFirst()
+                .map(pass -> List.of(pass.rule().policy()))
+                .orElse(allowing.policies());
     }
 
     private static Remote remote(Workload workload) {
         return new Remote(workload.addresses().getFirst(), Optional.of(workload));
     }
 
-    private static Finding finding(String policy, Workload outsider) {
+    private static Finding finding(String policy, Side side, Workload outsider) {
+        boolean isTiered = !side.isolatingPolicies().contains(policy);
         return Finding.warn(
                 "SelectorMatchesOutsider",
                 policy,
                 "policy %s allows the container %s, which is not a pod of this cluster"
                         .formatted(policy, outsider.name()),
-                "allow it with an ipBlock if that is intended, then set " + FLAG);
+                (isTiered
+                                ? "if that is intended, allow its address with networks, or with"
+                                        + " an ipBlock that no Admin rule overrides, then set "
+                                : "allow it with an ipBlock if that is intended, then set ")
+                        + FLAG);
     }
 }

@@ -26,12 +26,19 @@ public record PolicyReport(
     }
 
     /**
-     * A container and the policies that isolate it.
+     * A container and the policies that select it.
      *
-     * @param ingress the policies for its incoming connections
-     * @param egress the policies for its outgoing connections
+     * @param ingress the NetworkPolicies that isolate its incoming connections
+     * @param egress the same for its outgoing connections
+     * @param ingressTiers the tiered policies that can decide its incoming connections, by tier and
+     *     in the order of evaluation
      */
     @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
     public record Container(
-            String name, List<String> addresses, List<String> ingress, List<String> egress) {}
+            String name,
+            List<String> addresses,
+            List<String> ingress,
+            List<String> egress,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<String>> ingressTiers,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<String>> egressTiers) {}
 }

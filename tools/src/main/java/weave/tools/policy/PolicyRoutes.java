@@ -12,6 +12,7 @@ import weave.tools.support.http.EventStream;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
+import weave.tools.support.task.Threads;
 
 /** The HTTP routes for network policy. */
 public final class PolicyRoutes {
@@ -26,7 +27,11 @@ public final class PolicyRoutes {
      * @param log the stream of dropped packets, one line for each kind
      */
     public static void addTo(
-            Routes routes, Supplier<PolicyState> state, Supplier<String> page, EventStream log) {
+            Routes routes,
+            Supplier<PolicyState> state,
+            LearnedNames names,
+            Supplier<String> page,
+            EventStream log) {
         routes.add(
                 "GET",
                 "/policy",
@@ -34,7 +39,7 @@ public final class PolicyRoutes {
                     request.expect();
                     return done(Response.text(Response.OK, page.get()));
                 });
-        addExplain(routes, state);
+        addExplain(routes, state, names);
         routes.add(
                 "GET",
                 "/policy/log",
@@ -45,27 +50,36 @@ public final class PolicyRoutes {
     }
 
     /** Adds only {@code /policy/explain}, which the live page needs. */
-    static void addExplain(Routes routes, Supplier<PolicyState> state) {
-        routes.add("GET", "/policy/explain", request -> done(explain(request, state.get())));
+    static void addExplain(Routes routes, Supplier<PolicyState> state, LearnedNames names) {
+        routes.add("GET", "/policy/explain", request -> explain(request, state.get(), names));
     }
 
     private static CompletionStage<Response> done(Response response) {
         return CompletableFuture.completedStage(response);
     }
 
-    private static Response explain(Request request, PolicyState state) {
+    private static CompletionStage<Response> explain(
+            Request request, PolicyState state, LearnedNames names) {
         request.expect("from", "to", "port", "json");
         String from = request.one("from", ENDPOINT_SYNTAX);
         String to = request.one("to", ENDPOINT_SYNTAX);
         String port = request.exact("port").stream().findFirst().orElse("");
-        try {
-            ConnectionExplainer explainer = new ConnectionExplainer(state);
-            return request.flag("json")
-                    ? json(explainer.explanations(from, to, port))
-                    : Response.text(Response.OK, explainer.explain(from, to, port));
-        } catch (PolicyException unknown) {
-            return Response.refusal(Response.BAD_REQUEST, unknown.getMessage());
-        }
+        boolean isJson = request.flag("json");
+        Supplier<Response> response =
+                () -> {
+                    try {
+                        ConnectionExplainer explainer = new ConnectionExplainer(state, names);
+                        return isJson
+                                ? json(explainer.explanations(from, to, port))
+                                : Response.text(Response.OK, explainer.explain(from, to, port));
+                    } catch (PolicyException unknown) {
+                        return Response.refusal(Response.BAD_REQUEST, unknown.getMessage());
+                    }
+                };
+        // Reading the learned names waits for an update of the tables; the control loop must not.
+        return state.policies().hasDomainNames()
+                ? CompletableFuture.supplyAsync(response, Threads.perJob("weaved-explain"))
+                : done(response.get());
     }
 
     /** The result for the first address family, and the text for all. */
@@ -78,7 +92,12 @@ public final class PolicyRoutes {
         }
         first.ports()
                 .filter(ports -> !ports.isEmpty() && !ports.equals(PortSet.ALL))
-                .ifPresent(ports -> body.put("ports", PolicyFormatter.ports(ports)));
+                .ifPresent(ports -> {
+                    body.put("ports", PolicyFormatter.ports(ports));
+                    if (ports.containsOthers()) {
+                        body.put("icmp", true);
+                    }
+                });
         return Response.json(body.put("text", Explanation.text(all)).toString());
     }
 }

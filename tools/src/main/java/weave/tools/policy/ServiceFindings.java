@@ -10,6 +10,7 @@ import weave.core.policy.Network;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.Service;
 import weave.core.policy.Service.Backend;
+import weave.core.policy.Side;
 import weave.core.policy.TableLookup;
 import weave.tools.daemon.findings.Finding;
 
@@ -17,16 +18,18 @@ import weave.tools.daemon.findings.Finding;
 final class ServiceFindings {
     private final Network network;
     private final TableLookup lookup;
+    private final List<Side> sides;
 
-    /** The first container of each isolated egress side, by the side's number. */
+    /** The first container of each restricted egress side, by the side's number. */
     private final Map<Integer, String> clients = new TreeMap<>();
 
     private ServiceFindings(Network network, PolicyTables tables) {
         this.network = network;
         this.lookup = new TableLookup(tables);
+        this.sides = tables.sides();
         tables.containers()
-                .forEach((client, sides) ->
-                        clients.merge(sides.egress(), client.fullName(), ServiceFindings::first));
+                .forEach((client, own) ->
+                        clients.merge(own.egress(), client.fullName(), ServiceFindings::first));
         clients.remove(PolicyTables.OPEN);
     }
 
@@ -101,7 +104,17 @@ final class ServiceFindings {
                         service.name(),
                         "%s may reach the backends of service %s but not %s, which this node serves"
                                 .formatted(clients.get(side), service.name(), service.address()),
-                        "allow " + service.address() + " with an ipBlock in the egress policy"));
+                        remedy(side, service)));
+    }
+
+    /** No NetworkPolicy overrides an Admin rule, and a new one would isolate the container. */
+    private String remedy(int side, Service service) {
+        AddressPrefix address = service.address();
+        return sides.get(side - 1)
+                .judge(network.remote(address), ServiceExplainer.port(service))
+                .decision()
+                .map(deny -> "accept " + address + " with networks before " + RuleText.of(deny))
+                .orElse("allow " + address + " with an ipBlock in the egress policy");
     }
 
     private Finding unchecked(int side, Service service, Backend backend) {

@@ -38,7 +38,7 @@ class ConnectionExplainerTest {
                     Texts.workload("old", "six", "fd00::6"));
 
     private static String explain(String from, String to, String port) {
-        return new ConnectionExplainer(STATE).explain(from, to, port);
+        return new ConnectionExplainer(STATE, LearnedNames.NONE).explain(from, to, port);
     }
 
     @ParameterizedTest
@@ -63,7 +63,7 @@ class ConnectionExplainerTest {
 
     private static String get(String query) {
         Routes routes = new Routes();
-        PolicyRoutes.addExplain(routes, () -> STATE);
+        PolicyRoutes.addExplain(routes, () -> STATE, LearnedNames.NONE);
         Request request = Request.of("GET", "/policy/explain?" + query, "");
         return routes.answer(request).toCompletableFuture().join().body();
     }
@@ -157,7 +157,8 @@ class ConnectionExplainerTest {
                         Texts.state(
                                 Texts.policies(Texts.file("old", "four", spec)),
                                 WEB,
-                                Texts.workload("old", "db", "10.32.0.2", "fd00::2")));
+                                Texts.workload("old", "db", "10.32.0.2", "fd00::2")),
+                        LearnedNames.NONE);
 
         assertEquals(
                 List.of(

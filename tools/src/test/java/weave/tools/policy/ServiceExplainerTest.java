@@ -128,7 +128,7 @@ class ServiceExplainerTest {
     }
 
     private String explain(String from, String to, String port) {
-        return new ConnectionExplainer(state()).explain(from, to, port);
+        return new ConnectionExplainer(state(), LearnedNames.NONE).explain(from, to, port);
     }
 
     @Test
@@ -243,7 +243,7 @@ class ServiceExplainerTest {
         assertThrows(
                 PolicyException.class,
                 () ->
-                        new ConnectionExplainer(PolicyState.NONE)
+                        new ConnectionExplainer(PolicyState.NONE, LearnedNames.NONE)
                                 .explain("10.0.0.1", "10.0.0.2", ""));
     }
 }

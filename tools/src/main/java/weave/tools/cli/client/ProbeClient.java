@@ -26,7 +26,7 @@ public final class ProbeClient {
     /**
      * The explanation, if a network policy blocks a connection.
      *
-     * @param port such as {@code udp/53}; empty for all ports and protocols
+     * @param port such as {@code udp/53}; empty for ICMP
      */
     public Optional<String> denial(String from, String to, String port) throws IOException {
         Form form = new Form().add("from", from).add("to", to).add("json", true);
@@ -40,7 +40,9 @@ public final class ProbeClient {
         Json verdict = new Json(JsonReader.values(reply.body()).getFirst());
         boolean isBlocked =
                 verdict.field("outcome").text().equals("blocked")
-                        || (port.isEmpty() && !verdict.field("ports").isNull());
+                        || (port.isEmpty()
+                                && !verdict.field("ports").isNull()
+                                && verdict.field("icmp").isNull());
         return isBlocked ? Optional.of(verdict.field("text").text()) : Optional.empty();
     }
 }
