@@ -19,6 +19,7 @@ declare namespace Wire {
         destination: number;
         masqueradedAs: number;
         service?: string;
+        domain?: string;
         protocol?: string;
         port: number;
         verdict: "allowed" | "denied";

@@ -43,7 +43,7 @@ final class FlowsCommand extends Subcommand {
     @Option(
             names = "--to",
             paramLabel = "<to>",
-            description = "Only this destination: the same, or a service.")
+            description = "Only this destination: the same, a service or a domain name.")
     private String to = "";
 
     @Option(names = "--port", paramLabel = "<port>", description = "Only this destination port.")

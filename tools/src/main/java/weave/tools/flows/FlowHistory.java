@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.kernel.endpoint.FlowSample;
 import weave.tools.flows.CountSeries.Point;
+import weave.tools.flows.PolicyAttribution.Cause;
 import weave.tools.flows.model.Flow.Verdict;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
@@ -50,6 +51,10 @@ final class FlowHistory {
                     .thenComparing(NEWEST_FIRST);
 
     private final Map<FlowKey, Row> rows = new HashMap<>();
+
+    /** The row of the latest connection, if that had a domain name, by its key without it. */
+    private final Map<FlowKey, Row> latestNamed = new HashMap<>();
+
     private final Deque<Unanswered> unanswered = new ArrayDeque<>();
     private final CountSeries lost = new CountSeries();
     private final BiConsumer<FlowKey, FlowCounts> listener;
@@ -112,11 +117,11 @@ final class FlowHistory {
     /**
      * Adds a sample.
      *
-     * @param policies empty if they are unknown
+     * @param key without a domain name
+     * @param cause empty if it is unknown
      */
-    void add(FlowKey key, FlowSample.Totals totals, Optional<List<String>> policies) {
-        Row row = rows.computeIfAbsent(key, _ -> new Row(key, now));
-        policies.ifPresent(names -> row.policies = names);
+    void add(FlowKey key, FlowSample.Totals totals, Optional<Cause> cause) {
+        Row row = rowFor(key, totals.connections() > 0, cause);
         long answers = totals.lateAnswers() + Math.max(0, -totals.unanswered());
         long inTime = Math.min(answers, row.waiting - row.answered);
         row.answered += inTime;
@@ -138,6 +143,24 @@ final class FlowHistory {
                         totals.refused() - (answers - inTime),
                         totals.packets(),
                         totals.bytes()));
+    }
+
+    /** Established connections keep their name, whatever the container resolves later. */
+    private Row rowFor(FlowKey key, boolean hasConnections, Optional<Cause> cause) {
+        String domain = cause.map(Cause::domain).orElse("");
+        Row latest = latestNamed.get(key);
+        if (latest == null && !domain.isEmpty()) {
+            latest = rows.get(key);
+        }
+        if (latest != null
+                && !hasConnections
+                && (cause.isEmpty() || !domain.isEmpty() && !domain.equals(latest.key.domain()))) {
+            return latest;
+        }
+        Row row = rows.computeIfAbsent(key.withDomain(domain), named -> new Row(named, now));
+        cause.ifPresent(known -> row.policies = known.policies());
+        latestNamed.compute(key, (_, _) -> domain.isEmpty() ? null : row);
+        return row;
     }
 
     private void count(Row row, FlowCounts counts) {
@@ -186,6 +209,7 @@ final class FlowHistory {
             rows.remove(oldest.key);
             lost.add(oldest.series.after(Long.MIN_VALUE), now, cursors);
         }
+        latestNamed.values().removeIf(row -> !rows.containsKey(row.key));
         trimmedAt = now;
         trimmedSize = rows.size();
         return true;

@@ -10,6 +10,7 @@ import weave.tools.flows.model.Flow.Verdict;
  * @param isOutbound whether that container is the source
  * @param isMasqueraded whether this host has replaced the source address
  * @param forwardedTo the destination of an inbound flow for which the container is a gateway
+ * @param domain see {@link Flow#domain}
  */
 record FlowKey(
         EndRef own,
@@ -20,7 +21,8 @@ record FlowKey(
         String service,
         String protocol,
         int port,
-        Optional<EndRef> forwardedTo) {
+        Optional<EndRef> forwardedTo,
+        String domain) {
     /** A flow of which the container is an end. */
     FlowKey(
             EndRef own,
@@ -40,7 +42,24 @@ record FlowKey(
                 service,
                 protocol,
                 port,
-                Optional.empty());
+                Optional.empty(),
+                "");
+    }
+
+    FlowKey withDomain(String name) {
+        return name.equals(domain)
+                ? this
+                : new FlowKey(
+                        own,
+                        peer,
+                        isOutbound,
+                        isDenied,
+                        isMasqueraded,
+                        service,
+                        protocol,
+                        port,
+                        forwardedTo,
+                        name);
     }
 
     EndRef source() {
@@ -70,6 +89,6 @@ record FlowKey(
 
     private FlowKey overflow(EndRef other, Optional<EndRef> beyond) {
         return new FlowKey(
-                own, other, isOutbound, isDenied, false, "", "", Flow.MANY_PORTS, beyond);
+                own, other, isOutbound, isDenied, false, "", "", Flow.MANY_PORTS, beyond, "");
     }
 }

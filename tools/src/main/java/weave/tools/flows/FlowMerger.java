@@ -151,12 +151,14 @@ final class FlowMerger {
     private Stream<Flow> choose(Edge edge, Views views) {
         if (isDeniedAtServer(edge, views) || hasServerSeenMore(edge, views)) {
             String service = views.sent.isEmpty() ? "" : views.sent.getFirst().service();
+            String domain = views.sent.isEmpty() ? "" : views.sent.getFirst().domain();
             return views.received.stream()
                     .map(flow ->
                             flow.withNames(
                                     service,
                                     FlowSums.policies(
-                                            flow, flow.isDenied() ? List.of() : views.sent)));
+                                            flow, flow.isDenied() ? List.of() : views.sent)))
+                    .map(flow -> flow.withDomain(domain));
         }
         // Only the receivers know the gateways, and whether one of them has masqueraded.
         Gateways gateways = FlowSums.gateways(views.received);
@@ -191,7 +193,8 @@ final class FlowMerger {
         }
         return views.sent.isEmpty()
                 || FlowSums.connections(views.received) > FlowSums.connections(views.sent)
-                        && views.sent.stream().map(Flow::service).distinct().count() == 1;
+                        && views.sent.stream().map(Flow::service).distinct().count() == 1
+                        && views.sent.stream().map(Flow::domain).distinct().count() == 1;
     }
 
     private boolean isInClientOverflow(Edge edge) {

@@ -21,6 +21,7 @@ import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowQuery;
 import weave.tools.flows.model.Gateways;
+import weave.tools.policy.LearnedNames;
 import weave.tools.policy.PolicyState;
 import weave.tools.workload.Workload;
 import weave.tools.workload.WorkloadSnapshot;
@@ -47,7 +48,8 @@ final class FlowRecorder {
     /** The time up to which each follower has received flows, the least recent first. */
     private final SequencedMap<String, Long> cursors = new LinkedHashMap<>();
 
-    private PolicyAttribution previousPolicies = new PolicyAttribution(Optional.empty());
+    private PolicyAttribution previousPolicies =
+            new PolicyAttribution(Optional.empty(), LearnedNames.NONE);
     private long now;
 
     /**
@@ -60,7 +62,8 @@ final class FlowRecorder {
             Supplier<FlowBatch> kernel,
             Supplier<WorkloadSnapshot> workloads,
             EndDirectory directory,
-            Supplier<Optional<PolicyState>> policy) {}
+            Supplier<Optional<PolicyState>> policy,
+            LearnedNames names) {}
 
     FlowRecorder(String nickname, Sources sources, BiConsumer<FlowKey, FlowCounts> listener) {
         this.sources = sources;
@@ -92,11 +95,11 @@ final class FlowRecorder {
         ends.advance(now, attached, address -> workloads.byAddress(inet(address)));
         history.advance(now, cursors.values());
 
-        PolicyAttribution policies = new PolicyAttribution(sources.policy().get());
+        PolicyAttribution policies = new PolicyAttribution(sources.policy().get(), sources.names());
         SampleResolver resolver = new SampleResolver(ends, sources.directory(), batch.samples());
         for (FlowSample sample : batch.samples()) {
-            var names = policies.policies(sample).or(() -> previousPolicies.policies(sample));
-            resolver.resolve(sample).ifPresent(key -> history.add(key, sample.totals(), names));
+            var cause = policies.cause(sample).or(() -> previousPolicies.cause(sample));
+            resolver.resolve(sample).ifPresent(key -> history.add(key, sample.totals(), cause));
         }
         previousPolicies = policies;
         history.addLost(batch.lostPackets());
@@ -181,6 +184,7 @@ final class FlowRecorder {
                 entry.counts(),
                 entry.firstSeen() + epochOffset,
                 entry.lastSeen() + epochOffset,
-                key.forwardedTo().isPresent() ? Gateways.entering(key.own().end()) : Gateways.NONE);
+                key.forwardedTo().isPresent() ? Gateways.entering(key.own().end()) : Gateways.NONE,
+                key.domain());
     }
 }

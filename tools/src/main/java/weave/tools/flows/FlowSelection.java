@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
+import weave.core.policy.DomainPattern;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowQuery;
@@ -20,11 +21,13 @@ final class FlowSelection {
     private final FlowQuery query;
     private final Predicate<FlowEnd> isSource;
     private final Predicate<FlowEnd> isDestination;
+    private final DomainPattern toDomain;
 
     FlowSelection(FlowQuery query) {
         this.query = query;
         this.isSource = matcher(query.from());
         this.isDestination = matcher(query.to());
+        this.toDomain = DomainPattern.of(query.to());
     }
 
     private static Predicate<FlowEnd> matcher(String text) {
@@ -85,7 +88,7 @@ final class FlowSelection {
                         .map(flow ->
                                 flow.withEnds(
                                                 grouped(flow.source()),
-                                                grouped(flow.destination()),
+                                                destination(flow),
                                                 flow.masqueradedAs().map(this::grouped))
                                         .withGateways(flow.gateways().map(this::grouped))));
     }
@@ -106,6 +109,7 @@ final class FlowSelection {
     private boolean hasEnds(Flow flow) {
         return isSource.test(flow.source())
                 && (isDestination.test(flow.destination())
+                        || !flow.domain().isEmpty() && toDomain.matches(flow.domain())
                         || flow.service().equals(query.to())
                         || flow.service().endsWith("/" + query.to()))
                 && flow.participants().anyMatch(this::isInNamespace);
@@ -118,6 +122,16 @@ final class FlowSelection {
                 || end.group().equals(namespace)
                 || end.kind() == FlowEnd.Kind.CONTAINER
                         && namespace.equals(PolicyControl.DEFAULT_NAMESPACE);
+    }
+
+    /** The service map draws a domain name like a workload, which expands to its addresses. */
+    private FlowEnd destination(Flow flow) {
+        if (flow.domain().isEmpty() || !query.isByWorkload()) {
+            return grouped(flow.destination());
+        }
+        return query.expanded().contains(flow.domain())
+                ? single(flow.destination())
+                : flow.destination().asWorkload();
     }
 
     private FlowEnd grouped(FlowEnd end) {

@@ -9,6 +9,7 @@ import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.Service;
 import weave.tools.datapath.EndpointService;
 import weave.tools.flows.model.FlowCounts;
+import weave.tools.policy.LearnedNames;
 import weave.tools.policy.PolicyService;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
@@ -76,7 +77,8 @@ public final class FlowService implements Service, WorkloadListener {
                         inputs.endpoints()::drainFlows,
                         registry::snapshot,
                         inputs.directory(),
-                        () -> inputs.policy().map(PolicyService::state));
+                        () -> inputs.policy().map(PolicyService::state),
+                        inputs.policy().map(PolicyService::learnedNames).orElse(LearnedNames.NONE));
         this.recorder = new FlowRecorder(nickname, sources, this::count);
         this.recording =
                 new Task(NAME, recorder::record)

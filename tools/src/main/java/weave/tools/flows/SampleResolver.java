@@ -77,7 +77,8 @@ final class SampleResolver {
                         "",
                         protocol(target),
                         target.port(),
-                        forwardedTo(target, own.end())));
+                        forwardedTo(target, own.end()),
+                        ""));
     }
 
     /** Whether an inbound sample was addressed to someone other than the container. */

@@ -78,13 +78,21 @@ public final class FlowTable {
                 LocalTime.ofInstant(Coverage.instant(flow.lastSeen()), ZoneOffset.UTC)
                         .format(DateTimeFormatter.ISO_LOCAL_TIME),
                 source(flow),
-                name(flow.destination()) + (isIndirect ? " via " + flow.service() : ""),
+                destination(flow) + (isIndirect ? " via " + flow.service() : ""),
                 port(flow),
                 Long.toString(counts.connections()),
                 Long.toString(counts.failed()),
                 Long.toString(counts.packets()),
                 bytes(counts.bytes()),
                 verdict(flow) + gateways(flow));
+    }
+
+    private static String destination(Flow flow) {
+        FlowEnd end = flow.destination();
+        if (flow.domain().isEmpty()) {
+            return name(end);
+        }
+        return end.name().isEmpty() ? flow.domain() : flow.domain() + " (" + name(end) + ")";
     }
 
     private static String gateways(Flow flow) {

@@ -5,6 +5,8 @@ import { count, frequency, rate } from "./words.js";
 
 /** The group of all hosts; no namespace or Compose project can have this name. */
 export const HOSTS = "(hosts)";
+/** The same for all domain names. */
+export const DOMAINS = "(domains)";
 const MANY_PORTS = -1;
 
 /** Escapes spaces, which separate the keys in a list. @param {string} text */
@@ -38,7 +40,9 @@ function reportOf(report) {
         flows: report.flows.map((flow) => ({
             ...flow,
             source: ends[flow.source],
-            destination: ends[flow.destination],
+            destination: flow.domain
+                ? domainOf(report.ends[flow.destination], flow.domain)
+                : ends[flow.destination],
             masqueradedAs: ends[flow.masqueradedAs],
             isDenied: flow.verdict === "denied",
             isOverflow: flow.port === MANY_PORTS,
@@ -65,6 +69,12 @@ function endOf({ kind, group = "", workload = "", name = "", host = "", ...rest 
         workloadKey,
         key: name ? `${workloadKey}/${escaped(name)}@${escaped(host)}` : workloadKey,
     };
+}
+
+/** A name is the workload of its addresses. @param {Wire.FlowEnd} end @param {string} name */
+function domainOf(end, name) {
+    const named = endOf({ ...end, group: DOMAINS, workload: name });
+    return { ...named, workloadName: name };
 }
 
 /** @param {Wire.Flow} flow */

@@ -2,7 +2,14 @@
 
 import { routesOf } from "./graph-routes.js";
 
-const NODE = { widthMin: 112, widthMax: 230, height: 46, padding: 30, character: 8.6 };
+const NODE = {
+    widthMin: 112,
+    widthMax: 230,
+    height: 46,
+    padding: 30,
+    roundPadding: 46,
+    character: 8.6,
+};
 const LABEL = { width: 90, deniedWidth: 104, height: 34 };
 const GAP = 24;
 /** Up to this scale the map runs from left to right; a wider one may run downwards. */
@@ -100,7 +107,8 @@ function arrange(dagre, { nodes, edges }, isFramed, rankdir) {
 /** @param {MapNode} node */
 function widthOf({ level, end, name }) {
     const { length } = level === "workload" ? end.workload : name;
-    const wanted = Math.round(NODE.padding + length * NODE.character);
+    const padding = end.kind === "external" ? NODE.roundPadding : NODE.padding;
+    const wanted = Math.round(padding + length * NODE.character);
     return Math.max(NODE.widthMin, Math.min(NODE.widthMax, wanted));
 }
 

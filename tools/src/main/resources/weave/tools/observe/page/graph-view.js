@@ -2,7 +2,7 @@
 
 import { href } from "./address.js";
 import { el, keep, move, set, sign, svg, write } from "./dom.js";
-import { HOSTS, isContainer, rateOf } from "./flows.js";
+import { DOMAINS, HOSTS, isContainer, rateOf } from "./flows.js";
 import { planOf, SCALE_MIN } from "./graph-layout.js";
 import { nearest, STEPS } from "./layout.js";
 import { thickness } from "./scale.js";
@@ -171,7 +171,8 @@ function fillNode(link, node, { workloads, isUnreachable }) {
 /** @param {MapNode} node @param {number} workloads @param {number} containers */
 function subtitle({ level, end }, workloads, containers) {
     if (level === "group") {
-        return count(workloads, end.group === HOSTS ? "host" : "workload");
+        const member = end.group === DOMAINS ? "name" : "workload";
+        return count(workloads, end.group === HOSTS ? "host" : member);
     }
     if (!isContainer(end)) {
         return end.kind;

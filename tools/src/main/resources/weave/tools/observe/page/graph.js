@@ -1,6 +1,6 @@
 // Reduces flows to a graph that is small enough to read. Pure functions.
 
-import { HOSTS, nameOf } from "./flows.js";
+import { DOMAINS, HOSTS, nameOf } from "./flows.js";
 import { inOrder, orderOf } from "./words.js";
 
 /** The most that the map draws. */
@@ -56,7 +56,7 @@ export function workloadsOf(flows, inventory) {
 export function graphOf(flows, { openGroup, expanded, inventory, drawn }) {
     const plain = edgesOf(flows, (end) => end.workloadKey);
     const groups = new Set(nodesOf(plain).map((node) => node.end.group));
-    const named = [...groups].filter((group) => group && group !== HOSTS);
+    const named = [...groups].filter((group) => !["", HOSTS, DOMAINS].includes(group));
     const open = ["", openGroup || (named.length === 1 ? named[0] : "")];
     const isSmall = fits(plain, LIMITS);
     /** @param {End} end */

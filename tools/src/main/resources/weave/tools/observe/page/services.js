@@ -4,7 +4,15 @@ import { go, href } from "./address.js";
 import { Directory } from "./directory.js";
 import { el, keep, sign, write } from "./dom.js";
 import { Filters, periodOf } from "./filters.js";
-import { fetchFlows, HOSTS, isContainer, selected, shortcomings, unescaped } from "./flows.js";
+import {
+    DOMAINS,
+    fetchFlows,
+    HOSTS,
+    isContainer,
+    selected,
+    shortcomings,
+    unescaped,
+} from "./flows.js";
 import { GraphView } from "./graph-view.js";
 import { graphOf, workloadsOf } from "./graph.js";
 import { Poller } from "./poller.js";
@@ -233,7 +241,7 @@ function queryOf(place) {
     return [
         ["since", periodOf(place)],
         ["by", "workload"],
-        ...(["", HOSTS].includes(place.namespace) ? [] : [["namespace", place.namespace]]),
+        ...(["", HOSTS, DOMAINS].includes(place.namespace) ? [] : [["namespace", place.namespace]]),
         ...expandedOf(place).map((name) => ["expand", name]),
     ];
 }

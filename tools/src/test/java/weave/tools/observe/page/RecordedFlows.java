@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
@@ -33,7 +34,7 @@ final class RecordedFlows {
     private final List<Call> calls = new ArrayList<>();
 
     /** {@code rate} is in bytes per second, and 0 for a denied call. */
-    private record Call(String from, String to, int port, long rate) {}
+    private record Call(String from, String to, int port, long rate, String domain) {}
 
     /** Web calls the API, which calls the database; web may not. */
     static RecordedFlows threeTiers(long rate) {
@@ -104,7 +105,28 @@ final class RecordedFlows {
     }
 
     RecordedFlows call(String from, String to, int port, long rate) {
-        calls.add(new Call(from, to, port, rate));
+        calls.add(new Call(from, to, port, rate, ""));
+        return this;
+    }
+
+    /** Adds HTTPS to two addresses of a domain name. */
+    RecordedFlows callDomain(String from, String domain) {
+        workloads.put(
+                domain,
+                Stream.of("203.0.113.1", "203.0.113.2")
+                        .map(address ->
+                                new FlowEnd(
+                                        FlowEnd.Kind.EXTERNAL,
+                                        "",
+                                        "public",
+                                        "",
+                                        address,
+                                        "",
+                                        List.of(address),
+                                        Map.of(),
+                                        List.of()))
+                        .toList());
+        calls.add(new Call(from, domain, 443, 1_000, domain));
         return this;
     }
 
@@ -124,15 +146,19 @@ final class RecordedFlows {
         for (Call call : calls) {
             List<FlowEnd> sources =
                     workloads.get(call.from).stream().map(shown).distinct().toList();
-            List<FlowEnd> targets = workloads.get(call.to).stream().map(shown).distinct().toList();
+            List<FlowEnd> targets =
+                    request.exact("expand").contains(call.to)
+                            ? workloads.get(call.to)
+                            : workloads.get(call.to).stream().map(shown).distinct().toList();
             int pairs = Math.max(sources.size(), targets.size());
             for (int at = 0; at < pairs; at++) {
                 flows.add(
                         flow(
-                                call,
-                                sources.get(at % sources.size()),
-                                targets.get(at % targets.size()),
-                                pairs));
+                                        call,
+                                        sources.get(at % sources.size()),
+                                        targets.get(at % targets.size()),
+                                        pairs)
+                                .withDomain(call.domain));
             }
         }
         List<FlowEnd> inventory =

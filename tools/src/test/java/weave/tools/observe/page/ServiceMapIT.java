@@ -231,6 +231,35 @@ class ServiceMapIT {
         assertTrue(edges.contains("shop/web -> shop/db TCP 5432 denied"), edges::toString);
     }
 
+    @Test
+    void shouldDrawEachDomainNameWhenADomainRuleMatched() throws IOException {
+        String hostile = RecordedStates.SCRIPT + ".example.com";
+        open(
+                RecordedFlows.shop()
+                        .callDomain("shop/api", "api.example.com")
+                        .callDomain("shop/web", hostile));
+        browser.awaitText(".graph", hostile);
+        assertEquals(0, browser.count("img"));
+        assertReadable("domains");
+        browser.activate(".node[title^='api.example.com']");
+        browser.awaitText(".selection tbody", "api.example.com");
+        browser.activate(".expand");
+        browser.awaitText(".graph", "203.0.113.2");
+    }
+
+    @Test
+    void shouldDrawOneNodeForAllNamesWhenThereAreHundreds() {
+        RecordedFlows flows = RecordedFlows.threeTiers(1_000);
+        for (int at = 0; at < 300; at++) {
+            flows.callDomain("shop/api", at + ".example.com");
+        }
+        open(flows);
+        browser.awaitText(".graph", "(domains)\n300 names");
+        browser.awaitText(".graph", "web");
+        browser.activate(".node[data-level=group]");
+        browser.awaitText(".graph", ".example.com");
+    }
+
     private void open(RecordedFlows flows) {
         server.answerFlows(flows::respond);
         browser.open(server.address());
