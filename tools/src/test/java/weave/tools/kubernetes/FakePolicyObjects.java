@@ -40,6 +40,9 @@ public final class FakePolicyObjects implements FakeApiServer.Handler {
         PODS("/api/v1/pods"),
         NAMESPACES("/api/v1/namespaces"),
         POLICIES("/apis/networking.k8s.io/v1/networkpolicies"),
+        DEFINITIONS("/apis/apiextensions.k8s.io/v1/customresourcedefinitions"),
+        ALPHA_TIERS("/apis/policy.networking.k8s.io/v1alpha2/clusternetworkpolicies"),
+        BETA_TIERS("/apis/policy.networking.k8s.io/v1beta1/clusternetworkpolicies"),
         SERVICES("/api/v1/services"),
         SLICES("/apis/discovery.k8s.io/v1/endpointslices");
 

@@ -13,7 +13,13 @@ import java.util.regex.Pattern;
 public record ManifestPermissions(List<JsonNode> rules) {
     private static final Pattern PATH =
             Pattern.compile(
-                    "/api(?:s/([^/]+))?/v1(?:/namespaces/[^/]+)?/([a-z]+)(?:/([^/]+))?(/status)?");
+                    "/api(?:s/([^/]+))?/v1(?:(?:alpha|beta)[0-9])?"
+                            + "(?:/namespaces/[^/]+)?/([a-z]+)(?:/([^/]+))?(/status)?");
+
+    private static final Pattern NAME = Pattern.compile("fieldSelector=metadata.name%3D([^&]+)");
+
+    /** Kubernetes' default roles let every account read these. */
+    private static final Pattern PUBLIC = Pattern.compile("/readyz|/apis/[^/]+(?:/[^/]+)?");
 
     public static ManifestPermissions in(Path file) throws IOException {
         List<JsonNode> rules = new ArrayList<>();
@@ -29,18 +35,20 @@ public record ManifestPermissions(List<JsonNode> rules) {
     public boolean allow(FakeApiServer.Request request) {
         Matcher path = PATH.matcher(request.place());
         if (!path.matches()) {
-            return false;
+            return PUBLIC.matcher(request.place()).matches();
         }
         String group = path.group(1) == null ? "" : path.group(1);
         String resource = path.group(2) + (path.group(4) == null ? "" : path.group(4));
         String name = path.group(3);
+        Matcher selector = NAME.matcher(request.path());
+        String selected = selector.find() ? selector.group(1) : name;
         return rules.stream()
                 .anyMatch(rule ->
                         has(rule, "apiGroups", group)
                                 && has(rule, "resources", resource)
                                 && has(rule, "verbs", verb(request, name))
                                 && (!rule.has("resourceNames")
-                                        || has(rule, "resourceNames", name)));
+                                        || has(rule, "resourceNames", selected)));
     }
 
     private static String verb(FakeApiServer.Request request, String name) {

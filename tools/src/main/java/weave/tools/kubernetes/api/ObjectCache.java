@@ -23,6 +23,7 @@ public final class ObjectCache<T, V> implements ObjectWatch.Store<T> {
     private boolean isSynced;
     private V view;
     private Consumer<T> deleted = _ -> {};
+    private volatile Runnable troubleListener = () -> {};
 
     /**
      * @param isVisible whether an object is in the view; changes to others are not reported
@@ -39,6 +40,16 @@ public final class ObjectCache<T, V> implements ObjectWatch.Store<T> {
     /** Sets the listener for objects that a watch event deletes; it must not block. */
     public synchronized void onDeleted(Consumer<T> listener) {
         deleted = listener;
+    }
+
+    /** Sets the listener for each failure and recovery of the watch; it must not block. */
+    public void onTroubleChanged(Runnable listener) {
+        troubleListener = listener;
+    }
+
+    @Override
+    public void troubleChanged() {
+        troubleListener.run();
     }
 
     @Override

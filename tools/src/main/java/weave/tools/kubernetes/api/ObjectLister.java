@@ -143,9 +143,11 @@ final class ObjectLister<T> {
      * accepts a watch from such a version, and sends nothing until it has caught up.
      */
     boolean isServerBehind(ApiSession session, String version) throws IOException {
-        // No selector: with one, the server may scan many objects to fill the page.
-        String current =
-                session.get(kind.path() + "?limit=1", in -> read(in, new ArrayList<>())).version();
+        // With a selector, the server may scan many objects to fill the page. A name needs no scan,
+        // and a permission may be limited to it.
+        String selector = kind.query().startsWith(Kind.BY_NAME) ? kind.query() : "";
+        String path = kind.path() + "?" + selector + "limit=1";
+        String current = session.get(path, in -> read(in, new ArrayList<>())).version();
         try {
             return Long.parseLong(current) < Long.parseLong(version);
         } catch (NumberFormatException _) {

@@ -50,6 +50,8 @@ public final class ObjectWatch<T> implements AutoCloseable {
 
     private int failures;
     private volatile String trouble = NO_RESPONSE_YET;
+    private volatile boolean isForbidden;
+    private boolean isQuiet;
 
     /** How the next step begins. */
     private enum Next {
@@ -76,6 +78,9 @@ public final class ObjectWatch<T> implements AutoCloseable {
             Parser<T> parser) {
         /** For large objects. */
         public static final int DEFAULT_PAGE_SIZE = 500;
+
+        /** Begins the query that selects one object. */
+        static final String BY_NAME = "fieldSelector=metadata.name%3D";
 
         /** All objects at a path, listed in pages. */
         public static <T> Kind<T> paged(
@@ -147,6 +152,12 @@ public final class ObjectWatch<T> implements AutoCloseable {
         this.thread = Threads.unstarted("weaved-" + kind.plural(), this::run);
     }
 
+    /** Logs only for debugging, because failures are expected. Call it before {@link #start}. */
+    ObjectWatch<T> quiet() {
+        isQuiet = true;
+        return this;
+    }
+
     public void start() {
         thread.start();
     }
@@ -160,6 +171,15 @@ public final class ObjectWatch<T> implements AutoCloseable {
     public boolean isFailing() {
         String current = trouble;
         return current != null && !current.equals(NO_RESPONSE_YET);
+    }
+
+    /** Whether the trouble is a missing permission. */
+    public boolean isForbidden() {
+        return isFailing() && isForbidden;
+    }
+
+    private void log(Level level, String message) {
+        LOG.log(isQuiet ? Level.DEBUG : level, message);
     }
 
     private void run() {
@@ -176,7 +196,7 @@ public final class ObjectWatch<T> implements AutoCloseable {
         isEstablished = false;
         try (ApiSession session = api.session()) {
             if (next == Next.COMPARE_VERSIONS && lister.isServerBehind(session, version)) {
-                LOG.log(
+                log(
                         Level.WARNING,
                         kind.plural()
                                 + ": the API server's resource version went backwards, as after an"
@@ -213,7 +233,7 @@ public final class ObjectWatch<T> implements AutoCloseable {
         if (trouble != null) {
             trouble = null;
             store.troubleChanged();
-            LOG.log(Level.INFO, "the API server answers: " + store.size() + " " + kind.plural());
+            log(Level.INFO, "the API server answers: " + store.size() + " " + kind.plural());
         }
     }
 
@@ -233,8 +253,11 @@ public final class ObjectWatch<T> implements AutoCloseable {
         if (failures > 1 || version.isEmpty()) {
             String message = ApiClient.oneLine(String.valueOf(failure.getMessage()));
             if (!message.equals(trouble)) {
-                LOG.log(Level.WARNING, kind.plural() + ": " + message + "; using cached data");
+                log(Level.WARNING, kind.plural() + ": " + message + "; using cached data");
             }
+            isForbidden =
+                    failure instanceof ApiException refused
+                            && refused.status() == ApiException.FORBIDDEN;
             trouble = message;
             store.troubleChanged();
         }

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,18 +20,23 @@ import weave.tools.kubernetes.api.ObjectWatch;
  *     internal before external
  * @param notReadySince when it stopped being ready; empty if it is ready
  * @param isNetworkAvailable whether its condition NetworkUnavailable is False
- * @param zone its label {@code topology.kubernetes.io/zone}; empty if it has none
  */
 public record ClusterNode(
         String name,
         List<String> addresses,
         Optional<Instant> notReadySince,
         boolean isNetworkAvailable,
-        String zone) {
+        Map<String, String> labels) {
     private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
+    private static final Interner INTERNER = new Interner();
 
     public ClusterNode {
         addresses = List.copyOf(addresses);
+    }
+
+    /** Its label {@code topology.kubernetes.io/zone}; empty if it has none. */
+    public String zone() {
+        return labels.getOrDefault(ZONE_LABEL, "");
     }
 
     /** The preferred address in a family that the caller has too; otherwise the first. */
@@ -59,8 +63,7 @@ public record ClusterNode(
 
     /** Collects the fields of one Node. */
     private static final class Parser {
-        private final Map<String, String> metadata = new HashMap<>();
-        private String zone = "";
+        private final ObjectMeta metadata;
         private final List<String> internal = new ArrayList<>();
         private final List<String> external = new ArrayList<>();
         private Instant notReadySince;
@@ -68,48 +71,29 @@ public record ClusterNode(
 
         /** Parses the object at the current token. */
         Parser(JsonParser in) throws IOException {
-            JsonFields.forEachField(
-                    in,
-                    field -> {
-                        switch (field) {
-                            case "metadata" -> metadata(in);
-                            case "status" -> status(in);
-                            default -> {
-                                // Not needed.
-                            }
-                        }
-                    });
+            metadata =
+                    ObjectMeta.ofObject(
+                            in,
+                            INTERNER,
+                            field -> {
+                                if (field.equals("status")) {
+                                    status(in);
+                                }
+                            });
         }
 
         ObjectWatch.Item<ClusterNode> item() {
-            String name = metadata.getOrDefault("name", "");
             List<String> addresses = new ArrayList<>(internal);
             addresses.addAll(external);
             addresses.sort(Comparator.comparing(ClusterNode::isIpv6));
             ClusterNode node =
                     new ClusterNode(
-                            name,
+                            metadata.name(),
                             addresses,
                             Optional.ofNullable(notReadySince),
                             isNetworkAvailable,
-                            zone);
-            return new ObjectWatch.Item<>(
-                    "", name, metadata.getOrDefault("resourceVersion", ""), Optional.of(node));
-        }
-
-        private void metadata(JsonParser in) throws IOException {
-            JsonFields.forEachField(
-                    in,
-                    field -> {
-                        switch (field) {
-                            case "name", "resourceVersion" ->
-                                    metadata.put(field, in.getValueAsString(""));
-                            case "labels" -> zone = JsonFields.text(in, ZONE_LABEL).orElse("");
-                            default -> {
-                                // Not needed.
-                            }
-                        }
-                    });
+                            metadata.labels());
+            return metadata.item(Optional.of(node));
         }
 
         private void status(JsonParser in) throws IOException {

@@ -69,7 +69,8 @@ public final class ClusterNodes implements PolicySource {
                 List.of(),
                 OptionalLong.empty(),
                 List.of(),
-                false);
+                false,
+                Optional.of(node.labels()));
     }
 
     private void synchronizeTakeover() throws IOException {

@@ -13,8 +13,11 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import weave.core.policy.AddressRanges;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Workload;
+import weave.gossip.store.StateStore;
+import weave.tools.daemon.findings.Finding;
 import weave.tools.flows.directory.ClusterMetadata.Pod;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ObjectCache;
@@ -32,6 +35,7 @@ import weave.tools.support.task.Threads;
  * <pre>
  *   pods, namespaces ─────────▶ ClusterPods ─────────┐
  *   networkpolicies ──▶ ObjectWatch ─▶ ObjectCache ──┼─▶ snapshot(), identify()
+ *   clusternetworkpolicies ───▶ ClusterTiers ────────┤
  *   services, endpoints ──────▶ ClusterServices ─────┘
  * </pre>
  */
@@ -57,6 +61,8 @@ public final class ClusterPolicies implements PolicySource {
     private final ObjectCache<ClusterPolicy, PolicyView> policies =
             new ObjectCache<>(_ -> true, PolicyView::of, notifier::trigger);
     private final ObjectWatch<ClusterPolicy> watch;
+    private final ClusterTiers tiers;
+    private final ServiceRanges serviceRanges;
     private final ClusterPods pods;
     private final ClusterServices services;
     private volatile Runnable listener = () -> {};
@@ -89,12 +95,20 @@ public final class ClusterPolicies implements PolicySource {
         this.services = services;
         this.pods = pods;
         watch = new ObjectWatch<>(api, ClusterPolicy.kind(interner), times, policies);
+        tiers = new ClusterTiers(api, times, interner, notifier::trigger);
+        serviceRanges = new ServiceRanges(api, services, notifier::trigger);
         services.addListener(notifier::trigger);
     }
 
     /** Sets the function that corrects the pods' addresses, and omits the pods without any. */
     public ClusterPolicies joinedBy(UnaryOperator<List<Workload>> join) {
         withAddresses = join;
+        return this;
+    }
+
+    /** Keeps the ClusterNetworkPolicies for the next daemon, in case it cannot read them. */
+    public ClusterPolicies savingTiersIn(StateStore store) {
+        tiers.saveIn(store);
         return this;
     }
 
@@ -111,18 +125,11 @@ public final class ClusterPolicies implements PolicySource {
     private record PolicyView(List<NamespacePolicy> all, Optional<String> trouble) {
         static PolicyView of(Stream<ClusterPolicy> read) {
             List<ClusterPolicy> policies = read.toList();
-            List<String> errors =
-                    policies.stream()
-                            .map(ClusterPolicy::parseError)
-                            .filter(error -> !error.isEmpty())
-                            .sorted()
-                            .toList();
-            String others = errors.size() > 1 ? " (and " + (errors.size() - 1) + " more)" : "";
             return new PolicyView(
                     policies.stream().map(ClusterPolicy::policy).toList(),
-                    errors.stream()
-                            .findFirst()
-                            .map(error -> error + "; it allows nothing until corrected" + others));
+                    ClusterPolicy.summary(
+                            policies.stream().map(ClusterPolicy::parseError),
+                            "it allows nothing until corrected"));
         }
     }
 
@@ -132,7 +139,9 @@ public final class ClusterPolicies implements PolicySource {
         scheduler.add(notifier);
         pods.subscribe(podsListener);
         watch.start();
+        tiers.start(scheduler);
         services.start();
+        serviceRanges.start(scheduler);
     }
 
     private void notifyChanges() {
@@ -144,7 +153,7 @@ public final class ClusterPolicies implements PolicySource {
     /** Enforcing policies before the pods and services they allow are known would block those. */
     @Override
     public boolean isReady() {
-        return pods.isSynced() && policies.isSynced() && services.isSynced();
+        return pods.isSynced() && policies.isSynced() && tiers.isReady() && services.isSynced();
     }
 
     @Override
@@ -154,8 +163,15 @@ public final class ClusterPolicies implements PolicySource {
                         policies.view().all(),
                         pods.namespaces(),
                         withAddresses.apply(pods.all()),
-                        services.served())
+                        services.served(),
+                        List.of(),
+                        tiers.policies())
                 : Snapshot.EMPTY;
+    }
+
+    @Override
+    public AddressRanges ranges() {
+        return new AddressRanges(List.of(), serviceRanges.all());
     }
 
     /** Looks the pod up by name: the API server learns its addresses only after it has started. */
@@ -218,14 +234,22 @@ public final class ClusterPolicies implements PolicySource {
         return pods.trouble()
                 .or(watch::trouble)
                 .or(services::trouble)
-                .or(() -> policies.view().trouble());
+                .or(() -> policies.view().trouble())
+                .or(tiers::trouble);
+    }
+
+    @Override
+    public List<Finding> findings() {
+        return tiers.findings();
     }
 
     @Override
     public void close() {
         pods.unsubscribe(podsListener);
         watch.close();
+        tiers.close();
         services.close();
+        serviceRanges.close();
         notifier.cancel();
     }
 }

@@ -2,14 +2,15 @@ package weave.tools.kubernetes.cluster;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import weave.core.policy.Direction;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Selector;
@@ -23,7 +24,6 @@ import weave.tools.policy.PolicyParser;
  * @param parseError why it could not be parsed, in one line; empty if it was
  */
 record ClusterPolicy(NamespacePolicy policy, String parseError) {
-    private static final JsonMapper JSON = new JsonMapper();
     private static final String SELECTOR = "podSelector";
 
     /** Far more than any real cluster has; protects the daemon's memory. */
@@ -41,20 +41,19 @@ record ClusterPolicy(NamespacePolicy policy, String parseError) {
     /** Parses the object at the current token. */
     static ObjectWatch.Item<ClusterPolicy> read(JsonParser in, Interner interner)
             throws IOException {
-        JsonNode[] spec = {JsonNodeFactory.instance.objectNode()};
-        ObjectMeta metadata =
-                ObjectMeta.ofObject(
-                        in,
-                        interner,
-                        field -> {
-                            if (field.equals("spec")) {
-                                spec[0] = JSON.readTree(in);
-                            }
-                        });
-        return metadata.item(
-                metadata.name().isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(of(metadata, spec[0]).interned(interner)));
+        return ObjectMeta.withSpec(
+                in, interner, (metadata, spec) -> of(metadata, spec).interned(interner));
+    }
+
+    /**
+     * The first parse error, its consequence and the number of others, in one line.
+     *
+     * @param parseErrors has an empty text for each policy without an error
+     */
+    static Optional<String> summary(Stream<String> parseErrors, String consequence) {
+        List<String> errors = parseErrors.filter(error -> !error.isEmpty()).sorted().toList();
+        String others = errors.size() > 1 ? " (and " + (errors.size() - 1) + " more)" : "";
+        return errors.stream().findFirst().map(error -> error + "; " + consequence + others);
     }
 
     private static ClusterPolicy of(ObjectMeta metadata, JsonNode spec) {

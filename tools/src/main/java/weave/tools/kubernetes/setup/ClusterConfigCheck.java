@@ -13,6 +13,7 @@ import weave.tools.daemon.findings.Finding;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ApiException;
 import weave.tools.kubernetes.api.JsonFields;
+import weave.tools.kubernetes.api.TierApi;
 
 /** Compares the daemon's settings and capabilities with the cluster's configuration. */
 public final class ClusterConfigCheck {
@@ -53,7 +54,7 @@ public final class ClusterConfigCheck {
      */
     public List<Finding> run() throws IOException {
         List<Finding> findings = new ArrayList<>();
-        long policies = hasPolicies ? 0 : readIfPermitted(POLICIES, ClusterConfigCheck::count, 0L);
+        long policies = hasPolicies ? 0 : countPolicies();
         if (policies > 0) {
             findings.add(
                     Finding.warn(
@@ -72,6 +73,19 @@ public final class ClusterConfigCheck {
             serviceInRange().ifPresent(one -> findings.add(overlap(range, "such as " + one)));
         }
         return findings;
+    }
+
+    private long countPolicies() throws IOException {
+        long policies = readIfPermitted(POLICIES, ClusterConfigCheck::count, 0L);
+        for (String version : TierApi.VERSIONS) {
+            try {
+                String path = TierApi.path(version) + "?limit=1";
+                return policies + api.get(path, ClusterConfigCheck::count);
+            } catch (ApiException _) {
+                // Not served, or unreadable, which must not prevent the other checks.
+            }
+        }
+        return policies;
     }
 
     /** Finds an overlap in clusters that do not publish their service range, such as k3s. */

@@ -7,12 +7,13 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import weave.core.policy.AddressPrefix;
 import weave.gossip.ipam.Cidr;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ApiException;
 
 /** The address ranges in kubeadm's ConfigMap, as comma-separated lists. */
-record KubeadmNetworking(String podSubnet, String serviceSubnet) {
+public record KubeadmNetworking(String podSubnet, String serviceSubnet) {
     private static final KubeadmNetworking NONE = new KubeadmNetworking("", "");
     private static final String PATH = "/api/v1/namespaces/kube-system/configmaps/kubeadm-config";
 
@@ -21,7 +22,7 @@ record KubeadmNetworking(String podSubnet, String serviceSubnet) {
      *
      * @throws IOException if the API server does not respond
      */
-    static KubeadmNetworking read(ApiClient api) throws IOException {
+    public static KubeadmNetworking read(ApiClient api) throws IOException {
         ApiClient.BodyReader<KubeadmNetworking> reader =
                 in ->
                         parse(
@@ -42,6 +43,13 @@ record KubeadmNetworking(String podSubnet, String serviceSubnet) {
         } catch (JsonProcessingException _) {
             return NONE;
         }
+    }
+
+    /** The networks of {@code serviceSubnet}. */
+    public List<AddressPrefix> serviceRanges() {
+        return networks(serviceSubnet).stream()
+                .flatMap(network -> AddressPrefix.parse(network.toString()).stream())
+                .toList();
     }
 
     static List<Cidr> ipv4(String list) {

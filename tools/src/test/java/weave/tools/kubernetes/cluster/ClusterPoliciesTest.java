@@ -12,6 +12,7 @@ import static weave.tools.kubernetes.FakePolicyObjects.Kind.PODS;
 import static weave.tools.kubernetes.FakePolicyObjects.Kind.POLICIES;
 import static weave.tools.kubernetes.node.NodeWatchTest.until;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,8 +32,10 @@ import weave.core.policy.Selector;
 import weave.core.policy.Workload;
 import weave.tools.kubernetes.ApiObjectFixture;
 import weave.tools.kubernetes.FakeApiServer;
+import weave.tools.kubernetes.FakeCluster;
 import weave.tools.kubernetes.FakePolicyObjects;
 import weave.tools.kubernetes.ManifestPermissions;
+import weave.tools.kubernetes.ServiceObjects;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ApiClientTest;
 import weave.tools.kubernetes.api.ObjectWatch;
@@ -213,7 +216,8 @@ class ClusterPoliciesTest {
         Queue<String> lookups = new ConcurrentLinkedQueue<>();
         FakeApiServer.Handler player =
                 (request, answer) -> {
-                    if (request.path().startsWith("/api/v1/namespaces/")) {
+                    if (request.path()
+                            .matches("/api/v1/namespaces/(?!kube-system/configmaps/).*")) {
                         lookups.add(request.path());
                     }
                     if (request.path().equals("/api/v1/namespaces/shop/pods/web-2")) {
@@ -299,6 +303,27 @@ class ClusterPoliciesTest {
     }
 
     @Test
+    void shouldSupplyServiceRangesWhenKubeadmOrAnotherProxyHasThem() throws Exception {
+        FakeCluster others = new FakeCluster();
+        others.put(
+                "/api/v1/namespaces/kube-system/configmaps/kubeadm-config",
+                """
+                {"metadata": {},
+                 "data": {"ClusterConfiguration": "networking: {serviceSubnet: 10.96.0.0/16}"}}
+                """);
+        FakePolicyObjects objects = new FakePolicyObjects(others);
+        ObjectNode ignored = ServiceObjects.service("ignored", "10.97.0.1");
+        ignored.withObject("/metadata/labels").put("service.kubernetes.io/service-proxy-name", "x");
+        objects.put(FakePolicyObjects.Kind.SERVICES, ignored);
+        objects.put(FakePolicyObjects.Kind.SERVICES, ServiceObjects.service("web", "10.97.0.2"));
+        List<AddressPrefix> expected = List.of(address("10.96.0.0/16"), address("10.97.0.1"));
+        try (FakeApiServer api = FakeApiServer.start(objects);
+                ClusterPolicies source = follow(api)) {
+            until(() -> source.ranges().services().equals(expected));
+        }
+    }
+
+    @Test
     void shouldRequestOnlyWhatTheManifestPermits() throws Exception {
         ManifestPermissions rights =
                 ManifestPermissions.in(Path.of("src/main/dist/share/kubernetes/weave.yaml"));
@@ -307,7 +332,7 @@ class ClusterPoliciesTest {
             untilTold();
             source.identify(endpoint("shop/nobody"));
             until(() ->
-                    api.requests().stream().filter(FakeApiServer.Request::isWatch).count() == 5);
+                    api.requests().stream().filter(FakeApiServer.Request::isWatch).count() == 6);
             for (FakeApiServer.Request request : api.requests()) {
                 assertTrue(rights.allow(request), request.path());
             }

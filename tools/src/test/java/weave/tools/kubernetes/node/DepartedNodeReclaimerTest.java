@@ -61,7 +61,7 @@ class DepartedNodeReclaimerTest {
     private DepartedNodeReclaimer at(int number, Duration patience) throws Exception {
         String name = "n" + number;
         cluster.node(name, "10.0.0." + number);
-        nodes.put(name, new ClusterNode(name, List.of(), Optional.empty(), true, ""));
+        nodes.put(name, new ClusterNode(name, List.of(), Optional.empty(), true, Map.of()));
         present.add(peer(number));
         AddressReclaim addresses =
                 new AddressReclaim() {
@@ -193,11 +193,12 @@ class DepartedNodeReclaimerTest {
         at(3, Duration.ZERO);
         present.remove(peer(3));
         Instant now = Instant.now();
-        nodes.put("n3", new ClusterNode("n3", List.of(), Optional.of(now), true, ""));
+        nodes.put("n3", new ClusterNode("n3", List.of(), Optional.of(now), true, Map.of()));
         assertFalse(strict.reclaim(nodes, "n2"));
         nodes.put(
                 "n3",
-                new ClusterNode("n3", List.of(), Optional.of(now.minusSeconds(3700)), true, ""));
+                new ClusterNode(
+                        "n3", List.of(), Optional.of(now.minusSeconds(3700)), true, Map.of()));
 
         assertFalse(patient.reclaim(nodes, "n1"));
         assertEquals(List.of(), inherited);

@@ -214,8 +214,9 @@ public class NodeWatchTest {
     @Test
     void shouldChooseASharedFamilyWhenNodesDiffer() {
         var dual =
-                new ClusterNode("dual", List.of("10.0.0.1", "fd00::1"), Optional.empty(), true, "");
-        var six = new ClusterNode("six", List.of("fd00::2"), Optional.empty(), true, "");
+                new ClusterNode(
+                        "dual", List.of("10.0.0.1", "fd00::1"), Optional.empty(), true, Map.of());
+        var six = new ClusterNode("six", List.of("fd00::2"), Optional.empty(), true, Map.of());
 
         assertEquals(Optional.of("10.0.0.1"), dual.addressFor(Optional.of(dual)));
         assertEquals(Optional.of("fd00::1"), dual.addressFor(Optional.of(six)));

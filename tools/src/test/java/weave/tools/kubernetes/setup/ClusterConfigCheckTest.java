@@ -41,13 +41,16 @@ class ClusterConfigCheckTest {
         cluster.put(
                 "/apis/networking.k8s.io/v1/networkpolicies",
                 "{\"metadata\":{\"remainingItemCount\":41},\"items\":[{}]}");
+        cluster.put(
+                "/apis/policy.networking.k8s.io/v1alpha2/clusternetworkpolicies",
+                "{\"items\":[{}]}");
 
         assertEquals(
                 List.of(
                         Finding.warn(
                                 "PoliciesNotEnforced",
                                 "networkpolicies",
-                                "network policies are not enforced; the cluster has 42",
+                                "network policies are not enforced; the cluster has 43",
                                 "start weaved with --expect-npc")),
                 look(cluster, "10.32.0.0/12"));
     }
