@@ -65,6 +65,15 @@ data:
         ready
         kubernetes cluster.local
     }
+    # For tests of domain names in policies, which run the upstream server.
+    sites.test {
+        forward . $API_ADDRESS
+    }
+    unanswered.sites.test {
+        erratic {
+            drop 1
+        }
+    }
 ---
 apiVersion: v1
 kind: Service

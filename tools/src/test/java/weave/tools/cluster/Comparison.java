@@ -52,6 +52,7 @@ final class Comparison {
                         check + ": EXPLAIN on " + question.node() + "\n" + explanation.text());
             }
         }
+        model.stages().forEach(stage -> counts.merge(stage, 1, Integer::sum));
         PacketCheck.runAll(checks, clients);
         List<String> packetMismatches =
                 checks.stream().flatMap(one -> one.mismatch(servers.arrivals()).stream()).toList();
@@ -132,6 +133,12 @@ final class Comparison {
             assertTrue(
                     counts.containsKey(kind + " allowed") && counts.containsKey(kind + " blocked"),
                     kind + " lacks a verdict in " + counts);
+        }
+        for (TierModel.Tier tier : TierModel.Tier.values()) {
+            for (TierModel.Action action : TierModel.Action.values()) {
+                String stage = tier + " " + action;
+                assertTrue(counts.containsKey(stage), stage + " never matched in " + counts);
+            }
         }
     }
 

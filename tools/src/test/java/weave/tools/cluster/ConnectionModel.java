@@ -1,5 +1,7 @@
 package weave.tools.cluster;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +25,7 @@ import weave.tools.cluster.Scenario.Routing;
  */
 final class ConnectionModel {
     private final Scenario scenario;
+    private final List<String> stages = new ArrayList<>();
 
     /**
      * @param servers whether the connection is allowed, for each {@code address:port} that it can
@@ -123,8 +126,7 @@ final class ConnectionModel {
     }
 
     private boolean mayLeave(Host client, Remote server, Destination to) {
-        return !(client instanceof Pod pod)
-                || PolicyModel.allows(scenario, pod, Direction.EGRESS, server, to);
+        return !(client instanceof Pod pod) || allows(pod, Direction.EGRESS, server, to);
     }
 
     /**
@@ -144,8 +146,18 @@ final class ConnectionModel {
         } else {
             source = isMasqueraded || client.equals(entry) ? node : Remote.at(client.address());
         }
-        return PolicyModel.allows(
-                scenario, backend.pod(), Direction.INGRESS, source, destination(probe, backend));
+        return allows(backend.pod(), Direction.INGRESS, source, destination(probe, backend));
+    }
+
+    private boolean allows(Pod subject, Direction direction, Remote remote, Destination to) {
+        PolicyModel.Verdict verdict = PolicyModel.judge(scenario, subject, direction, remote, to);
+        stages.addAll(verdict.stages());
+        return verdict.isAllowed();
+    }
+
+    /** The stages of all verdicts so far. */
+    List<String> stages() {
+        return List.copyOf(stages);
     }
 
     private static Destination destination(Probe probe, Backend backend) {

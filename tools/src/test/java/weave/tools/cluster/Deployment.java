@@ -32,6 +32,7 @@ final class Deployment implements AutoCloseable {
 
     private List<Service> services = List.of();
     private List<PolicyModel.Policy> policies = List.of();
+    private List<TierModel.Policy> tiered = List.of();
 
     Deployment(Cluster cluster, ProbeServers servers, String hint) throws Exception {
         this.cluster = cluster;
@@ -111,6 +112,9 @@ final class Deployment implements AutoCloseable {
         missing(policies, scenario.policies(), one -> one.namespace() + "/" + one.name())
                 .forEach(one -> delete(one.namespace(), "networkpolicy/" + one.name()));
         policies = scenario.policies();
+        missing(tiered, scenario.tiers().policies(), TierModel.Policy::name)
+                .forEach(one -> delete("default", "clusternetworkpolicy/" + one.name()));
+        tiered = scenario.tiers().policies();
     }
 
     private void assignLoadBalancer(Service service) {
@@ -157,6 +161,7 @@ final class Deployment implements AutoCloseable {
     @Override
     public void close() throws IOException {
         Family.ofCluster().forEach(family -> route("flush", family, ""));
+        cluster.kubectl("label nodes --all " + RandomPolicies.RACK + "-");
         namespaces.values().forEach(NetworkNamespace::close);
         for (Workspace space : spaces) {
             space.kubectl("delete pods,services --all --wait=false");

@@ -18,8 +18,8 @@ import weave.tools.hosts.BulkStreams;
 
 /**
  * Real connections, {@code weave policy explain} and an independent model must agree. Each round
- * changes pods and services. For each address family it then replaces the policies and compares
- * random connections, with payloads of random lengths.
+ * changes pods and services. For each address family it then replaces the policies of all tiers and
+ * compares random connections, with payloads of random lengths.
  */
 @InCluster
 @Tag("policy")
@@ -97,6 +97,7 @@ class DifferentialIT {
         Dice dice = new Dice(seed);
         RandomPayloads payloads = new RandomPayloads(new Dice(~seed), mode);
         try (Daemons daemons = new Daemons(cluster);
+                TieredPolicies _ = new TieredPolicies(cluster);
                 SyncMarker marker = new SyncMarker(cluster, daemons, hint);
                 ProbeServers servers = new ProbeServers();
                 Deployment deployment = new Deployment(cluster, servers, hint)) {
@@ -112,10 +113,9 @@ class DifferentialIT {
                 for (int round = 1; round <= roundsPerSetup; round++) {
                     List<Scenario> byFamily = deployment.applyWorkloads(next);
                     for (Scenario deployed : byFamily) {
-                        Scenario scenario =
-                                deployed.withPolicies(new RandomPolicies(dice, deployed).create());
+                        Scenario scenario = new RandomPolicies(dice, deployed).create();
                         deployment.applyPolicies(scenario);
-                        marker.await();
+                        marker.awaitWithTiers();
 
                         List<Probe> probes =
                                 new RandomProbes(dice, scenario).create(CONNECTIONS_PER_ROUND);

@@ -27,8 +27,13 @@ final class Manifests {
         return list(items);
     }
 
+    /** The policies of both kinds, and the labels of the nodes. */
     static String policies(Scenario scenario) {
-        return list(scenario.policies().stream().map(Manifests::policy).toList());
+        List<Object> items = new ArrayList<>();
+        scenario.policies().forEach(policy -> items.add(policy(policy)));
+        scenario.tiers().policies().forEach(policy -> items.add(policy(policy)));
+        scenario.tiers().nodeLabels().forEach((name, labels) -> items.add(node(name, labels)));
+        return list(items);
     }
 
     static String loadBalancerStatus(List<String> addresses) {
@@ -116,6 +121,16 @@ final class Manifests {
     private static Object policy(Policy policy) {
         Object metadata = Map.of("namespace", policy.namespace(), "name", policy.name());
         return object("networking.k8s.io/v1", "NetworkPolicy", metadata, policy.spec());
+    }
+
+    private static Object policy(TierModel.Policy policy) {
+        Object metadata = Map.of("name", policy.name());
+        return object(TieredPolicies.API_VERSION, "ClusterNetworkPolicy", metadata, policy.spec());
+    }
+
+    private static Object node(String name, Map<String, String> labels) {
+        Object metadata = Map.of("name", name, "labels", labels);
+        return Map.of("apiVersion", "v1", "kind", "Node", "metadata", metadata);
     }
 
     private static Object object(String version, String kind, Object metadata, Object spec) {

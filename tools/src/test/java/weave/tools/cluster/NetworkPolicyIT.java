@@ -5,10 +5,11 @@ import static weave.tools.cluster.Endpoint.NO_RESPONSE;
 import static weave.tools.cluster.Endpoint.TCP_PORT;
 
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A NetworkPolicy from a real API server, enforced by the DaemonSet with its own RBAC rules. */
+/** Policies from a real API server, enforced by the DaemonSet with its own RBAC rules. */
 @InCluster
 @Tag("oldest")
 class NetworkPolicyIT {
@@ -39,6 +40,16 @@ class NetworkPolicyIT {
 
             space.kubectl("delete networkpolicy db");
             other.awaitTcp(db.address(), TCP_PORT, "db .*");
+        }
+    }
+
+    @Test
+    void shouldBlockExactlyTheExpectedConnectionsWhenTiersApply(Cluster cluster) throws Exception {
+        try (TierStage stage = new TierStage(cluster);
+                TieredPolicies _ = new TieredPolicies(cluster)) {
+            for (TierCase tested : stage.cases()) {
+                assertEquals(List.of(), stage.mismatches(tested), tested::toString);
+            }
         }
     }
 }

@@ -2,12 +2,15 @@ package weave.tools.cluster;
 
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import weave.tools.cluster.Scenario.Pod;
 import weave.tools.cluster.Scenario.Transport;
+import weave.tools.cluster.TierModel.Action;
+import weave.tools.cluster.TierModel.Tier;
 
 /**
  * NetworkPolicy objects, their JSON and their meaning as Kubernetes specifies it. It shares no code
@@ -28,6 +31,14 @@ final class PolicyModel {
             this.type = type;
             this.rulesKey = rulesKey;
             this.peersKey = peersKey;
+        }
+
+        String rulesKey() {
+            return rulesKey;
+        }
+
+        String peersKey() {
+            return peersKey;
         }
     }
 
@@ -108,6 +119,22 @@ final class PolicyModel {
             pods.ifPresent(one -> json.put("podSelector", one.json()));
             namespaces.ifPresent(one -> json.put("namespaceSelector", one.json()));
             return json;
+        }
+    }
+
+    /** Only a ClusterNetworkPolicy has this peer. */
+    record Nodes(Selector selector) implements Peer {
+        @Override
+        public boolean matches(Remote remote, String policyNamespace, Scenario scenario) {
+            return scenario.nodes().stream()
+                    .filter(node -> remote.addresses().contains(node.address()))
+                    .anyMatch(node ->
+                            selector.matches(scenario.tiers().nodeLabels().get(node.name())));
+        }
+
+        @Override
+        public Object json() {
+            return Map.of("nodes", selector.json());
         }
     }
 
@@ -238,15 +265,36 @@ final class PolicyModel {
         }
     }
 
-    static boolean allows(
+    /**
+     * @param stages what each stage that was consulted did, such as {@code ADMIN PASS}
+     */
+    record Verdict(boolean isAllowed, List<String> stages) {}
+
+    /** Consults the Admin tier, the NetworkPolicies and the Baseline tier, until one decides. */
+    static Verdict judge(
             Scenario scenario, Pod subject, Direction direction, Remote remote, Destination to) {
+        List<String> stages = new ArrayList<>();
         List<Policy> isolating =
                 scenario.policies().stream()
                         .filter(one -> one.isolates(subject, direction))
                         .toList();
-        return isolating.isEmpty()
-                || isolating.stream()
-                        .flatMap(one -> one.rules().get(direction).stream())
-                        .anyMatch(rule -> rule.matches(remote, to, subject.namespace(), scenario));
+        for (Tier tier : Tier.values()) {
+            if (tier == Tier.BASELINE && !isolating.isEmpty()) {
+                boolean isAllowed =
+                        isolating.stream()
+                                .flatMap(one -> one.rules().get(direction).stream())
+                                .anyMatch(rule ->
+                                        rule.matches(remote, to, subject.namespace(), scenario));
+                stages.add("NAMESPACE " + (isAllowed ? Action.ACCEPT : Action.DENY));
+                return new Verdict(isAllowed, stages);
+            }
+            Optional<Action> action =
+                    scenario.tiers().action(tier, scenario, subject, direction, remote, to);
+            action.ifPresent(one -> stages.add(tier + " " + one));
+            if (action.isPresent() && action.get() != Action.PASS) {
+                return new Verdict(action.get() == Action.ACCEPT, stages);
+            }
+        }
+        return new Verdict(true, stages);
     }
 }

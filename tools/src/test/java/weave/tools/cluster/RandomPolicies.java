@@ -4,13 +4,17 @@ import static weave.tools.cluster.PolicyModel.IpBlock.range;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import weave.tools.cluster.PolicyModel.AllPorts;
 import weave.tools.cluster.PolicyModel.Direction;
 import weave.tools.cluster.PolicyModel.IpBlock;
 import weave.tools.cluster.PolicyModel.NamedPort;
+import weave.tools.cluster.PolicyModel.Nodes;
 import weave.tools.cluster.PolicyModel.Peer;
 import weave.tools.cluster.PolicyModel.Pods;
 import weave.tools.cluster.PolicyModel.Policy;
@@ -20,9 +24,17 @@ import weave.tools.cluster.PolicyModel.Requirement;
 import weave.tools.cluster.PolicyModel.Rule;
 import weave.tools.cluster.PolicyModel.Selector;
 import weave.tools.cluster.Scenario.Transport;
+import weave.tools.cluster.TierModel.Action;
+import weave.tools.cluster.TierModel.ActionRule;
+import weave.tools.cluster.TierModel.Tier;
 
 /** Creates random policies for a scenario whose pods have their addresses. */
 final class RandomPolicies {
+    /** A label of nodes. */
+    static final String RACK = "rack";
+
+    private static final List<String> RACKS = List.of("left", "right");
+    private static final int PRIORITIES = 1001;
 
     private final Dice dice;
     private final Scenario scenario;
@@ -33,20 +45,85 @@ final class RandomPolicies {
     }
 
     /** Names recur in each round, so that policies are created, updated and deleted. */
-    List<Policy> create() {
+    Scenario create() {
         List<Policy> policies = new ArrayList<>();
         for (String namespace : scenario.namespaces().keySet()) {
-            for (int i = 2 + dice.below(3); i > 0; i--) {
+            for (int i = 1 + dice.below(3); i > 0; i--) {
                 policies.add(new Policy(namespace, "policy" + i, podSelector(), rules()));
             }
         }
-        return policies;
+        return scenario.withPolicies(policies, tiers());
+    }
+
+    private TierModel tiers() {
+        List<TierModel.Policy> policies = new ArrayList<>();
+        Set<Integer> priorities = new LinkedHashSet<>();
+        int count = 5 + dice.below(2);
+        while (priorities.size() < count) {
+            priorities.add(dice.below(PRIORITIES));
+        }
+        for (int priority : priorities) {
+            Tier tier = Tier.values()[(policies.size() + count) % 2];
+            Map<Direction, List<ActionRule>> rules = new EnumMap<>(Direction.class);
+            for (Direction direction : directions()) {
+                rules.put(direction, dice.several(1, 4, () -> actionRule(direction)));
+            }
+            policies.add(
+                    new TierModel.Policy(
+                            "tiered" + policies.size(), tier, priority, subject(), rules));
+        }
+        Map<String, Map<String, String>> labels = new TreeMap<>();
+        for (Scenario.Node node : scenario.nodes()) {
+            labels.put(node.name(), dice.oneIn(4) ? Map.of() : Map.of(RACK, dice.pick(RACKS)));
+        }
+        return new TierModel(policies, labels);
+    }
+
+    /** Selects no pod of the cluster's other namespaces. */
+    private Pods subject() {
+        List<Requirement> requirements = new ArrayList<>(namespaceSelector().requirements());
+        List<String> own = List.copyOf(scenario.namespaces().keySet());
+        requirements.add(new Requirement(RandomWorkloads.NAME_LABEL, "In", own));
+        return pods(new Selector(requirements));
+    }
+
+    private Pods pods(Selector namespaces) {
+        return new Pods(
+                dice.oneIn(2) ? Optional.empty() : Optional.of(podSelector()),
+                Optional.of(namespaces));
+    }
+
+    /** The API allows named ports only where all peers are pods. */
+    private ActionRule actionRule(Direction direction) {
+        List<Peer> peers = dice.several(1, 2, () -> tieredPeer(direction));
+        boolean allowsNames = peers.stream().allMatch(Pods.class::isInstance);
+        List<Ports> ports =
+                (dice.oneIn(4) ? List.<Ports>of() : dice.several(1, 3, this::ports))
+                        .stream()
+                                .filter(one -> allowsNames || !(one instanceof NamedPort))
+                                .toList();
+        return new ActionRule(dice.pick(List.of(Action.values())), new Rule(peers, ports));
+    }
+
+    private Peer tieredPeer(Direction direction) {
+        return switch (direction == Direction.INGRESS ? 0 : dice.below(3)) {
+            case 0 -> pods(namespaceSelector());
+            case 1 -> new IpBlock(ipBlock().cidr(), List.of());
+            default ->
+                    new Nodes(
+                            new Selector(
+                                    dice.oneIn(4) ? List.of() : List.of(requirement(RACK, RACKS))));
+        };
+    }
+
+    private List<Direction> directions() {
+        List<Direction> both = List.of(Direction.values());
+        return dice.oneIn(3) ? both : List.of(dice.pick(both));
     }
 
     private Map<Direction, List<Rule>> rules() {
         Map<Direction, List<Rule>> rules = new EnumMap<>(Direction.class);
-        List<Direction> both = List.of(Direction.values());
-        for (Direction direction : dice.oneIn(3) ? both : List.of(dice.pick(both))) {
+        for (Direction direction : directions()) {
             rules.put(direction, dice.oneIn(8) ? List.of() : dice.several(1, 3, this::rule));
         }
         return rules;

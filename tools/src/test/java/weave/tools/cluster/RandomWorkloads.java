@@ -19,6 +19,7 @@ final class RandomWorkloads {
     static final List<String> APPS = List.of("web", "db");
     static final List<String> TIERS = List.of("front", "back");
     static final List<String> TEAMS = List.of("red", "blue");
+    static final String NAME_LABEL = "kubernetes.io/metadata.name";
 
     private static final int PODS = 9;
     private static final int SERVICES = 8;
@@ -71,9 +72,14 @@ final class RandomWorkloads {
     private Scenario scenario(List<Pod> pods, List<Service> services) {
         Map<String, Map<String, String>> labels = new TreeMap<>();
         for (String namespace : namespaces) {
-            labels.put(namespace, dice.oneIn(4) ? Map.of() : Map.of("team", dice.pick(TEAMS)));
+            Map<String, String> own = new TreeMap<>(Map.of(NAME_LABEL, namespace));
+            if (!dice.oneIn(4)) {
+                own.put("team", dice.pick(TEAMS));
+            }
+            labels.put(namespace, own);
         }
-        return new Scenario(labels, nodes, pods, services, List.of(), dice.pick(nodes));
+        return new Scenario(
+                labels, nodes, pods, services, List.of(), TierModel.NONE, dice.pick(nodes));
     }
 
     private Pod pod(String namespace, Node node) {

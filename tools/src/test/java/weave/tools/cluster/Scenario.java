@@ -17,6 +17,7 @@ record Scenario(
         List<Pod> pods,
         List<Service> services,
         List<Policy> policies,
+        TierModel tiers,
         Node gateway) {
     /** Every pod serves these ports by TCP and UDP. */
     static final List<Integer> POD_PORTS = List.of(80, 81, 8080);
@@ -138,11 +139,11 @@ record Scenario(
     }
 
     Scenario withAddresses(List<Pod> running, List<Service> allocated) {
-        return new Scenario(namespaces, nodes, running, allocated, policies, gateway);
+        return new Scenario(namespaces, nodes, running, allocated, policies, tiers, gateway);
     }
 
-    Scenario withPolicies(List<Policy> newPolicies) {
-        return new Scenario(namespaces, nodes, pods, services, newPolicies, gateway);
+    Scenario withPolicies(List<Policy> newPolicies, TierModel newTiers) {
+        return new Scenario(namespaces, nodes, pods, services, newPolicies, newTiers, gateway);
     }
 
     Family family() {
@@ -154,6 +155,12 @@ record Scenario(
         List<Pod> moved =
                 pods.stream().map(pod -> pod.on(twins.get(nodes.indexOf(pod.node())))).toList();
         return new Scenario(
-                namespaces, twins, moved, services, policies, twins.get(nodes.indexOf(gateway)));
+                namespaces,
+                twins,
+                moved,
+                services,
+                policies,
+                tiers,
+                twins.get(nodes.indexOf(gateway)));
     }
 }

@@ -37,10 +37,14 @@ final class SyncMarker implements AutoCloseable {
     }
 
     void await() throws Exception {
+        await("");
+    }
+
+    private void await(String moreObjects) throws Exception {
         if (pod == null) {
             pod = space.pod("marker");
         }
-        cluster.applyOnServer(objects(space.name(), ++port));
+        cluster.applyOnServer(objects(space.name(), ++port) + moreObjects);
         space.kubectl("label --overwrite pod marker mark=" + port);
         if (serviceAddress == null) {
             serviceAddress = space.clusterIp("marker");
@@ -50,6 +54,38 @@ final class SyncMarker implements AutoCloseable {
                 space.use(family);
                 nodes.forEach(this::awaitCurrent);
             }
+        }
+    }
+
+    /** Also waits for ClusterNetworkPolicies and the labels of nodes, in the same way. */
+    void awaitWithTiers() throws Exception {
+        String name = "marker-" + (port + 1);
+        String spec =
+                """
+                tier: Admin
+                priority: 0
+                subject: {namespaces: {matchLabels: {kubernetes.io/metadata.name: %s}}}
+                egress:
+                - action: Accept
+                  to: [{nodes: {matchLabels: {mark: %s}}}]
+                  protocols: [{udp: {destinationPort: {number: %d}}}]
+                """
+                        .formatted(space.name(), name, port + 1);
+        cluster.kubectl("label --overwrite node node1 mark=" + name);
+        await(TieredPolicies.yaml("marker", spec));
+        for (Endpoint node : nodes) {
+            Supplier<Explanation> toNode =
+                    () ->
+                            daemons.explain(
+                                    node.name(),
+                                    pod.address(),
+                                    space.nodeAddress(1),
+                                    Transport.UDP,
+                                    port);
+            Await.until(
+                    () -> "the tiers on " + node.name() + " are current: " + toNode.get(),
+                    Endpoint.SOON,
+                    () -> toNode.get().passes());
         }
     }
 
@@ -87,6 +123,7 @@ final class SyncMarker implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        cluster.kubectl("label node node1 mark-");
         space.close();
     }
 

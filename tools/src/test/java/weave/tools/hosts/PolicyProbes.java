@@ -33,7 +33,7 @@ import weave.tools.policy.PolicyCase.Probe;
  * Connections that are tried all at once. Those that must not pass go first; when all others have
  * been answered, they have had as much time, and a moment more.
  */
-final class PolicyProbes implements AutoCloseable {
+public final class PolicyProbes implements AutoCloseable {
     private static final Duration ALLOWED = Duration.ofSeconds(60);
     private static final Duration MOMENT = Duration.ofMillis(60);
     private static final Duration AGAIN = Duration.ofMillis(250);
@@ -68,7 +68,7 @@ final class PolicyProbes implements AutoCloseable {
     }
 
     /** What passed and must not, or did not and must; each in a line. */
-    static List<String> wrong(Map<End, NetworkNamespace> places, List<Probe> probes)
+    public static List<String> wrong(Map<End, NetworkNamespace> places, List<Probe> probes)
             throws Exception {
         try (PolicyProbes all = new PolicyProbes(places, probes)) {
             return all.run();
