@@ -70,6 +70,7 @@ class ClusterDomainsIT {
     private DomainClient sibling;
     private NetworkNamespace nearForger;
     private NetworkNamespace farForger;
+    private String coreDnsPod;
     private int addresses;
 
     @BeforeAll
@@ -96,6 +97,7 @@ class ClusterDomainsIT {
         sibling = new DomainClient(pod("sibling"), KUBE_DNS);
         nearForger = pod("near");
         farForger = pod("far");
+        coreDnsPod = cluster.kubectl("-n kube-system get pods -l k8s-app=kube-dns -o jsonpath={..podIP}");
         Await.until(
                 () -> "the policy is enforced: " + daemons.get("node1", "/policy"),
                 Endpoint.SOON,
@@ -158,6 +160,20 @@ class ClusterDomainsIT {
             List<DomainClient> both = List.of(client, awaitCacheTrusted());
             during(both, this::handOver);
             during(both, this::kill);
+        }
+    }
+
+    /** As in a cluster that was upgraded, or migrated from Weave Net. */
+    @Soak
+    @Test
+    @Timeout(3600)
+    void shouldAllowOnlyOwnAnswersWhenSourcesAreNotStrict() throws Exception {
+        daemons.restartWith("EXTRA_ARGS=--strict-sources=false");
+        try {
+            check(client, FEW);
+            checkWithCache(FEW);
+        } finally {
+            daemons.restartWith("EXTRA_ARGS-");
         }
     }
 
@@ -234,7 +250,8 @@ class ClusterDomainsIT {
         assertAnswerAllowsNothing(
                 "another pod's answer", sibling.using(asker.resolver()), "own.allowed.sites.test");
         for (NetworkNamespace forger : List.of(nearForger, farForger)) {
-            assertForgeryAllowsNothing(forger, asker.resolver());
+            assertForgeryAllowsNothing(forger, asker.resolver(), asker.resolver());
+            assertForgeryAllowsNothing(forger, asker.resolver(), coreDnsPod);
         }
         assertOtherServerAllowsNothing();
     }
@@ -257,22 +274,22 @@ class ClusterDomainsIT {
         assertAnswerAllowsNothing("an untrusted server", direct, "direct.allowed.sites.test");
     }
 
-    /** Another pod answers an open query, with the resolver's address and the right port and ID. */
-    private void assertForgeryAllowsNothing(NetworkNamespace forger, String resolver)
+    /** Another pod answers an open query, from a resolver's address and with the right port and ID. */
+    private void assertForgeryAllowsNothing(NetworkNamespace forger, String resolver, String source)
             throws Exception {
         String address = unusedAddress();
         InetSocketAddress server = new InetSocketAddress(resolver, DnsMessages.PORT);
         byte[] query = DnsMessages.query(addresses, UNANSWERED, A);
         byte[] answer = DnsMessages.answer(query, List.of(InetAddress.ofLiteral(address)), 60);
-        forger.ip("address add " + resolver + "/32 dev lo");
+        forger.ip("address add " + source + "/32 dev lo");
         try (DatagramSocket asking = client.namespace().call(DatagramSocket::new);
-                DatagramSocket forging = forger.call(() -> new DatagramSocket(server))) {
+                DatagramSocket forging = forger.call(() -> new DatagramSocket(DnsMessages.PORT, InetAddress.ofLiteral(source)))) {
             asking.connect(server);
             asking.send(new DatagramPacket(query, query.length));
             forging.send(new DatagramPacket(answer, answer.length, asking.getLocalSocketAddress()));
         } finally {
-            forger.ip("address delete " + resolver + "/32 dev lo");
+            forger.ip("address delete " + source + "/32 dev lo");
         }
-        assertTrue(client.isBlocked(address, CONTROL), "a forged answer");
+        assertTrue(client.isBlocked(address, CONTROL), "an answer forged from " + source + (forger.equals(nearForger) ? " on this node" : " on another node"));
     }
 }
