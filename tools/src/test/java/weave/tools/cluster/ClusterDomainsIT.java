@@ -97,7 +97,9 @@ class ClusterDomainsIT {
         sibling = new DomainClient(pod("sibling"), KUBE_DNS);
         nearForger = pod("near");
         farForger = pod("far");
-        coreDnsPod = cluster.kubectl("-n kube-system get pods -l k8s-app=kube-dns -o jsonpath={..podIP}");
+        coreDnsPod =
+                cluster.kubectl(
+                        "-n kube-system get pods -l k8s-app=kube-dns -o jsonpath={..podIP}");
         Await.until(
                 () -> "the policy is enforced: " + daemons.get("node1", "/policy"),
                 Endpoint.SOON,
@@ -274,7 +276,9 @@ class ClusterDomainsIT {
         assertAnswerAllowsNothing("an untrusted server", direct, "direct.allowed.sites.test");
     }
 
-    /** Another pod answers an open query, from a resolver's address and with the right port and ID. */
+    /**
+     * Another pod answers an open query, from a resolver's address and with the right port and ID.
+     */
     private void assertForgeryAllowsNothing(NetworkNamespace forger, String resolver, String source)
             throws Exception {
         String address = unusedAddress();
@@ -283,13 +287,20 @@ class ClusterDomainsIT {
         byte[] answer = DnsMessages.answer(query, List.of(InetAddress.ofLiteral(address)), 60);
         forger.ip("address add " + source + "/32 dev lo");
         try (DatagramSocket asking = client.namespace().call(DatagramSocket::new);
-                DatagramSocket forging = forger.call(() -> new DatagramSocket(DnsMessages.PORT, InetAddress.ofLiteral(source)))) {
+                DatagramSocket forging =
+                        forger.call(() ->
+                                new DatagramSocket(
+                                        DnsMessages.PORT, InetAddress.ofLiteral(source)))) {
             asking.connect(server);
             asking.send(new DatagramPacket(query, query.length));
             forging.send(new DatagramPacket(answer, answer.length, asking.getLocalSocketAddress()));
         } finally {
             forger.ip("address delete " + source + "/32 dev lo");
         }
-        assertTrue(client.isBlocked(address, CONTROL), "an answer forged from " + source + (forger.equals(nearForger) ? " on this node" : " on another node"));
+        assertTrue(
+                client.isBlocked(address, CONTROL),
+                "an answer forged from "
+                        + source
+                        + (forger.equals(nearForger) ? " on this node" : " on another node"));
     }
 }
