@@ -77,6 +77,18 @@ public final class Side {
                 .toList();
     }
 
+    /** The names of a tier's policies that can decide, in the order of evaluation. */
+    public List<String> policies(Tier tier) {
+        List<ClusterRule> last = isolating.isEmpty() ? baseline : List.of();
+        return (tier == Tier.ADMIN ? admin : last)
+                .stream().map(ClusterRule::policy).distinct().toList();
+    }
+
+    /** The names of the NetworkPolicies that isolate the container. */
+    public List<String> isolatingPolicies() {
+        return isolating.stream().map(NamespacePolicy::fullName).distinct().toList();
+    }
+
     /** Whether one of its rules has a domain name. */
     public boolean hasDomainNames() {
         return domainRules().findAny().isPresent();

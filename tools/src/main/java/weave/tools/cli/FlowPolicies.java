@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import weave.core.policy.NamespacePolicy;
+import weave.core.policy.TieredPolicy;
 import weave.tools.cli.flows.Coverage;
 import weave.tools.cli.flows.FlowTable;
 import weave.tools.flows.model.Flow;
@@ -66,8 +67,12 @@ final class FlowPolicies {
         return WeaveCommand.OK;
     }
 
-    int check(Path file, List<NamespacePolicy> policies, boolean isStrict) {
-        FlowReplay replay = new FlowReplay(observation, hosts, policies);
+    int check(
+            Path file,
+            List<NamespacePolicy> policies,
+            List<TieredPolicy> tiered,
+            boolean isStrict) {
+        FlowReplay replay = new FlowReplay(observation, hosts, policies, tiered);
         List<Flow> blocked = replay.blocked();
         List<Flow> portless = replay.blockedWithoutPorts();
         new FlowTable(out).print(Stream.concat(blocked.stream(), portless.stream()).toList());
@@ -84,6 +89,17 @@ final class FlowPolicies {
             warn(noTraffic());
         }
         warn("it would also block", portless, Category.PORTLESS);
+        List<Flow> undecided = replay.undecided();
+        if (!undecided.isEmpty()) {
+            warn(
+                    "cannot decide "
+                            + Coverage.count(undecided.size(), "flow")
+                            + " without a domain name or node labels, such as "
+                            + TerminalText.oneLine(
+                                    undecided.getFirst().source().displayName()
+                                            + " -> "
+                                            + undecided.getFirst().destination().displayName()));
+        }
         for (Category skipped : List.of(Category.SCAN, Category.UNIDENTIFIED)) {
             warn("skipped", observation.flows(skipped), skipped);
         }

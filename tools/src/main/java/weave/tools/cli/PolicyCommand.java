@@ -131,22 +131,25 @@ final class PolicyCommand extends Subcommand {
             @Mixin FlowScope scope,
             @Parameters(
                             paramLabel = "<file>",
-                            description = "YAML or JSON file with NetworkPolicy objects.")
+                            description = "YAML or JSON file with policy objects.")
                     Path file)
             throws IOException {
         if (!isAgainstFlows) {
-            CommandLine check = spec.subcommands().get("check");
+            CommandLine command = spec.subcommands().get("check");
             if (Stream.of("--namespace", "--since")
-                    .anyMatch(check.getParseResult()::hasMatchedOption)) {
-                throw new ParameterException(check, "--namespace and --since need --against-flows");
+                    .anyMatch(command.getParseResult()::hasMatchedOption)) {
+                throw new ParameterException(
+                        command, "--namespace and --since need --against-flows");
             }
             return describe(file, isStrict);
         }
         List<NamespacePolicy> policies = new ArrayList<>();
-        if (!new PolicyCheck(_ -> {}, weave::complain, policies::add).run(file, isStrict)) {
+        PolicyCheck check = new PolicyCheck(_ -> {}, weave::complain, policies::add);
+        if (!check.run(file, isStrict)) {
             return WeaveCommand.FAILED;
         }
-        return new FlowPolicies(weave, out(), scope).check(file, policies, isStrict);
+        return new FlowPolicies(weave, out(), scope)
+                .check(file, policies, check.tiered(), isStrict);
     }
 
     @Command(

@@ -33,7 +33,8 @@ public record NodeSource(HostService hosts, HostBehaviour behaviour) implements 
         return new Snapshot(List.of(), Map.of(), List.of(), List.of(), nodes);
     }
 
-    private static Node withHostnameLabel(Node node) {
+    /** The same host with the label that it has outside Kubernetes. */
+    public static Node withHostnameLabel(Node node) {
         return new Node(
                 node.name(),
                 node.addresses(),

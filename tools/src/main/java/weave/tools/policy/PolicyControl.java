@@ -228,6 +228,7 @@ public final class PolicyControl implements AutoCloseable {
         }
         findings = plan.findings();
         state = plan.enforced(refusal, began);
+        sources.forEach(source -> source.applied(state.policies()));
         afterApply.accept(state, plan.resolvers().addresses());
     }
 

@@ -258,6 +258,11 @@ public final class PolicyService implements Service, WorkloadListener {
         return control.state();
     }
 
+    /** The domain names that local containers have resolved. */
+    public LearnedNames learnedNames() {
+        return new LearnedNames(control::learnedNames, () -> enforcer.domainStatus().unsupported());
+    }
+
     /** Ports with a predecessor's programs keep its policies; the others must not stay open. */
     private void blockUnguarded() {
         try {
@@ -291,13 +296,14 @@ public final class PolicyService implements Service, WorkloadListener {
         PolicyRoutes.addTo(
                 routes,
                 control::state,
+                learnedNames(),
                 () -> PolicyStatus.of(control.state(), control.trouble()) + dropped(),
                 drops.stream());
     }
 
     @Override
     public void addPages(Routes routes) {
-        PolicyRoutes.addExplain(routes, control::state);
+        PolicyRoutes.addExplain(routes, control::state, learnedNames());
     }
 
     private String dropped() {

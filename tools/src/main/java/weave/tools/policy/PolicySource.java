@@ -11,6 +11,7 @@ import weave.core.policy.AddressRanges;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Network;
 import weave.core.policy.Node;
+import weave.core.policy.Policies;
 import weave.core.policy.Service;
 import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
@@ -134,6 +135,9 @@ public interface PolicySource extends AutoCloseable {
     default Optional<TrustedResolvers> resolvers(Network network) {
         return Optional.empty();
     }
+
+    /** Called with the policies of each update once they are enforced; must not block. */
+    default void applied(Policies policies) {}
 
     /** The source's current error in one line; empty if there is none. */
     default Optional<String> trouble() {

@@ -56,7 +56,7 @@ final class PolicySources {
                 new ClusterPolicies(shared.api(), shared.services(), shared.pods());
         PodAddresses addresses =
                 new PodAddresses(workloads, pod -> policies.nodeOf(pod).flatMap(this::peerOn));
-        return policies.joinedBy(addresses::join);
+        return policies.savingTiersIn(store).joinedBy(addresses::join);
     }
 
     List<Workload> nodePods() throws IOException {

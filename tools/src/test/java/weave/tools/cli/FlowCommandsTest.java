@@ -104,6 +104,30 @@ class FlowCommandsTest {
     }
 
     @Test
+    void shouldCheckTiersAgainstFlowsWhenTheFileHasThem(@TempDir Path folder) throws IOException {
+        mesh.call(web, FlowEnd.of(FlowEnd.Kind.EXTERNAL, "site", List.of("203.0.113.1")), 443);
+        mesh.call(web, db, 80);
+        String policy =
+                """
+                apiVersion: policy.networking.k8s.io/v1alpha2
+                kind: ClusterNetworkPolicy
+                metadata: {name: guard}
+                spec:
+                  tier: Admin
+                  priority: 1
+                  subject: {namespaces: {}}
+                  egress:
+                  - {action: Accept, to: [{nodes: {}}, {domainNames: [example.com]}]}
+                  - {action: Deny, to: [{networks: [0.0.0.0/0]}]}
+                """;
+        Path file = Files.writeString(folder.resolve("tiers.yaml"), policy);
+        assertEquals(1, run("policy check --against-flows " + file));
+        assertHas(out, "DENIED at egress by guard");
+        assertHas(out, "would block 1 of 2 flows");
+        assertHas(err, "cannot decide 1 flow");
+    }
+
+    @Test
     void shouldKeepNamesAsTextWhenTheyHaveControlCharacters() throws IOException {
         FlowEnd odd = mesh.pod("s/a\033[2J\n");
         mesh.deny(odd, db, 80);

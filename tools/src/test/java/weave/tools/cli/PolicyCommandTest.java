@@ -131,7 +131,7 @@ class PolicyCommandTest {
         assertEquals(1, run("policy", "check", file.toString()));
         assertLinesMatch(
                 List.of(
-                        ".*, line 1: kind is .Pod.: expected NetworkPolicy",
+                        ".*, line 1: kind is .Pod.: expected NetworkPolicy or ClusterNetworkPolicy",
                         ".*, line 9: default/db: .*tier is .*U\\+201C LEFT DOUBLE QUOTATION MARK",
                         ".*, line 12: default/db: .*: expected port: 8000 and endPort: 8100"),
                 err.toString().lines().toList());

@@ -14,7 +14,6 @@ import weave.core.policy.Direction;
 import weave.core.policy.Judgement;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Network;
-import weave.core.policy.Node;
 import weave.core.policy.Remote;
 import weave.core.policy.Side;
 import weave.core.policy.TieredPolicy;
@@ -23,6 +22,7 @@ import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.policy.ReplayedPolicies.Assumption;
 import weave.tools.mesh.hosts.KnownHosts;
+import weave.tools.policy.NodeSource;
 import weave.tools.policy.PolicyControl;
 
 /** Evaluates observed flows as the hosts would if they enforced only the given policies. */
@@ -49,11 +49,6 @@ public final class FlowReplay {
      */
     private record Outcome(Result result, Direction direction, List<String> policies) {}
 
-    /** Without tiers. */
-    public FlowReplay(Observation observation, KnownHosts hosts, List<NamespacePolicy> policies) {
-        this(observation, hosts, policies, List.of());
-    }
-
     public FlowReplay(
             Observation observation,
             KnownHosts hosts,
@@ -66,7 +61,7 @@ public final class FlowReplay {
         this.network =
                 new Network(
                         List.of(),
-                        hosts.nodes().stream().map(FlowReplay::withHostnameLabel).toList(),
+                        hosts.nodes().stream().map(NodeSource::withHostnameLabel).toList(),
                         List.of(),
                         false);
         Map<String, Map<String, String>> namespaces = new HashMap<>(inventory.namespaces());
@@ -75,18 +70,6 @@ public final class FlowReplay {
                     id.namespace(), Map.of(PolicyControl.NAMESPACE_LABEL, id.namespace()));
         }
         this.policies = new ReplayedPolicies(tiered, policies, namespaces);
-    }
-
-    /** As outside Kubernetes. In a cluster, the labels of nodes are not known here. */
-    private static Node withHostnameLabel(Node node) {
-        return new Node(
-                node.name(),
-                node.addresses(),
-                node.bridgeAddresses(),
-                node.bridgeMac(),
-                node.interfaceAddresses(),
-                node.isLocal(),
-                Optional.of(Map.of("kubernetes.io/hostname", node.name())));
     }
 
     /** The successful flows that would be blocked, each with its new verdict and policies. */

@@ -6,8 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Node;
+import weave.core.policy.Peer;
+import weave.core.policy.Policies;
 import weave.gossip.mesh.Cancellable;
 import weave.tools.kubernetes.setup.TakeoverRecord;
 import weave.tools.policy.PolicySource;
@@ -16,8 +19,8 @@ import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 
 /**
- * Supplies network policy with the names and addresses of the cluster's nodes, and with its record
- * of a takeover from Weave Net.
+ * Supplies network policy with the names, addresses and labels of the cluster's nodes, and with its
+ * record of a takeover from Weave Net.
  */
 public final class ClusterNodes implements PolicySource {
     private static final Duration RECORD_DELAY_FIRST = Duration.ofSeconds(1);
@@ -39,6 +42,10 @@ public final class ClusterNodes implements PolicySource {
     /** Empty until the first list has arrived. */
     private volatile Optional<List<Node>> nodes = Optional.empty();
 
+    // Guarded by this.
+    private boolean areLabelsUsed = true;
+    private boolean hasUnreportedLabels;
+
     public ClusterNodes(ClusterWatches watches, Takeover takeover) {
         this.watches = watches;
         this.takeover = new TakeoverRecord(watches.api(), takeover);
@@ -51,13 +58,40 @@ public final class ClusterNodes implements PolicySource {
         scheduler.start(recorder);
     }
 
-    private void update(Map<String, ClusterNode> all) {
-        Optional<List<Node>> current =
-                Optional.of(all.values().stream().map(ClusterNodes::node).toList());
-        if (!current.equals(nodes)) {
-            nodes = current;
-            listener.run();
+    private synchronized void update(Map<String, ClusterNode> all) {
+        Optional<List<Node>> before = nodes;
+        nodes = Optional.of(all.values().stream().map(ClusterNodes::node).toList());
+        if (nodes.equals(before)) {
+            return;
         }
+        if (areLabelsUsed
+                || !nodes.map(ClusterNodes::addresses)
+                        .equals(before.map(ClusterNodes::addresses))) {
+            report();
+        } else {
+            hasUnreportedLabels = true;
+        }
+    }
+
+    /** The first policy with a nodes peer may have been compiled just before a label changed. */
+    @Override
+    public synchronized void applied(Policies policies) {
+        areLabelsUsed =
+                policies.tieredRules()
+                        .flatMap(rule -> rule.connections().peers().stream())
+                        .anyMatch(Peer.Nodes.class::isInstance);
+        if (areLabelsUsed && hasUnreportedLabels) {
+            report();
+        }
+    }
+
+    private void report() {
+        hasUnreportedLabels = false;
+        listener.run();
+    }
+
+    private static Map<String, List<AddressPrefix>> addresses(List<Node> all) {
+        return all.stream().collect(Collectors.toMap(Node::name, Node::addresses));
     }
 
     private static Node node(ClusterNode node) {
