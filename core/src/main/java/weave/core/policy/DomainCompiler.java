@@ -19,7 +19,7 @@ import weave.core.policy.PolicyCompiler.Verdicts;
  */
 final class DomainCompiler {
     /** The rules of all sides, numbered. */
-    private final Map<ClusterRule, Integer> rules = new IdentityHashMap<>();
+    private final IdentityHashMap<ClusterRule, Integer> rules = new IdentityHashMap<>();
 
     /** The rules that list each pattern. */
     private final Map<DomainPattern, BitSet> listing = new LinkedHashMap<>();

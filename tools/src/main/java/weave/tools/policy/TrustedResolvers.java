@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Network;
+import weave.core.policy.Node;
 import weave.core.policy.Service;
 import weave.core.policy.Service.Backend;
 import weave.kernel.endpoint.Resolvers;
@@ -73,8 +74,13 @@ public record TrustedResolvers(
                 .filter(service -> !addressesOf(service, trusted, network).isEmpty())
                 .flatMap(service -> service.backends().stream())
                 .forEach(backend -> reserved.add(backend.address()));
+        List<AddressPrefix> atBridge =
+                network.localNode().map(Node::bridgeAddresses).orElse(List.of());
         return new TrustedResolvers(
-                new Resolvers(Set.copyOf(trusted), (int) settings.grace().toSeconds()),
+                new Resolvers(
+                        Set.copyOf(trusted),
+                        Set.copyOf(atBridge),
+                        (int) settings.grace().toSeconds()),
                 reserved,
                 new ArrayList<>(findings.values()));
     }
