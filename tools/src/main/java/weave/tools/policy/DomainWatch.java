@@ -142,8 +142,7 @@ public final class DomainWatch implements AutoCloseable {
                                 "DomainNamesUnsupported",
                                 "kernel",
                                 "rules with domainNames allow nothing on this host: " + why,
-                                "upgrade to Linux 5.17 or later, or allow the addresses with"
-                                        + " networks")));
+                                "use Linux 5.17 or later with net.core.bpf_jit_enable=1, and restart the daemon; or allow the addresses with networks")));
         for (Counter counter : Counter.values()) {
             Map<String, Finding> byName = new TreeMap<>();
             localByPort.forEach((port, workload) -> {
@@ -169,11 +168,9 @@ public final class DomainWatch implements AutoCloseable {
                             Finding.warn(
                                     "DnsAnswerIncomplete",
                                     container,
-                                    "DNS answers to %s were fragmented or too many at once, so some"
-                                                    .formatted(container)
-                                            + " of their addresses are not allowed",
-                                    "limit the resolver's UDP answers to 1232 bytes, so that"
-                                            + " clients use TCP for longer ones"));
+                                    "some DNS answers to " + container + " could not be read completely, so not all their addresses are allowed",
+"limit the resolver's UDP answers to 1232 bytes, and restart a client that keeps a TCP connection to it; for other causes see"
++ " docs/operating/policy-domains.md"));
             case EVICTED ->
                     Optional.of(
                             Finding.warn(
