@@ -142,7 +142,9 @@ public final class DomainWatch implements AutoCloseable {
                                 "DomainNamesUnsupported",
                                 "kernel",
                                 "rules with domainNames allow nothing on this host: " + why,
-                                "use Linux 5.17 or later with net.core.bpf_jit_enable=1, and restart the daemon; or allow the addresses with networks")));
+                                "use Linux 5.17 or later with net.core.bpf_jit_enable=1, and"
+                                        + " restart the daemon; or allow the addresses with"
+                                        + " networks")));
         for (Counter counter : Counter.values()) {
             Map<String, Finding> byName = new TreeMap<>();
             localByPort.forEach((port, workload) -> {
@@ -168,9 +170,13 @@ public final class DomainWatch implements AutoCloseable {
                             Finding.warn(
                                     "DnsAnswerIncomplete",
                                     container,
-                                    "some DNS answers to " + container + " could not be read completely, so not all their addresses are allowed",
-"limit the resolver's UDP answers to 1232 bytes, and restart a client that keeps a TCP connection to it; for other causes see"
-+ " docs/operating/policy-domains.md"));
+                                    "some DNS answers to "
+                                            + container
+                                            + " could not be read completely, so not all their"
+                                            + " addresses are allowed",
+                                    "limit the resolver's UDP answers to 1232 bytes, and restart a"
+                                            + " client that keeps a TCP connection to it; for other"
+                                            + " causes see docs/operating/policy-domains.md"));
             case EVICTED ->
                     Optional.of(
                             Finding.warn(

@@ -45,21 +45,6 @@ class ClusterDomainsIT {
     private static final String UNANSWERED = "unanswered.sites.test";
 
     private static final int FEW = 40;
-    private static final String POLICY =
-            """
-            tier: Admin
-            priority: 1
-            subject: {pods: {namespaceSelector: {}, podSelector: {matchLabels: {limited: "yes"}}}}
-            egress:
-            - action: Accept
-              to: [{networks: [0.0.0.0/0]}]
-              protocols:
-              - {udp: {destinationPort: {number: 53}}}
-              - {tcp: {destinationPort: {number: 53}}}
-            - {action: Accept, to: [{networks: [%s/32]}]}
-            - {action: Accept, to: [{domainNames: ["*.allowed.sites.test", %s]}]}
-            - {action: Deny, to: [{networks: [0.0.0.0/0]}]}
-            """;
 
     private final List<AutoCloseable> resources = new ArrayList<>();
     private Cluster cluster;
@@ -91,7 +76,23 @@ class ClusterDomainsIT {
         upstream.changeEverySecond(EVERY_SECOND).changeEveryQuery(EVERY_QUERY);
         keep(new TieredPolicies(cluster));
         cluster.applyOnServer(
-                TieredPolicies.yaml("domains", POLICY.formatted(CONTROL, UNANSWERED)));
+                TieredPolicies.yaml(
+                        "domains",
+                        """
+                        tier: Admin
+                        priority: 1
+                        subject: {pods: {namespaceSelector: {}, podSelector: {matchLabels: {limited: "yes"}}}}
+                        egress:
+                        - action: Accept
+                          to: [{networks: [0.0.0.0/0]}]
+                          protocols:
+                          - {udp: {destinationPort: {number: 53}}}
+                          - {tcp: {destinationPort: {number: 53}}}
+                        - {action: Accept, to: [{networks: [%s/32]}]}
+                        - {action: Accept, to: [{domainNames: ["*.allowed.sites.test", %s]}]}
+                        - {action: Deny, to: [{networks: [0.0.0.0/0]}]}
+                        """
+                                .formatted(CONTROL, UNANSWERED)));
         space.kubectl("wait --for=condition=Ready --timeout=180s pods --all");
         client = new DomainClient(pod("client"), KUBE_DNS);
         sibling = new DomainClient(pod("sibling"), KUBE_DNS);

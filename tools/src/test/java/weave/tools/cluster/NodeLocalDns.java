@@ -15,50 +15,6 @@ import weave.tools.domains.DomainClient;
 final class NodeLocalDns implements AutoCloseable {
     static final String ADDRESS = "169.254.20.10";
 
-    private static final String MANIFEST =
-            """
-            apiVersion: v1
-            kind: ConfigMap
-            metadata: {name: cache}
-            data:
-              Corefile: |
-                . {
-                    bind %1$s %2$s
-                    hosts {
-                        198.18.0.9 cache.test
-                        fallthrough
-                    }
-                    forward . %3$s {
-                        force_tcp
-                    }
-                }
-                unanswered.sites.test {
-                    bind %1$s %2$s
-                    erratic {
-                        drop 1
-                    }
-                }
-            ---
-            apiVersion: v1
-            kind: Pod
-            metadata: {name: cache}
-            spec:
-              nodeName: node1
-              hostNetwork: true
-              terminationGracePeriodSeconds: 1
-              containers:
-              - name: main
-                image: "%4$s"
-                command: [/coredns, -conf, /etc/coredns/Corefile]
-                readinessProbe: {tcpSocket: {host: %1$s, port: 53}, periodSeconds: 1}
-                volumeMounts:
-                - {name: program, mountPath: /coredns}
-                - {name: config, mountPath: /etc/coredns}
-              volumes:
-              - {name: program, hostPath: {path: /opt/kubernetes/bin/coredns, type: File}}
-              - {name: config, configMap: {name: cache}}
-            """;
-
     private final Cluster cluster;
     private final Workspace space;
     private final List<String> addresses;
@@ -80,8 +36,50 @@ final class NodeLocalDns implements AutoCloseable {
                         + " for a in %s; do ip address add $a/32 dev nodelocaldns; done; %s"
                                 .formatted(String.join(" ", addresses), rules("-I")));
         space.apply(
-                MANIFEST.formatted(
-                        ADDRESS, client.resolver(), Family.IPV4.outside(), Cluster.IMAGE));
+                """
+                apiVersion: v1
+                kind: ConfigMap
+                metadata: {name: cache}
+                data:
+                  Corefile: |
+                    . {
+                        bind %1$s %2$s
+                        hosts {
+                            198.18.0.9 cache.test
+                            fallthrough
+                        }
+                        forward . %3$s {
+                            force_tcp
+                        }
+                    }
+                    unanswered.sites.test {
+                        bind %1$s %2$s
+                        erratic {
+                            drop 1
+                        }
+                    }
+                ---
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: cache}
+                spec:
+                  nodeName: node1
+                  hostNetwork: true
+                  terminationGracePeriodSeconds: 1
+                  containers:
+                  - name: main
+                    image: "%4$s"
+                    command: [/coredns, -conf, /etc/coredns/Corefile]
+                    readinessProbe: {tcpSocket: {host: %1$s, port: 53}, periodSeconds: 1}
+                    volumeMounts:
+                    - {name: program, mountPath: /coredns}
+                    - {name: config, mountPath: /etc/coredns}
+                  volumes:
+                  - {name: program, hostPath: {path: /opt/kubernetes/bin/coredns, type: File}}
+                  - {name: config, configMap: {name: cache}}
+                """
+                        .formatted(
+                                ADDRESS, client.resolver(), Family.IPV4.outside(), Cluster.IMAGE));
         space.kubectl("wait --for=condition=Ready --timeout=180s pod/cache");
         Await.until("the cache answers", Endpoint.SOON, () -> !askCache(client).isEmpty());
     }

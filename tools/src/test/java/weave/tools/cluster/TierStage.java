@@ -21,17 +21,6 @@ import weave.tools.policy.PolicyCase.End;
 /** The pods and hosts of a {@link TierCase}, which it applies and probes. */
 final class TierStage implements AutoCloseable {
     private static final int POLICIES_MAX = 2;
-    private static final String HOST_NETWORK_POD =
-            """
-            apiVersion: v1
-            kind: Pod
-            metadata: {name: on-host, labels: {app: friend}}
-            spec:
-              nodeName: node2
-              hostNetwork: true
-              terminationGracePeriodSeconds: 1
-              containers: [{name: main, image: "%s"}]
-            """;
     private static final String ISOLATION =
             """
             apiVersion: networking.k8s.io/v1
@@ -65,7 +54,18 @@ final class TierStage implements AutoCloseable {
         own.createPod("neighbour", 3, "");
         other.createPod("friend", 2, "{name: web, containerPort: 8002}");
         other.createPod("stranger", 1, "");
-        other.apply(HOST_NETWORK_POD.formatted(Cluster.IMAGE));
+        other.apply(
+                """
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: on-host, labels: {app: friend}}
+                spec:
+                  nodeName: node2
+                  hostNetwork: true
+                  terminationGracePeriodSeconds: 1
+                  containers: [{name: main, image: "%s"}]
+                """
+                        .formatted(Cluster.IMAGE));
         subject = end(own, own.pod("subject"));
         for (Endpoint peer :
                 List.of(own.pod("neighbour"), own.node(2), own.node(3), own.outside())) {

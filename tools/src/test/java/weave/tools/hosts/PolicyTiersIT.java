@@ -22,43 +22,6 @@ class PolicyTiersIT {
     private static final int PASSED = 8081;
     private static final int DENIED = 8082;
 
-    private static final String TIERS =
-            """
-            apiVersion: policy.networking.k8s.io/v1beta1
-            kind: ClusterNetworkPolicy
-            metadata: {name: a-later}
-            spec:
-              tier: Admin
-              priority: 20
-              subject: {namespaces: {matchLabels: {kubernetes.io/metadata.name: default}}}
-              ingress: [{action: Deny, from: [{namespaces: {}}]}]
-            ---
-            apiVersion: policy.networking.k8s.io/v1alpha2
-            kind: ClusterNetworkPolicy
-            metadata: {name: b-earlier}
-            spec:
-              tier: Admin
-              priority: 10
-              subject: {pods: {podSelector: {subnets: [%s/32]}}}
-              ingress:
-              - action: Accept
-                from: [{pods: {podSelector: {subnets: [%s/32]}}}]
-                protocols: [{tcp: {destinationPort: {number: 8080}}}]
-              - action: Pass
-                from: [{namespaces: {}}]
-                protocols: [{tcp: {destinationPort: {number: 8081}}}]
-            ---
-            apiVersion: policy.networking.k8s.io/v1alpha2
-            kind: ClusterNetworkPolicy
-            metadata: {name: default}
-            spec:
-              tier: Baseline
-              priority: 0
-              subject: {namespaces: {}}
-              ingress: [{action: Deny, from: [{namespaces: {}}]}]
-              egress: [{action: Deny, to: [{networks: [%2$s/32]}]}]
-            """;
-
     private static final String NETWORK_POLICY =
             """
             ---
@@ -89,7 +52,43 @@ class PolicyTiersIT {
         Container client = lab.attached(one);
         Container server = lab.attached(two);
         Container neighbour = lab.attached(two);
-        String tiers = TIERS.formatted(server.ip(), client.ip());
+        String tiers =
+                """
+                apiVersion: policy.networking.k8s.io/v1beta1
+                kind: ClusterNetworkPolicy
+                metadata: {name: a-later}
+                spec:
+                  tier: Admin
+                  priority: 20
+                  subject: {namespaces: {matchLabels: {kubernetes.io/metadata.name: default}}}
+                  ingress: [{action: Deny, from: [{namespaces: {}}]}]
+                ---
+                apiVersion: policy.networking.k8s.io/v1alpha2
+                kind: ClusterNetworkPolicy
+                metadata: {name: b-earlier}
+                spec:
+                  tier: Admin
+                  priority: 10
+                  subject: {pods: {podSelector: {subnets: [%s/32]}}}
+                  ingress:
+                  - action: Accept
+                    from: [{pods: {podSelector: {subnets: [%s/32]}}}]
+                    protocols: [{tcp: {destinationPort: {number: 8080}}}]
+                  - action: Pass
+                    from: [{namespaces: {}}]
+                    protocols: [{tcp: {destinationPort: {number: 8081}}}]
+                ---
+                apiVersion: policy.networking.k8s.io/v1alpha2
+                kind: ClusterNetworkPolicy
+                metadata: {name: default}
+                spec:
+                  tier: Baseline
+                  priority: 0
+                  subject: {namespaces: {}}
+                  ingress: [{action: Deny, from: [{namespaces: {}}]}]
+                  egress: [{action: Deny, to: [{networks: [%2$s/32]}]}]
+                """
+                        .formatted(server.ip(), client.ip());
         try (ServerSocketChannel _ = listen(server, ACCEPTED);
                 ServerSocketChannel _ = listen(server, PASSED);
                 ServerSocketChannel _ = listen(server, DENIED);

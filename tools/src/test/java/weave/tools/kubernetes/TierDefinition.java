@@ -11,12 +11,6 @@ public final class TierDefinition {
     public static final String ALPHA = "v1alpha2";
     public static final String BETA = "v1beta1";
 
-    private static final String VERSION =
-            """
-            {"name": "%s", "served": %b, "storage": %b, "schema": {"openAPIV3Schema":
-              {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}\
-            """;
-
     private TierDefinition() {}
 
     /**
@@ -26,8 +20,14 @@ public final class TierDefinition {
         String versions =
                 Stream.of(ALPHA, BETA)
                         .map(one ->
-                                VERSION.formatted(
-                                        one, List.of(served).contains(one), one.equals(ALPHA)))
+                                """
+                                {"name": "%s", "served": %b, "storage": %b, "schema": {"openAPIV3Schema":
+                                  {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}\
+                                """
+                                        .formatted(
+                                                one,
+                                                List.of(served).contains(one),
+                                                one.equals(ALPHA)))
                         .collect(Collectors.joining(","));
         return """
         {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",

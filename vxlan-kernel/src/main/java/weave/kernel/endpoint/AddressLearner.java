@@ -11,10 +11,10 @@ import static weave.linux.bpf.Register.R9;
 
 import java.util.List;
 import weave.core.policy.AddressPrefix;
-import weave.kernel.endpoint.DomainLayouts.Entry;
-import weave.kernel.endpoint.DomainLayouts.Key;
 import weave.kernel.endpoint.DomainLayouts.Learned;
 import weave.kernel.endpoint.DomainLayouts.PortState;
+import weave.kernel.endpoint.DomainLayouts.RingEntry;
+import weave.kernel.endpoint.DomainLayouts.RingKey;
 import weave.kernel.endpoint.DomainLayouts.Scratch;
 import weave.kernel.endpoint.DomainLayouts.Stream;
 import weave.kernel.endpoint.PolicyLayouts.GroupKey;
@@ -42,7 +42,7 @@ final class AddressLearner {
         writer.asm.store(
                 range.get(GroupKey.PREFIX_BITS), GroupKey.FIXED_BITS + AddressPrefix.LENGTH_MAX);
         writer.copy(range.get(GroupKey.EPOCH), Scratch.of(Scratch.EPOCH));
-        writer.copy(range.get(GroupKey.ADDRESS), key.get(Key.ADDRESS));
+        writer.copy(range.get(GroupKey.ADDRESS), key.get(RingKey.ADDRESS));
         writer.lookUp(Table.DNS_EXCLUDED, range, learnable);
         writer.asm.jump(done).label(learnable).load(R1, Scratch.of(Scratch.NOW));
         for (Field ticks : List.of(Stream.TTL_TICKS, Stream.GRACE_TICKS)) {
@@ -50,9 +50,9 @@ final class AddressLearner {
         }
         writer.asm
                 .add32(R1, ROUNDING_TICKS)
-                .store(learned.get(Entry.EXPIRES), R1)
-                .store(key.get(Key.PORT), 0);
-        writer.copy(key.get(Key.IFINDEX), Scratch.of(Scratch.FLOW).get(Key.IFINDEX));
+                .store(learned.get(RingEntry.EXPIRES), R1)
+                .store(key.get(RingKey.PORT), 0);
+        writer.copy(key.get(RingKey.IFINDEX), Scratch.of(Scratch.FLOW).get(RingKey.IFINDEX));
         chooseWay(writer, key, learned);
         ContainerRing.ADDRESSES.store(writer, key, learned, failed);
         ContainerRing.count(writer, PortState.LEARNED);
@@ -69,29 +69,29 @@ final class AddressLearner {
         Label same = new Label("same pattern");
         Label chosen = new Label("way chosen");
         BpfAssembler asm = writer.asm;
-        Location expires = learned.get(Entry.EXPIRES);
+        Location expires = learned.get(RingEntry.EXPIRES);
         asm.mov(R9, -1);
         for (int way = 0; way < Learned.WAYS; way++) {
             Label later = new Label("way expires later");
-            asm.store(key.get(Key.NUMBER), way);
+            asm.store(key.get(RingKey.NUMBER), way);
             writer.lookUp(Table.DNS_LEARNED, key, chosen);
             asm.load(R1, Learned.PATTERN.at(R0))
                     .load(R2, learned.get(Learned.PATTERN))
                     .jumpIf(R1, EQUAL, R2, same)
-                    .load(R1, Entry.EXPIRES.at(R0))
+                    .load(R1, RingEntry.EXPIRES.at(R0))
                     .shiftLeft(R1, Byte.SIZE)
                     .or(R1, way)
                     .jumpIf(R1, GREATER, R9, later)
                     .mov(R9, R1)
                     .label(later);
         }
-        asm.and(R9, 0xFF).store(key.get(Key.NUMBER), R9);
+        asm.and(R9, 0xFF).store(key.get(RingKey.NUMBER), R9);
         writer.lookUp(Table.DNS_LEARNED, key, chosen);
-        ContainerRing.countIfLive(writer, Entry.EXPIRES.at(R0));
+        ContainerRing.countIfLive(writer, RingEntry.EXPIRES.at(R0));
         // A client may still cache an earlier answer with a longer TTL.
         asm.jump(chosen)
                 .label(same)
-                .load(R1, Entry.EXPIRES.at(R0))
+                .load(R1, RingEntry.EXPIRES.at(R0))
                 .load(R2, expires)
                 .jumpIf32(R1, LESS_OR_EQUAL, R2, chosen)
                 .store(expires, R1)

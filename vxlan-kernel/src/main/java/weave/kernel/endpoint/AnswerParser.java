@@ -20,11 +20,11 @@ import static weave.linux.bpf.Register.R9;
 
 import java.util.List;
 import weave.core.policy.DomainPattern;
-import weave.kernel.endpoint.DomainLayouts.Entry;
-import weave.kernel.endpoint.DomainLayouts.Key;
 import weave.kernel.endpoint.DomainLayouts.Learned;
 import weave.kernel.endpoint.DomainLayouts.NameKey;
-import weave.kernel.endpoint.DomainLayouts.Pattern;
+import weave.kernel.endpoint.DomainLayouts.PatternMatch;
+import weave.kernel.endpoint.DomainLayouts.RingEntry;
+import weave.kernel.endpoint.DomainLayouts.RingKey;
 import weave.kernel.endpoint.DomainLayouts.Scratch;
 import weave.kernel.endpoint.DomainLayouts.Server;
 import weave.kernel.endpoint.DomainLayouts.Stream;
@@ -203,14 +203,14 @@ final class AnswerParser {
             case OWNER_LABEL -> ownerLabel();
             case RECORD_HEADER -> recordHeader();
             case IPV4_ADDRESS -> {
-                Location mapped = key.get(Key.ADDRESS);
+                Location mapped = key.get(RingKey.ADDRESS);
                 asm.store(mapped.get(Addresses.UPPER_HALF), 0)
                         .store(mapped.get(Addresses.MARK), Addresses.IPV4_MARK);
                 writer.copy(mapped.get(Addresses.IPV4), field.slice(0, Integer.BYTES));
                 asm.jump(address);
             }
             case IPV6_ADDRESS -> {
-                writer.copy(key.get(Key.ADDRESS), field);
+                writer.copy(key.get(RingKey.ADDRESS), field);
                 asm.jump(address);
             }
         }
@@ -229,13 +229,13 @@ final class AnswerParser {
                 .store(ofStream(Stream.RECORDS_LEFT), R1);
         writer.jumpIf(Scratch.of(Scratch.DATAGRAM_LENGTH), EQUAL, 0, asked);
         writer.copy(key, flow);
-        writer.copy(key.get(Key.NUMBER), word(0));
+        writer.copy(key.get(RingKey.NUMBER), word(0));
         writer.lookUp(Table.DNS_QUERIES, key, ignore);
-        asm.load(R1, Entry.EXPIRES.at(R0))
+        asm.load(R1, RingEntry.EXPIRES.at(R0))
                 .load(R2, Scratch.of(Scratch.NOW))
                 .jumpIf32(R1, LESS_OR_EQUAL, R2, ignore)
                 .label(asked);
-        writer.lookUp(Table.DNS_SERVERS, flow.get(Key.ADDRESS), ignore);
+        writer.lookUp(Table.DNS_SERVERS, flow.get(RingKey.ADDRESS), ignore);
         writer.copy(ofStream(Stream.GRACE_TICKS), Server.GRACE_TICKS.at(R0));
         asm.store(ofStream(Stream.NAME_START), name.size());
         expect(Phase.QUESTION_LABEL);
@@ -290,8 +290,8 @@ final class AnswerParser {
         writer.copy(name, new Location(R3, name.offset(), name.size()));
         asm.store(nameKey.get(NameKey.PREFIX_BITS), name.size() * Byte.SIZE);
         DomainCheck.findPattern(writer, nameKey, epoch, ignore);
-        writer.copy(learned.get(Learned.PATTERN), Pattern.ID.at(R0));
-        asm.load(R3, Pattern.CLASS.at(R0));
+        writer.copy(learned.get(Learned.PATTERN), PatternMatch.ID.at(R0));
+        asm.load(R3, PatternMatch.CLASS.at(R0));
         DomainCheck.findGrant(
                 writer, Scratch.of(Scratch.ROW_KEY), epoch, Scratch.of(Scratch.SIDE), ignore);
     }

@@ -12,9 +12,9 @@ import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 
 import java.lang.foreign.MemorySegment;
-import weave.kernel.endpoint.DomainLayouts.Entry;
-import weave.kernel.endpoint.DomainLayouts.Key;
 import weave.kernel.endpoint.DomainLayouts.PortState;
+import weave.kernel.endpoint.DomainLayouts.RingEntry;
+import weave.kernel.endpoint.DomainLayouts.RingKey;
 import weave.kernel.endpoint.DomainLayouts.Scratch;
 import weave.kernel.endpoint.DomainLayouts.SlotKey;
 import weave.linux.bpf.BpfAssembler;
@@ -61,7 +61,7 @@ enum ContainerRing {
         Location slot = Scratch.of(Scratch.SLOT_KEY);
         BpfAssembler asm = writer.asm;
         writer.lookUp(table, key, move);
-        asm.load(R9, Entry.TURN.at(R0))
+        asm.load(R9, RingEntry.TURN.at(R0))
                 .load32(R1, R8, cursorOffset)
                 .sub32(R1, R9)
                 .jumpIf32(R1, LESS, slots / 2, write)
@@ -72,23 +72,26 @@ enum ContainerRing {
                 .and(R1, slots - 1)
                 .store(slot.get(SlotKey.SLOT), R1)
                 .store(slot.get(SlotKey.RING), ordinal());
-        writer.copy(slot.get(SlotKey.IFINDEX), key.get(Key.IFINDEX));
+        writer.copy(slot.get(SlotKey.IFINDEX), key.get(RingKey.IFINDEX));
         evict(writer, slot, free);
         asm.label(free);
         writer.update(Table.DNS_RINGS, slot, key, BPF_ANY);
-        asm.jumpIf(R0, NOT_EQUAL, 0, failed).label(write).store(value.get(Entry.TURN), R9);
+        asm.jumpIf(R0, NOT_EQUAL, 0, failed).label(write).store(value.get(RingEntry.TURN), R9);
         writer.update(table, key, value, BPF_ANY);
         asm.jumpIf(R0, NOT_EQUAL, 0, failed);
     }
 
     /** Leaves an entry that has moved to another slot since. R9 is the turn. */
     private void evict(ProgramWriter writer, Location slot, Label free) {
-        Location victim = Key.LAYOUT.at(R0);
+        Location victim = RingKey.LAYOUT.at(R0);
         writer.lookUp(Table.DNS_RINGS, slot, free);
         writer.lookUp(table, victim, free);
-        writer.asm.load(R1, Entry.TURN.at(R0)).xor(R1, R9).jumpIf(R1, ANY_BIT_OF, slots - 1, free);
+        writer.asm
+                .load(R1, RingEntry.TURN.at(R0))
+                .xor(R1, R9)
+                .jumpIf(R1, ANY_BIT_OF, slots - 1, free);
         if (this == ADDRESSES) {
-            countIfLive(writer, Entry.EXPIRES.at(R0));
+            countIfLive(writer, RingEntry.EXPIRES.at(R0));
         }
         writer.lookUp(Table.DNS_RINGS, slot, free);
         writer.delete(table, victim);

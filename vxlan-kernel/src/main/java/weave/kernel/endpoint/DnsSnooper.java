@@ -20,9 +20,9 @@ import weave.core.frame.Ipv4;
 import weave.core.frame.Ipv6;
 import weave.core.frame.Tcp;
 import weave.core.frame.Udp;
-import weave.kernel.endpoint.DomainLayouts.Entry;
-import weave.kernel.endpoint.DomainLayouts.Key;
 import weave.kernel.endpoint.DomainLayouts.PortState;
+import weave.kernel.endpoint.DomainLayouts.RingEntry;
+import weave.kernel.endpoint.DomainLayouts.RingKey;
 import weave.kernel.endpoint.DomainLayouts.Scratch;
 import weave.kernel.endpoint.DomainLayouts.Server;
 import weave.kernel.endpoint.DomainLayouts.Stream;
@@ -77,7 +77,7 @@ final class DnsSnooper {
         }
         pipeline.mergeStates();
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
-            identifyFlow(pipeline.stack.allocate(Key.LAYOUT));
+            identifyFlow(pipeline.stack.allocate(RingKey.LAYOUT));
         }
         if (pipeline.isOutbound) {
             recordQuery();
@@ -119,10 +119,10 @@ final class DnsSnooper {
         pipeline.jumpUnlessTcpOrUdp(done);
         Location ifindex = pipeline.wire.get(ConnectionKey.IFINDEX);
         pipeline.lookUp(Table.DNS_PORTS, ifindex, done);
-        asm.mov(R8, R0).store(key.get(Key.IFINDEX), 0);
-        pipeline.lookUp(Table.DNS_SCRATCH, key.get(Key.IFINDEX), done);
-        asm.mov(R7, R0).store(key.get(Key.NUMBER), 0);
-        pipeline.copy(key.get(Key.IFINDEX), ifindex);
+        asm.mov(R8, R0).store(key.get(RingKey.IFINDEX), 0);
+        pipeline.lookUp(Table.DNS_SCRATCH, key.get(RingKey.IFINDEX), done);
+        asm.mov(R7, R0).store(key.get(RingKey.NUMBER), 0);
+        pipeline.copy(key.get(RingKey.IFINDEX), ifindex);
         pipeline.copy(flow, key);
         pipeline.copy(Scratch.of(Scratch.NOW), pipeline.now);
         PolicyCheck.findSubject(pipeline, ifindex, done);
@@ -131,8 +131,8 @@ final class DnsSnooper {
 
     private void fillKey(Location key, Location server, Location serverPort, Location ownPort) {
         pipeline.jumpIf(serverPort, NOT_EQUAL, DomainLayouts.DNS_PORT, done);
-        pipeline.copy(key.get(Key.ADDRESS), server);
-        pipeline.copy(key.get(Key.PORT), ownPort);
+        pipeline.copy(key.get(RingKey.ADDRESS), server);
+        pipeline.copy(key.get(RingKey.PORT), ownPort);
     }
 
     private void recordQuery() {
@@ -146,17 +146,17 @@ final class DnsSnooper {
         pipeline.delete(Table.DNS_STREAMS, flow);
         asm.label(first);
         DomainCheck.requireNames(pipeline, done);
-        pipeline.lookUp(Table.DNS_SERVERS, flow.get(Key.ADDRESS), untrusted);
+        pipeline.lookUp(Table.DNS_SERVERS, flow.get(RingKey.ADDRESS), untrusted);
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, tcp);
         asm.load(R2, pipeline.transportOffset).add(R2, Udp.HEADER_LENGTH);
-        pipeline.loadBytes(flow.get(Key.NUMBER), done);
-        asm.load(R1, pipeline.now).add32(R1, QUERY_TIMEOUT).store(query.get(Entry.EXPIRES), R1);
+        pipeline.loadBytes(flow.get(RingKey.NUMBER), done);
+        asm.load(R1, pipeline.now).add32(R1, QUERY_TIMEOUT).store(query.get(RingEntry.EXPIRES), R1);
         ContainerRing.QUERIES.store(pipeline, flow, query, incomplete);
         asm.jump(done).label(tcp);
         pipeline.clear(stream);
         ContainerRing.STREAMS.store(pipeline, flow, stream, incomplete);
         asm.jump(done).label(untrusted);
-        pipeline.copy(PortState.LAST_UNTRUSTED.at(R8), flow.get(Key.ADDRESS));
+        pipeline.copy(PortState.LAST_UNTRUSTED.at(R8), flow.get(RingKey.ADDRESS));
         ContainerRing.count(pipeline, PortState.UNTRUSTED);
     }
 
@@ -199,7 +199,7 @@ final class DnsSnooper {
 
     private void requireGenuineSource() {
         Label genuine = new Label("source is not masqueraded");
-        pipeline.lookUp(Table.DNS_SERVERS, flow.get(Key.ADDRESS), genuine);
+        pipeline.lookUp(Table.DNS_SERVERS, flow.get(RingKey.ADDRESS), genuine);
         pipeline.jumpIf(Server.IS_AT_BRIDGE.at(R0), EQUAL, 0, genuine);
         pipeline.jumpIf(pipeline.isFromHostStack, NOT_EQUAL, 0, genuine);
         pipeline.jumpIf(pipeline.opener, NOT_EQUAL, Connection.OPENED_BY_HOST, incomplete);
@@ -290,7 +290,7 @@ final class DnsSnooper {
                 .label(unknown)
                 .jumpIf(R9, NOT_EQUAL, 0, done);
         DomainCheck.requireNames(pipeline, done);
-        pipeline.lookUp(Table.DNS_SERVERS, flow.get(Key.ADDRESS), done);
+        pipeline.lookUp(Table.DNS_SERVERS, flow.get(RingKey.ADDRESS), done);
         asm.jump(incomplete).label(resumed);
     }
 

@@ -10,10 +10,10 @@ import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R9;
 
-import weave.kernel.endpoint.DomainLayouts.Entry;
-import weave.kernel.endpoint.DomainLayouts.Key;
 import weave.kernel.endpoint.DomainLayouts.Learned;
-import weave.kernel.endpoint.DomainLayouts.Pattern;
+import weave.kernel.endpoint.DomainLayouts.PatternMatch;
+import weave.kernel.endpoint.DomainLayouts.RingEntry;
+import weave.kernel.endpoint.DomainLayouts.RingKey;
 import weave.kernel.endpoint.PolicyCheck.Query;
 import weave.kernel.endpoint.PolicyLayouts.RowKey;
 import weave.kernel.endpoint.PolicyLayouts.Scalar;
@@ -51,7 +51,7 @@ final class DomainCheck {
         this.pipeline = pipeline;
         this.asm = pipeline.asm;
         this.query = query;
-        this.key = pipeline.stack.allocate(Key.LAYOUT);
+        this.key = pipeline.stack.allocate(RingKey.LAYOUT);
         this.way = pipeline.stack.allocate(Long.BYTES);
         this.pattern = pipeline.stack.allocate(Integer.BYTES);
         this.extension = pipeline.stack.allocate(Integer.BYTES);
@@ -76,12 +76,12 @@ final class DomainCheck {
         requireNames(pipeline, denied);
         PolicyCheck.findGroup(pipeline, Table.DNS_EXCLUDED, query.peer(), learnable);
         asm.jump(denied).label(learnable).mov(R1, 0).store(way, R1);
-        pipeline.copy(key.get(Key.ADDRESS), query.peer());
-        pipeline.copy(key.get(Key.IFINDEX), query.ifindex());
-        asm.store(key.get(Key.PORT), 0);
+        pipeline.copy(key.get(RingKey.ADDRESS), query.peer());
+        pipeline.copy(key.get(RingKey.IFINDEX), query.ifindex());
+        asm.store(key.get(RingKey.PORT), 0);
         // The pin is the loop's last round: Linux 6.1 rejects a jump into the middle of a loop.
         Label learned = new Label("round for a learned name");
-        asm.label(next).load(R1, way).store(key.get(Key.NUMBER), R1).add(R1, 1).store(way, R1);
+        asm.label(next).load(R1, way).store(key.get(RingKey.NUMBER), R1).add(R1, 1).store(way, R1);
         if (query.occasion() == Query.Occasion.NEW) {
             asm.jumpIf(R1, GREATER, Learned.WAYS, denied);
         } else {
@@ -142,16 +142,18 @@ final class DomainCheck {
     private void findLearnedClass(Label none) {
         pipeline.lookUp(Table.DNS_LEARNED, key, none);
         if (query.occasion() != Query.Occasion.KNOWN) {
-            asm.load(R1, Entry.EXPIRES.at(R0))
+            asm.load(R1, RingEntry.EXPIRES.at(R0))
                     .load(R2, pipeline.now)
                     .jumpIf32(R1, LESS_OR_EQUAL, R2, none);
         }
         findPattern(pipeline, Learned.NAME.at(R0), epoch(), none);
-        pipeline.copy(pattern, Pattern.ID.at(R0));
-        asm.load(R3, Pattern.CLASS.at(R0));
+        pipeline.copy(pattern, PatternMatch.ID.at(R0));
+        asm.load(R3, PatternMatch.CLASS.at(R0));
     }
 
-    /** R0 then points to the {@link Pattern} of a name. A name leaves no room for the epoch. */
+    /**
+     * R0 then points to the {@link PatternMatch} of a name. A name leaves no room for the epoch.
+     */
     static void findPattern(ProgramWriter writer, Location name, Location epoch, Label none) {
         Label odd = new Label("odd epoch");
         Label found = new Label("pattern found");
@@ -160,7 +162,7 @@ final class DomainCheck {
         writer.asm.jump(found).label(odd);
         writer.lookUp(Table.DNS_ODD, name, none);
         writer.asm.label(found);
-        writer.jumpIfDifferent(Pattern.EPOCH.at(R0), epoch, none);
+        writer.jumpIfDifferent(PatternMatch.EPOCH.at(R0), epoch, none);
     }
 
     /** R3 is a class before. R0 then points to the side of the ports that it allows in addition. */

@@ -17,7 +17,7 @@ import weave.core.policy.DomainPattern;
 import weave.core.policy.DomainTables;
 import weave.core.policy.PolicyTables.Row;
 import weave.kernel.endpoint.DomainLayouts.NameKey;
-import weave.kernel.endpoint.DomainLayouts.Pattern;
+import weave.kernel.endpoint.DomainLayouts.PatternMatch;
 
 /** The entries of one {@link Epoch} for domain names. */
 final class DomainEpoch {
@@ -66,9 +66,9 @@ final class DomainEpoch {
                     ids.keySet(),
                     DomainEpoch::nameKey,
                     (value, pattern) -> {
-                        Pattern.EPOCH.set(value, number);
-                        Pattern.CLASS.set(value, tables.classes().get(pattern));
-                        Pattern.ID.set(value, ids.get(pattern));
+                        PatternMatch.EPOCH.set(value, number);
+                        PatternMatch.CLASS.set(value, tables.classes().get(pattern));
+                        PatternMatch.ID.set(value, ids.get(pattern));
                     });
         }
     }

@@ -23,7 +23,7 @@ final class DomainLayouts {
     private DomainLayouts() {}
 
     /** The key of a container's learned address, pending query or TCP stream. */
-    static final class Key {
+    static final class RingKey {
         static final Struct LAYOUT = new Struct();
 
         /** A learned address, or else the resolver's. */
@@ -37,11 +37,11 @@ final class DomainLayouts {
         /** A query's ID, or the way of a learned address; 0 for a stream. */
         static final Field NUMBER = LAYOUT.u16();
 
-        private Key() {}
+        private RingKey() {}
     }
 
     /** A pending query. The other values of a {@link ContainerRing} begin like it. */
-    static final class Entry {
+    static final class RingEntry {
         static final Struct LAYOUT = new Struct();
 
         /** The ring's cursor when the entry took its slot. */
@@ -50,7 +50,7 @@ final class DomainLayouts {
         /** In ticks of {@link Clock}. */
         static final Field EXPIRES = LAYOUT.u32();
 
-        private Entry() {}
+        private RingEntry() {}
     }
 
     /** An address, under the latest name that matched one pattern. */
@@ -59,7 +59,7 @@ final class DomainLayouts {
         static final int WAYS = 8;
 
         static final Struct LAYOUT = new Struct();
-        static final Field ENTRY = LAYOUT.bytes(Entry.LAYOUT.size());
+        static final Field ENTRY = LAYOUT.bytes(RingEntry.LAYOUT.size());
         static final Field PATTERN = LAYOUT.u32();
         static final Field NAME = LAYOUT.bytes(NameKey.LAYOUT.size());
 
@@ -79,7 +79,7 @@ final class DomainLayouts {
     }
 
     /** The most specific pattern that matches a name. */
-    static final class Pattern {
+    static final class PatternMatch {
         static final Struct LAYOUT = new Struct();
         static final Field EPOCH = LAYOUT.u32();
         static final Field CLASS = LAYOUT.u32();
@@ -87,10 +87,10 @@ final class DomainLayouts {
         /** The same in every epoch and daemon. */
         static final Field ID = LAYOUT.u32();
 
-        private Pattern() {}
+        private PatternMatch() {}
     }
 
-    /** A slot of a {@link ContainerRing}; the value is the {@link Key} of its entry. */
+    /** A slot of a {@link ContainerRing}; the value is the {@link RingKey} of its entry. */
     static final class SlotKey {
         static final Struct LAYOUT = new Struct();
         static final Field IFINDEX = LAYOUT.u32();
@@ -131,7 +131,7 @@ final class DomainLayouts {
     /** The state of the {@link AnswerParser}, which a TCP connection keeps between segments. */
     static final class Stream {
         static final Struct LAYOUT = new Struct();
-        static final Field ENTRY = LAYOUT.bytes(Entry.LAYOUT.size());
+        static final Field ENTRY = LAYOUT.bytes(RingEntry.LAYOUT.size());
 
         /** The bytes of the field that is being read. */
         static final Field FIELD = LAYOUT.bytes(Addresses.LENGTH);
@@ -168,9 +168,9 @@ final class DomainLayouts {
         static final Struct LAYOUT = new Struct();
 
         /** The container and its resolver, as the key of a stream. */
-        static final Field FLOW = LAYOUT.bytes(Key.LAYOUT.size());
+        static final Field FLOW = LAYOUT.bytes(RingKey.LAYOUT.size());
 
-        static final Field KEY = LAYOUT.bytes(Key.LAYOUT.size());
+        static final Field KEY = LAYOUT.bytes(RingKey.LAYOUT.size());
         static final Field SLOT_KEY = LAYOUT.bytes(SlotKey.LAYOUT.size());
         static final Field GROUP_KEY = LAYOUT.bytes(PolicyLayouts.GroupKey.LAYOUT.size());
         static final Field ROW_KEY = LAYOUT.bytes(PolicyLayouts.RowKey.LAYOUT.size());

@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import weave.core.policy.AddressPrefix;
-import weave.kernel.endpoint.DomainLayouts.Entry;
-import weave.kernel.endpoint.DomainLayouts.Key;
 import weave.kernel.endpoint.DomainLayouts.Learned;
 import weave.kernel.endpoint.DomainLayouts.NameKey;
 import weave.kernel.endpoint.DomainLayouts.PortState;
+import weave.kernel.endpoint.DomainLayouts.RingEntry;
+import weave.kernel.endpoint.DomainLayouts.RingKey;
 import weave.kernel.endpoint.DomainLayouts.Server;
 import weave.kernel.endpoint.DomainLayouts.SlotKey;
 import weave.kernel.endpoint.PolicyLayouts.Scalar;
@@ -99,7 +99,7 @@ final class LearningTables {
             MemorySegment index = arena.allocateFrom(JAVA_INT, port);
             MemorySegment state = arena.allocate(PortState.LAYOUT.size(), Long.BYTES);
             MemorySegment slot = arena.allocate(SlotKey.LAYOUT.size(), Long.BYTES);
-            MemorySegment key = arena.allocate(Key.LAYOUT.size(), Long.BYTES);
+            MemorySegment key = arena.allocate(RingKey.LAYOUT.size(), Long.BYTES);
             maps.of(Table.DNS_PORTS).lookup(index, state);
             SlotKey.IFINDEX.set(slot, port);
             for (ContainerRing ring : ContainerRing.values()) {
@@ -124,14 +124,14 @@ final class LearningTables {
         }
         Map<String, Integer> secondsLeft = new HashMap<>();
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment key = arena.allocate(Key.LAYOUT.size(), Long.BYTES);
+            MemorySegment key = arena.allocate(RingKey.LAYOUT.size(), Long.BYTES);
             MemorySegment value = arena.allocate(Learned.LAYOUT.size(), Long.BYTES);
-            Addresses.setAddress(Key.ADDRESS, key, address);
-            Key.IFINDEX.set(key, port);
+            Addresses.setAddress(RingKey.ADDRESS, key, address);
+            RingKey.IFINDEX.set(key, port);
             for (int way = 0; way < Learned.WAYS; way++) {
-                Key.NUMBER.set(key, way);
+                RingKey.NUMBER.set(key, way);
                 if (maps.of(Table.DNS_LEARNED).lookup(key, value)) {
-                    int left = Clock.secondsUntil(Entry.EXPIRES.get(value));
+                    int left = Clock.secondsUntil(RingEntry.EXPIRES.get(value));
                     secondsLeft.merge(name(Learned.NAME.slice(value)), left, Math::max);
                 }
             }

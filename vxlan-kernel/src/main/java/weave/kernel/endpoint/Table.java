@@ -67,10 +67,17 @@ enum Table {
     FLOW_DENIALS(BPF_MAP_TYPE_LRU_HASH, ConnectionKey.LAYOUT, FlowLayouts.Denial.LAYOUT, 8192),
 
     DNS_PORTS(BPF_MAP_TYPE_HASH, Scalar.LAYOUT, DomainLayouts.PortState.LAYOUT, 16_384),
-    DNS_RINGS(BPF_MAP_TYPE_HASH, DomainLayouts.SlotKey.LAYOUT, DomainLayouts.Key.LAYOUT, 1 << 19),
-    DNS_LEARNED(BPF_MAP_TYPE_HASH, DomainLayouts.Key.LAYOUT, DomainLayouts.Learned.LAYOUT, 1 << 18),
-    DNS_QUERIES(BPF_MAP_TYPE_HASH, DomainLayouts.Key.LAYOUT, DomainLayouts.Entry.LAYOUT, 1 << 18),
-    DNS_STREAMS(BPF_MAP_TYPE_HASH, DomainLayouts.Key.LAYOUT, DomainLayouts.Stream.LAYOUT, 1 << 16),
+    DNS_RINGS(
+            BPF_MAP_TYPE_HASH, DomainLayouts.SlotKey.LAYOUT, DomainLayouts.RingKey.LAYOUT, 1 << 19),
+    DNS_LEARNED(
+            BPF_MAP_TYPE_HASH, DomainLayouts.RingKey.LAYOUT, DomainLayouts.Learned.LAYOUT, 1 << 18),
+    DNS_QUERIES(
+            BPF_MAP_TYPE_HASH,
+            DomainLayouts.RingKey.LAYOUT,
+            DomainLayouts.RingEntry.LAYOUT,
+            1 << 18),
+    DNS_STREAMS(
+            BPF_MAP_TYPE_HASH, DomainLayouts.RingKey.LAYOUT, DomainLayouts.Stream.LAYOUT, 1 << 16),
     DNS_SERVERS(BPF_MAP_TYPE_HASH, DomainLayouts.Server.KEY, DomainLayouts.Server.LAYOUT, 8192),
     DNS_EXCLUDED(BPF_MAP_TYPE_LPM_TRIE, GroupKey.LAYOUT, Scalar.LAYOUT, 1 << 20),
 
@@ -78,12 +85,12 @@ enum Table {
     DNS_EVEN(
             BPF_MAP_TYPE_LPM_TRIE,
             DomainLayouts.NameKey.LAYOUT,
-            DomainLayouts.Pattern.LAYOUT,
+            DomainLayouts.PatternMatch.LAYOUT,
             1 << 16),
     DNS_ODD(
             BPF_MAP_TYPE_LPM_TRIE,
             DomainLayouts.NameKey.LAYOUT,
-            DomainLayouts.Pattern.LAYOUT,
+            DomainLayouts.PatternMatch.LAYOUT,
             1 << 16),
     DNS_SCRATCH(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, DomainLayouts.Scratch.LAYOUT, 1),
 

@@ -189,7 +189,7 @@ class DomainRulesTest {
         assertFalse(client.connects(ONE, 443));
         assertEquals(ContainerRing.ADDRESSES.slots, client.entries(Table.DNS_LEARNED));
         assertEquals(ContainerRing.QUERIES.slots, client.entries(Table.DNS_QUERIES));
-        assertTrue(client.counts().evicted() >= 2 * ContainerRing.ADDRESSES.slots);
+        assertTrue(client.counts().evicted() >= 2L * ContainerRing.ADDRESSES.slots);
 
         client.allow("other.example.com:443", API + ":443");
         assertTrue(client.sends(ONE, 50_000, 443, Packets.ACK));

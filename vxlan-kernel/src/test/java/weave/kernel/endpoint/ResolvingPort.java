@@ -154,7 +154,7 @@ final class ResolvingPort implements AutoCloseable {
     void age(Table table, int seconds) {
         BpfMap map = port.enforcer.maps().of(table);
         map.forEach((key, entry) -> {
-            Field expires = DomainLayouts.Entry.EXPIRES;
+            Field expires = DomainLayouts.RingEntry.EXPIRES;
             expires.set(entry, Math.max(0, expires.get(entry) - Clock.ticks(seconds)));
             map.update(key, entry);
         });

@@ -26,7 +26,7 @@ class TieredFlowsTest {
     @TempDir private Path folder;
 
     private FlowReplay replay(String... rules) throws IOException {
-        String policy =
+        return mesh.replay(
                 """
                 apiVersion: policy.networking.k8s.io/v1alpha2
                 kind: ClusterNetworkPolicy
@@ -36,8 +36,10 @@ class TieredFlowsTest {
                   priority: 1
                   subject: {namespaces: {}}
                   egress: [%s]
-                """;
-        return mesh.replay(policy.formatted(String.join(", ", rules)), hosts, folder);
+                """
+                        .formatted(String.join(", ", rules)),
+                hosts,
+                folder);
     }
 
     private static List<Integer> ports(List<Flow> flows) {
