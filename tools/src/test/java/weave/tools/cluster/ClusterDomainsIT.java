@@ -81,7 +81,10 @@ class ClusterDomainsIT {
                         """
                         tier: Admin
                         priority: 1
-                        subject: {pods: {namespaceSelector: {}, podSelector: {matchLabels: {limited: "yes"}}}}
+                        subject:
+                          pods:
+                            namespaceSelector: {}
+                            podSelector: {matchLabels: {limited: "yes"}}
                         egress:
                         - action: Accept
                           to: [{networks: [0.0.0.0/0]}]

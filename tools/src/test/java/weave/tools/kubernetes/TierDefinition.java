@@ -21,8 +21,9 @@ public final class TierDefinition {
                 Stream.of(ALPHA, BETA)
                         .map(one ->
                                 """
-                                {"name": "%s", "served": %b, "storage": %b, "schema": {"openAPIV3Schema":
-                                  {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}\
+                                {"name": "%s", "served": %b, "storage": %b,
+                                 "schema": {"openAPIV3Schema": {"type": "object",
+                                 "x-kubernetes-preserve-unknown-fields": true}}}\
                                 """
                                         .formatted(
                                                 one,
