@@ -10,7 +10,9 @@ import weave.core.policy.Network;
 import weave.core.policy.PortSet;
 import weave.core.policy.Remote;
 import weave.core.policy.Side;
+import weave.core.policy.Workload;
 import weave.kernel.endpoint.LearnedName;
+import weave.tools.daemon.findings.Finding;
 
 /** The domain names that count for a connection, and why a domain rule does not allow it. */
 final class DomainExplainer {
@@ -24,6 +26,9 @@ final class DomainExplainer {
 
     private final Optional<String> unsupported;
     private final List<LearnedName> learned;
+
+    /** Those about the source, if the destination is outside the overlay. */
+    private final List<Finding> findings;
 
     DomainExplainer(
             PolicyState state,
@@ -44,6 +49,14 @@ final class DomainExplainer {
                 port.filter(_ -> !destination.isDomain() && isLearnable())
                         .map(index -> names.of(index, destination.address()))
                         .orElse(List.of());
+        Optional<String> subject =
+                source.workload()
+                        .filter(_ -> source.isLocalContainer() && isLearnable())
+                        .map(Workload::fullName);
+        findings =
+                names.egressFindings().get().stream()
+                        .filter(one -> subject.equals(Optional.of(one.subject())))
+                        .toList();
     }
 
     private Optional<Integer> localPort() {
@@ -77,6 +90,9 @@ final class DomainExplainer {
                 side.filter(_ -> plain.blocksEgress() || asked.isAll())
                         .flatMap(rules -> obstacle(rules, asked));
         Explanation result = obstacle.map(text -> plain.with("note: " + text)).orElse(plain);
+        for (Finding finding : findings) {
+            result = result.with("note: " + finding.message() + " (" + finding.reason() + ")");
+        }
         if (destination.isDomain()) {
             return result.with(
                     "note: evaluated as a domain name that resolves to an outside address; a rule"

@@ -196,9 +196,9 @@ public final class DomainWatch implements AutoCloseable {
                 container,
                 "%s queries the DNS server %s, whose answers do not count for domainNames"
                         .formatted(container, server),
-                "point the container at a trusted server, or add %s to %s (POLICY_RESOLVERS in"
+                "point the container at a trusted server, or append %s to %s (POLICY_RESOLVERS in"
                                 .formatted(server, ResolverSettings.FLAG)
-                        + " Kubernetes)");
+                        + " Kubernetes), by default cluster,weave, and restart the daemon");
     }
 
     @Override

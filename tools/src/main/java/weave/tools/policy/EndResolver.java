@@ -112,8 +112,10 @@ final class EndResolver {
     /** Containers and nodes may have dots in their names too. A trailing dot removes the doubt. */
     private Optional<Argument> domain(String text) {
         String name = DomainPattern.normalise(text);
+        // The network's own names resolve to containers and services, never to outside addresses.
         boolean isDomain =
-                name.length() <= DomainPattern.NAME_LENGTH_MAX
+                !NameSyntax.isInternalDomain(name)
+                        && name.length() <= DomainPattern.NAME_LENGTH_MAX
                         && DOMAIN.matcher(name).matches()
                         && (text.endsWith(".") || isListed(name) || !looksInternal(name));
         Stream<ConnectionEnd> ends =
@@ -152,6 +154,9 @@ final class EndResolver {
                 "no container is named "
                         + name
                         + ": expected a container name, namespace/name or an IP address";
+        if (NameSyntax.isInternalDomain(DomainPattern.normalise(name))) {
+            return new PolicyException(message + ", not a DNS name of the network");
+        }
         return new PolicyException(
                 network.services().isEmpty()
                         ? message

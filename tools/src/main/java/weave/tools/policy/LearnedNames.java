@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.DomainPattern;
 import weave.kernel.endpoint.LearnedName;
+import weave.tools.daemon.findings.Finding;
 
 /**
  * The domain names that this host's containers have resolved. Reads the kernel's tables, and may
@@ -15,12 +16,15 @@ import weave.kernel.endpoint.LearnedName;
  *
  * @param lookup by a port's index and an address
  * @param unsupported why the kernel cannot learn names, if rules need it
+ * @param egressFindings the reasons why containers' egress rules do not work as written
  */
 public record LearnedNames(
         BiFunction<Integer, AddressPrefix, List<LearnedName>> lookup,
-        Supplier<Optional<String>> unsupported) {
+        Supplier<Optional<String>> unsupported,
+        Supplier<List<Finding>> egressFindings) {
     /** For a host without network policy. */
-    public static final LearnedNames NONE = new LearnedNames((_, _) -> List.of(), Optional::empty);
+    public static final LearnedNames NONE =
+            new LearnedNames((_, _) -> List.of(), Optional::empty, List::of);
 
     /** The names of an address, expired ones too. The one that lasts longest comes first. */
     public List<LearnedName> of(int port, AddressPrefix address) {

@@ -95,4 +95,9 @@ public final class NameSyntax {
     public static boolean isContainerGlob(String text) {
         return CONTAINER_GLOB.matcher(text).matches();
     }
+
+    /** Whether a normalised name is in weaved's or a cluster's default DNS domain. */
+    static boolean isInternalDomain(String name) {
+        return ("." + name).endsWith(".cluster.local") || ("." + name).endsWith(".weave.local");
+    }
 }

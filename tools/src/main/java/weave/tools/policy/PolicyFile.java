@@ -185,6 +185,10 @@ public final class PolicyFile {
     }
 
     private static String reason(JsonProcessingException e) {
+        if (e.getCause() instanceof MarkedYAMLException yaml
+                && "while scanning an alias".equals(yaml.getContext())) {
+            return "a value that begins with * needs quotes, as in \"*.example.com\"";
+        }
         String reason =
                 e.getCause() instanceof MarkedYAMLException yaml
                         ? yaml.getProblem()

@@ -260,7 +260,10 @@ public final class PolicyService implements Service, WorkloadListener {
 
     /** The domain names that local containers have resolved. */
     public LearnedNames learnedNames() {
-        return new LearnedNames(control::learnedNames, () -> enforcer.domainStatus().unsupported());
+        return new LearnedNames(
+                control::learnedNames,
+                () -> enforcer.domainStatus().unsupported(),
+                this::egressFindings);
     }
 
     /** Ports with a predecessor's programs keep its policies; the others must not stay open. */
@@ -342,13 +345,13 @@ public final class PolicyService implements Service, WorkloadListener {
 
     @Override
     public List<Finding> findings() {
-        return Stream.of(
-                        control.findings(),
-                        drops.spoofed().findings(),
-                        domains.findings(),
-                        bypasses.findings())
+        return Stream.of(control.findings(), drops.spoofed().findings(), egressFindings())
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    private List<Finding> egressFindings() {
+        return Stream.concat(domains.findings().stream(), bypasses.findings().stream()).toList();
     }
 
     /** The kernel keeps enforcing the current policies. */

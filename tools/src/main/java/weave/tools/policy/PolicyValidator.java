@@ -128,8 +128,12 @@ final class PolicyValidator {
         int slash = text.indexOf('/');
         if (slash < 0) {
             if (needsLength) {
+                boolean isUnspecified = text.equals("0.0.0.0") || text.equals("::");
+                String single = text.contains(":") ? "/128" : "/32";
                 problems.invalid(
-                        NONCONFORMING, field, text + (text.contains(":") ? "/128" : "/32"));
+                        NONCONFORMING,
+                        field,
+                        text + (isUnspecified ? "/0 for all addresses" : single));
             }
             return prefix;
         }

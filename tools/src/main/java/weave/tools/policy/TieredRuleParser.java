@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import weave.core.policy.AddressPrefix;
 import weave.core.policy.DomainPattern;
 import weave.core.policy.Peer;
 import weave.core.policy.PolicyPort;
@@ -30,9 +31,8 @@ final class TieredRuleParser {
             List.of("namespaces", "pods", "nodes", "networks", "domainNames");
 
     /** Their addresses are those of pods and services, which are never learned. */
-    private static final List<String> INTERNAL_DOMAINS = List.of("cluster.local", "weave.local");
-
     private final PolicyParser parser;
+
     private final MemoryBudget budget;
     private final ProblemCollector problems;
     private final PolicyValidator validator;
@@ -201,7 +201,12 @@ final class TieredRuleParser {
                     field.describe()
                             + ", which never matches: a DNS name has at most 253 characters, and"
                             + " 63 in a label");
-        } else if (INTERNAL_DOMAINS.stream().anyMatch(one -> ("." + domain).endsWith("." + one))) {
+        } else if (AddressPrefix.parseSingle(domain).isPresent()) {
+            problems.add(
+                    IGNORED,
+                    field,
+                    field.describe() + ", an address, which never matches as a name: use networks");
+        } else if (NameSyntax.isInternalDomain(domain)) {
             problems.add(
                     DOUBTFUL,
                     field,
@@ -259,6 +264,9 @@ final class TieredRuleParser {
                     field,
                     "a destinationPort; for all, {range: {start: 1, end: 65535}}");
             return Optional.of(PortSet.of(protocol));
+        }
+        if (port.get().node().type() == SyntaxNode.Type.INTEGER) {
+            throw port.get().invalid("{number: " + port.get().node().text() + "}");
         }
         return oneOfKnown(port.get(), "number", "range").map(one -> numbers(protocol, one));
     }

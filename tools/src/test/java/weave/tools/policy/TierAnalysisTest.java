@@ -169,6 +169,8 @@ class TierAnalysisTest {
                         "at most 253 characters",
                         "'*.svc.cluster.local'",
                         "use a pods peer",
+                        "198.51.100.10",
+                        "use networks",
                         "db.weave.local.",
                         "use a pods peer");
         for (Map.Entry<String, String> name : warningsByName.entrySet()) {

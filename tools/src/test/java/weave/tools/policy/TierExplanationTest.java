@@ -1,6 +1,7 @@
 package weave.tools.policy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -164,6 +165,8 @@ class TierExplanationTest {
                 "db.1",
                 "10.32.0.999",
                 "db.weave.local",
+                "db.weave.local.",
+                "db.shop.svc.cluster.local.",
                 "node2.example.net",
                 "*.example.com",
                 "a..example.com"
@@ -173,6 +176,21 @@ class TierExplanationTest {
         String message =
                 assertThrows(PolicyException.class, () -> leaves(name, "443")).getMessage();
         assertTrue(message.startsWith("no container is named " + name), message);
+    }
+
+    @Test
+    void shouldNoteAFindingWhenItConcernsTheSourcesWayOut() {
+        allowOnlyNames();
+        host.report(
+                Finding.warn(
+                        "EgressBypassesPolicy", "shop/web", "it has another route", "remove it"));
+        for (String to : List.of("example.org", OUTSIDE)) {
+            assertTrue(
+                    notes("web", to, "443")
+                            .contains("it has another route (EgressBypassesPolicy)"));
+        }
+        assertFalse(notes("web", "db", "443").contains("another route"));
+        assertFalse(notes("db", OUTSIDE, "443").contains("another route"));
     }
 
     @Test

@@ -238,6 +238,26 @@ class TieredFileTest {
         assertTrue(message.startsWith("f, line ") && message.contains(reason), message);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "Accept {domainNames: [*.example.org]} | needs quotes",
+                "Deny {networks: [0.0.0.0]}            | 0.0.0.0/0 for all addresses"
+            })
+    void shouldSayWhatToWriteWhenAPeerHasACommonMistake(String rule, String advice) {
+        String message;
+        try {
+            message =
+                    Texts.load(Texts.tiered("a", "Admin", 1, "{}", "egress", rule))
+                            .findings()
+                            .toString();
+        } catch (PolicyException rejected) {
+            message = rejected.getMessage();
+        }
+        assertTrue(message.contains(advice), message);
+    }
+
     @Test
     void shouldRejectTheFileWhenANameIsUsedInBothTiers() {
         String text = Texts.tiered("a", "Admin", 1, "{}", "ingress", "Deny {namespaces: {}}");

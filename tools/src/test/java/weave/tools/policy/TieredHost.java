@@ -23,6 +23,7 @@ import weave.core.policy.Service;
 import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.LearnedName;
+import weave.tools.daemon.findings.Finding;
 
 /**
  * A host with {@code --allow-egress-to-node} that runs shop/web. Another runs shop/db, the backend
@@ -44,6 +45,7 @@ public final class TieredHost {
     private final List<TieredPolicy> tiered = new ArrayList<>();
     private final List<NamespacePolicy> plain = new ArrayList<>();
     private final Map<AddressPrefix, List<LearnedName>> learned = new HashMap<>();
+    private final List<Finding> findings = new ArrayList<>();
     private Optional<String> unsupported = Optional.empty();
 
     public static AddressPrefix address(String text) {
@@ -77,6 +79,10 @@ public final class TieredHost {
         learned.put(address(address), List.of(names));
     }
 
+    void report(Finding finding) {
+        findings.add(finding);
+    }
+
     void cannotLearn(String reason) {
         unsupported = Optional.of(reason);
     }
@@ -85,7 +91,8 @@ public final class TieredHost {
         return new LearnedNames(
                 (port, address) ->
                         port == PORT ? learned.getOrDefault(address, List.of()) : List.of(),
-                () -> unsupported);
+                () -> unsupported,
+                () -> findings);
     }
 
     public PolicyState state() {
