@@ -30,7 +30,6 @@ final class TieredRuleParser {
     private static final List<String> EGRESS_PEERS =
             List.of("namespaces", "pods", "nodes", "networks", "domainNames");
 
-    /** Their addresses are those of pods and services, which are never learned. */
     private final PolicyParser parser;
 
     private final MemoryBudget budget;

@@ -23,7 +23,7 @@ final class CurrentPrograms implements AutoCloseable {
 
     private LoadedPrograms current;
     private Consumer<BpfProgram> datapath = _ -> {};
-    private Optional<LearningTables> learning;
+    private Optional<LearningTables> learning = Optional.empty();
     private Optional<LinuxException> refusal = Optional.empty();
     private boolean areDomainsNeeded;
 
@@ -33,9 +33,13 @@ final class CurrentPrograms implements AutoCloseable {
     CurrentPrograms(EndpointMaps maps, Supplier<LoadedPrograms> loader) {
         this.maps = maps;
         this.loader = loader;
-        this.learning =
-                maps.hasDomains() ? Optional.of(new LearningTables(maps)) : Optional.empty();
-        this.current = loader.get();
+        // A predecessor's addresses are kept, unless the kernel refuses these programs' stages.
+        if (maps.hasDomains()) {
+            addDomains();
+        }
+        if (learning.isEmpty()) {
+            reload();
+        }
     }
 
     BpfProgram of(ProgramHook hook) {
@@ -101,7 +105,7 @@ final class CurrentPrograms implements AutoCloseable {
 
     private void reload() {
         LoadedPrograms loaded = loader.get();
-        outdated.add(current);
+        Optional.ofNullable(current).ifPresent(outdated::add);
         current = loaded;
         isOversized = false;
     }
