@@ -16,9 +16,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.PolicyTables;
 import weave.testkit.Privileged;
@@ -48,28 +45,35 @@ class DomainRulesTest {
         return AddressPrefix.ofIpv4(0x6440_0000 + number);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "api.example.com, 443",
-        "API.Example.COM, 443",
-        "x.api.example.com, ''",
-        "xapi.example.com, ''",
-        "api.example.com.evil.net, ''",
-        "api|example.com, ''",
-        "example.com, ''",
-        "example.org, ''",
-        "myexample.org, ''",
-        "my|example.org, ''",
-        "a.example.org, 80",
-        "deep.example.org, 80",
-        "a.b.deep.example.org, 80 81"
-    })
-    void shouldAllowThePortsOfAllMatchingRulesWhenANameIsResolved(String name, String ports) {
-        assertFalse(client.connects(ONE, 443));
-        client.resolve(name, 30, ONE);
-        for (int port : List.of(80, 81, 443)) {
-            assertEquals(ports.contains("" + port), client.connects(ONE, port), "port " + port);
-            assertFalse(client.connects(TWO, port));
+    @Test
+    void shouldAllowThePortsOfAllMatchingRulesWhenANameIsResolved() {
+        List<String> namesAndPorts =
+                """
+                api.example.com 443
+                API.Example.COM 443
+                x.api.example.com
+                xapi.example.com
+                api.example.com.evil.net
+                api|example.com
+                example.com
+                example.org
+                myexample.org
+                my|example.org
+                a.example.org 80
+                deep.example.org 80
+                a.b.deep.example.org 80 81
+                """
+                        .lines()
+                        .toList();
+        for (String line : namesAndPorts) {
+            List<String> words = List.of(line.split(" ", -1));
+            AddressPrefix server = numbered(namesAndPorts.indexOf(line));
+            assertFalse(client.connects(server, 443));
+            client.resolve(words.getFirst(), 30, server);
+            for (int port : List.of(80, 81, 443)) {
+                assertEquals(words.contains("" + port), client.connects(server, port), line);
+                assertFalse(client.connects(TWO, port));
+            }
         }
     }
 
@@ -112,21 +116,21 @@ class DomainRulesTest {
         assertFalse(client.connects(TWO, 443));
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "10.32.0.9",
-                "10.96.0.1",
-                "169.254.169.254",
-                "fe80::1",
-                "224.0.0.1",
-                "203.0.113.5"
-            })
-    void shouldAllowNothingWhenTheAddressIsTheNetworksOwnOrDeniedEarlier(String text) {
-        client.resolve(API, 30, address(text), ONE);
+    @Test
+    void shouldAllowNothingWhenTheAddressIsTheNetworksOwnOrDeniedEarlier() {
+        for (String text :
+                List.of(
+                        "10.32.0.9",
+                        "10.96.0.1",
+                        "169.254.169.254",
+                        "fe80::1",
+                        "224.0.0.1",
+                        "203.0.113.5")) {
+            client.resolve(API, 30, address(text), ONE);
 
-        assertFalse(client.connects(address(text), 443));
-        assertTrue(client.connects(ONE, 443));
+            assertFalse(client.connects(address(text), 443), text);
+            assertTrue(client.connects(ONE, 443));
+        }
     }
 
     @Test
