@@ -44,14 +44,13 @@ public record ClusterRule(
         }
         List<Peer> peers = new ArrayList<>(connections.peers());
         peers.add(new Peer.UnknownPods());
+        return with(action, new PolicyRule(List.copyOf(peers), connections.ports()));
+    }
+
+    /** A rule of the same policy and name, for the same containers and direction. */
+    public ClusterRule with(Action otherAction, PolicyRule otherConnections) {
         return new ClusterRule(
-                policy,
-                name,
-                selector,
-                namespaces,
-                direction,
-                action,
-                new PolicyRule(List.copyOf(peers), connections.ports()));
+                policy, name, selector, namespaces, direction, otherAction, otherConnections);
     }
 
     /** Whether it may select a container of a namespace, whatever the container's labels. */

@@ -147,25 +147,27 @@ public final class Network {
 
     /** An address with all that policies can match it by. */
     public Remote remote(AddressPrefix address) {
+        Optional<Workload> workload = workload(address);
+        Optional<Node> owningNode = node(address);
         List<AddressPrefix> nodeAddresses =
-                node(address)
+                owningNode
                         .filter(node -> node.bridgeAddresses().contains(address))
                         .map(Node::addresses)
                         .orElse(List.of());
         return new Remote(
                 address,
-                workload(address),
+                workload,
                 nodeAddresses.isEmpty()
                         ? nodeAddresses
                         : nodeAddresses.stream()
                                 .filter(one -> one.isIpv4() == address.isIpv4())
                                 .toList(),
-                node(address)
+                owningNode
                         .filter(node ->
                                 node.addresses().contains(address)
                                         || node.bridgeAddresses().contains(address))
                         .flatMap(Node::labels),
-                workload(address).isEmpty() && node(address).isEmpty() && isInOverlay(address),
+                workload.isEmpty() && owningNode.isEmpty() && isInOverlay(address),
                 List.of());
     }
 

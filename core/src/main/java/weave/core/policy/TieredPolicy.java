@@ -2,6 +2,7 @@ package weave.core.policy;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * A ClusterNetworkPolicy.
@@ -15,6 +16,11 @@ public record TieredPolicy(String name, Tier tier, int priority, List<ClusterRul
             Comparator.comparing(TieredPolicy::tier)
                     .thenComparingInt(TieredPolicy::priority)
                     .thenComparing(TieredPolicy::name);
+
+    /** The same policy with each rule replaced. */
+    public TieredPolicy mapRules(UnaryOperator<ClusterRule> replacement) {
+        return new TieredPolicy(name, tier, priority, rules.stream().map(replacement).toList());
+    }
 
     /** Where a policy is evaluated: before the NetworkPolicies, or after them. */
     public enum Tier {

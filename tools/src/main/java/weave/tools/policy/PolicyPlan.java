@@ -137,19 +137,7 @@ final class PolicyPlan {
     /** The same subjects and directions, with nothing allowed. */
     private static TieredPolicy denyingAll(TieredPolicy policy) {
         PolicyRule everything = new PolicyRule(List.of(), List.of());
-        List<ClusterRule> rules =
-                policy.rules().stream()
-                        .map(rule ->
-                                new ClusterRule(
-                                        rule.policy(),
-                                        rule.name(),
-                                        rule.selector(),
-                                        rule.namespaces(),
-                                        rule.direction(),
-                                        ClusterRule.Action.DENY,
-                                        everything))
-                        .toList();
-        return new TieredPolicy(policy.name(), policy.tier(), policy.priority(), rules);
+        return policy.mapRules(rule -> rule.with(ClusterRule.Action.DENY, everything));
     }
 
     /** Lets the cluster's selectors match outsiders, unless that is off. Returns those. */

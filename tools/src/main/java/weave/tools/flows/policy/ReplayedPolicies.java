@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.ClusterRule;
@@ -63,7 +62,7 @@ final class ReplayedPolicies {
 
     private Policies under(Assumption assumption) {
         return Policies.of(
-                tiered.stream().map(one -> with(one, peer -> under(assumption, peer))).toList(),
+                tiered.stream().map(one -> one.mapRules(rule -> under(assumption, rule))).toList(),
                 ofNamespaces,
                 namespaces);
     }
@@ -83,23 +82,11 @@ final class ReplayedPolicies {
         };
     }
 
-    private static TieredPolicy with(TieredPolicy policy, Function<Peer, Stream<Peer>> peers) {
-        List<ClusterRule> rules =
-                policy.rules().stream()
-                        .map(rule ->
-                                new ClusterRule(
-                                        rule.policy(),
-                                        rule.name(),
-                                        rule.selector(),
-                                        rule.namespaces(),
-                                        rule.direction(),
-                                        rule.action(),
-                                        new PolicyRule(
-                                                rule.connections().peers().stream()
-                                                        .flatMap(peers)
-                                                        .toList(),
-                                                rule.connections().ports())))
+    private static ClusterRule under(Assumption assumption, ClusterRule rule) {
+        List<Peer> peers =
+                rule.connections().peers().stream()
+                        .flatMap(peer -> under(assumption, peer))
                         .toList();
-        return new TieredPolicy(policy.name(), policy.tier(), policy.priority(), rules);
+        return rule.with(rule.action(), new PolicyRule(peers, rule.connections().ports()));
     }
 }
