@@ -10,14 +10,12 @@ import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R9;
 
 import java.util.List;
-import weave.core.policy.AddressPrefix;
 import weave.kernel.endpoint.DomainLayouts.Learned;
 import weave.kernel.endpoint.DomainLayouts.PortState;
 import weave.kernel.endpoint.DomainLayouts.RingEntry;
 import weave.kernel.endpoint.DomainLayouts.RingKey;
 import weave.kernel.endpoint.DomainLayouts.Scratch;
 import weave.kernel.endpoint.DomainLayouts.Stream;
-import weave.kernel.endpoint.PolicyLayouts.GroupKey;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Field;
 import weave.linux.bpf.Label;
@@ -39,10 +37,8 @@ final class AddressLearner {
         Label failed = new Label("address not stored");
         Label done = new Label("record handled");
         Location range = Scratch.of(Scratch.GROUP_KEY);
-        writer.asm.store(
-                range.get(GroupKey.PREFIX_BITS), GroupKey.FIXED_BITS + AddressPrefix.LENGTH_MAX);
-        writer.copy(range.get(GroupKey.EPOCH), Scratch.of(Scratch.EPOCH));
-        writer.copy(range.get(GroupKey.ADDRESS), key.get(RingKey.ADDRESS));
+        PolicyCheck.fillGroupKey(
+                writer, range, Scratch.of(Scratch.EPOCH), key.get(RingKey.ADDRESS));
         writer.lookUp(Table.DNS_EXCLUDED, range, learnable);
         writer.asm.jump(done).label(learnable).load(R1, Scratch.of(Scratch.NOW));
         for (Field ticks : List.of(Stream.TTL_TICKS, Stream.GRACE_TICKS)) {

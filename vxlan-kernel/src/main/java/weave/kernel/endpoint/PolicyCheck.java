@@ -141,12 +141,16 @@ final class PolicyCheck {
     static void findGroup(Pipeline pipeline, Table table, Location peer, Label missing) {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location key = pipeline.stack.allocate(GroupKey.LAYOUT);
-            pipeline.asm.store(
-                    key.get(GroupKey.PREFIX_BITS), GroupKey.FIXED_BITS + AddressPrefix.LENGTH_MAX);
-            pipeline.copy(key.get(GroupKey.EPOCH), pipeline.state.get(State.EPOCH));
-            pipeline.copy(key.get(GroupKey.ADDRESS), peer);
+            fillGroupKey(pipeline, key, pipeline.state.get(State.EPOCH), peer);
             pipeline.lookUp(table, key, missing);
         }
+    }
+
+    static void fillGroupKey(ProgramWriter writer, Location key, Location epoch, Location address) {
+        writer.asm.store(
+                key.get(GroupKey.PREFIX_BITS), GroupKey.FIXED_BITS + AddressPrefix.LENGTH_MAX);
+        writer.copy(key.get(GroupKey.EPOCH), epoch);
+        writer.copy(key.get(GroupKey.ADDRESS), address);
     }
 
     /** R0 points to the group before, and to the port set afterwards. */
