@@ -29,7 +29,12 @@ public record GuardedWeaved(String name, String program, List<String> flags, Man
 
     @Override
     public Ends up(Lab lab) {
-        Path file = lab.write(Side.LEFT, "policy.yaml", policies.yaml());
+        return enforce(lab, name, program, flags, policies.yaml());
+    }
+
+    /** Starts the daemons with a policy file of this content. */
+    static Ends enforce(Lab lab, String name, String program, List<String> flags, String yaml) {
+        Path file = lab.write(Side.LEFT, "policy.yaml", yaml);
         List<String> all = new ArrayList<>(flags);
         all.add("--policy=" + file);
         return Weaved.attaching(name, program, all).up(lab);

@@ -1,11 +1,9 @@
 package weave.bench.policy;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import weave.bench.carrier.Carrier;
 import weave.bench.carrier.Ends;
-import weave.bench.carrier.Weaved;
 import weave.bench.lab.BenchException;
 import weave.bench.lab.Lab;
 import weave.bench.lab.Patience;
@@ -67,15 +65,10 @@ public record TieredWeaved(
     @Override
     public Ends up(Lab lab) {
         String further = hasTiers ? ManyTiers.yaml() : isOutside ? ADDRESS_POLICY : "";
-        Path file =
-                lab.write(
-                        Side.LEFT,
-                        "policy.yaml",
-                        new ManyPolicies(ManyTiers.POLICIES).yaml() + further);
+        String yaml = new ManyPolicies(ManyTiers.POLICIES).yaml() + further;
         List<String> all = new ArrayList<>(flags);
-        all.add("--policy=" + file);
         all.add("--policy-resolvers=" + Lab.containerIp(Side.RIGHT));
-        Ends ends = Weaved.attaching(name, program, all).up(lab);
+        Ends ends = GuardedWeaved.enforce(lab, name, program, all, yaml);
         ends.awaitReply(name, Patience.SOON);
         Ends measured = isOutside ? outside(ends) : ends;
         if (hasTiers) {
