@@ -8,8 +8,8 @@ import weave.core.policy.AddressPrefix;
  * Sources} must give each an owner, or a container could forge its answers.
  *
  * @param addresses as containers address them, before any NAT
- * @param atBridge the bridge's addresses. Masquerading gives them to anybody's packets, so answers
- *     from them count only if a socket of this host has sent them
+ * @param atBridge the bridge's addresses. Masquerading gives them to any client's packets, so
+ *     answers from them count only if a socket of this host has sent them
  * @param graceSeconds for how long an address stays allowed after its TTL
  */
 public record Resolvers(
