@@ -31,4 +31,15 @@ module weave.gossip {
     exports weave.gossip.topology;
     exports weave.gossip.traversal;
     exports weave.gossip.wire;
+
+    // For weaved and weave-bench only.
+    exports weave.gossip.handshake to
+            weave.tools,
+            weave.bench;
+    exports weave.gossip.join to
+            weave.tools,
+            weave.bench;
+    exports weave.gossip.membership to
+            weave.tools,
+            weave.bench;
 }

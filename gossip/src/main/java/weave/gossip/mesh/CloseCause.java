@@ -9,6 +9,12 @@ enum CloseCause {
      * a message does not decrypt, or the other end closes after receiving ours.
      */
     PASSWORD,
+    /** One end's key is revoked, or its certificate is not valid. */
+    REFUSED,
+
+    /** The caller only came for a certificate. */
+    JOIN,
+
     /** The other peer has our name. It is redialled often, to keep the weaker host out. */
     NAME_COLLISION,
     /** One end has the name of a third running peer. It is redialled often, for the same reason. */
@@ -18,6 +24,20 @@ enum CloseCause {
 
     /** The address leads back to ourselves. */
     SELF;
+
+    /** The log line for a connection that has ended. */
+    String describe(String reason, boolean isInHandshake) {
+        String when = isInHandshake ? " during handshake: " : ": ";
+        String question = this == PASSWORD ? MeshStatus.PASSWORD_QUESTION : "";
+        return this == JOIN
+                ? "connection of a joining host ended: " + reason
+                : "connection shutting down due to error" + when + question + reason;
+    }
+
+    /** Whether another password or certificate may change the outcome. */
+    boolean isOfCredentials() {
+        return this == PASSWORD || this == REFUSED;
+    }
 
     static CloseCause ofWireFailure(boolean passwordMismatch) {
         return passwordMismatch ? PASSWORD : ORDINARY;

@@ -159,10 +159,10 @@ final class ConnectionMaker {
         refusedCallers.admitted(host);
     }
 
-    /** Retries at once the targets that refused our passwords, because these have changed. */
+    /** Retries at once the targets that refused our credentials, because these have changed. */
     void retryRefused() {
         targets.values().stream()
-                .filter(target -> target.lastCause() == CloseCause.PASSWORD && !isBusy(target))
+                .filter(target -> target.lastCause().isOfCredentials() && !isBusy(target))
                 .forEach(target -> target.tryNow(loop.nanoTime()));
         soon.request();
     }
@@ -292,7 +292,7 @@ final class ConnectionMaker {
 
     /** A TCP connection has ended, whether it was ever added or not. */
     void terminated(MeshLink link, String error, CloseCause cause) {
-        if (cause != CloseCause.SELF) {
+        if (cause != CloseCause.SELF && cause != CloseCause.JOIN) {
             terminationCount++;
         }
         boolean wasAdded = links.remove(link);

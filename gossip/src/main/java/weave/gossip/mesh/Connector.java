@@ -193,7 +193,7 @@ public final class Connector {
                 AddressText.of(wire.remoteAddress()),
                 wire.remoteAddress(),
                 false,
-                next == null ? PasswordAttempt.first(parts.keyring().get()) : next,
+                next == null ? PasswordAttempt.first(parts) : next,
                 later -> nextPasswords.put(peer, later.attempt()));
     }
 
@@ -229,7 +229,7 @@ public final class Connector {
     }
 
     void dial(String target, InetSocketAddress address, boolean mayIntroduce) {
-        PasswordAttempt first = PasswordAttempt.first(parts.keyring().get());
+        PasswordAttempt first = PasswordAttempt.first(parts);
         dial(new Dial(target, address, mayIntroduce, first, this::redial));
     }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipChannel;
 import weave.gossip.channel.GossipData;
@@ -46,6 +47,7 @@ final class Gossiper {
     private final MeshTimes times;
     private final ControlLoop loop;
     private long unbatchedUntilNanos;
+    private Predicate<PeerName> isRevoked = _ -> false;
 
     Gossiper(
             PeerName self,
@@ -75,6 +77,11 @@ final class Gossiper {
         return new Sender(name);
     }
 
+    /** Sets the peers whose messages are dropped, also when a neighbour still relays them. */
+    void dropFrom(Predicate<PeerName> revoked) {
+        isRevoked = revoked;
+    }
+
     /** The channels served here that carry deltas. */
     Set<String> deltaChannels() {
         return Set.copyOf(deltaChannels);
@@ -93,9 +100,13 @@ final class Gossiper {
      */
     void receive(ProtocolMessage message, GossipPeer from) throws WireException, GossipException {
         switch (Envelope.decode(message)) {
-            case Envelope.Unicast unicast -> unicast(unicast, message);
+            case Envelope.Unicast unicast -> {
+                if (!isRevoked.test(unicast.source())) {
+                    unicast(unicast, message);
+                }
+            }
             case Envelope.Broadcast broadcast -> {
-                if (mayUse(broadcast.channel(), from)) {
+                if (mayUse(broadcast.channel(), from) && !isRevoked.test(broadcast.source())) {
                     broadcast(broadcast);
                 }
             }

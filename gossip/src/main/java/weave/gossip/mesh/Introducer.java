@@ -7,11 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import weave.core.overlay.Overlay;
 import weave.core.peer.PeerName;
 import weave.gossip.crypto.KeyPair;
 import weave.gossip.crypto.Keyring;
 import weave.gossip.crypto.Password;
+import weave.gossip.join.MemberProof;
+import weave.gossip.join.MembershipMessage;
+import weave.gossip.membership.Membership;
+import weave.gossip.membership.Refusal;
 import weave.gossip.topology.Peer;
 import weave.gossip.wire.Features;
 import weave.gossip.wire.Incarnation;
@@ -42,9 +47,13 @@ final class Introducer {
     private final Introduction introduction;
     private final boolean outbound;
     private final List<Password> passwords;
+    private final MemberHandshake member;
     private byte[] publicKey;
     private boolean headerAccepted;
     private int length;
+
+    /** How the connection of a refused or joining caller ends, once it has read the answer. */
+    private MeshException farewell;
 
     /** The message by which a version 1 peer has proved the key, until it is handled. */
     private ProtocolMessage proof;
@@ -58,7 +67,11 @@ final class Introducer {
         this.parts = parts;
         this.wire = wire;
         this.outbound = dialled != null;
-        this.passwords = outbound ? dialled.passwords() : keyring.passwords();
+        this.passwords = outbound ? dialled.passwords() : parts.members().secretsToAccept(keyring);
+        int passwordCount = (int) passwords.stream().filter(parts.members()::isPassword).count();
+        // Version 1 sends the names in clear, and has no room for a signature.
+        boolean needsVersion2 = passwordCount == 0 && !passwords.isEmpty();
+        this.member = new MemberHandshake(parts.members().current(), outbound, passwordCount);
         this.deadline = deadline;
         this.connectionId = parts.random().nextLong();
         this.remoteTrusted =
@@ -69,7 +82,9 @@ final class Introducer {
                 new Introduction(
                         new IntroductionTerms(
                                 ourselves().toMap(),
-                                parts.config().protocolMin(),
+                                needsVersion2
+                                        ? MeshConfig.PROTOCOL_MAX
+                                        : parts.config().protocolMin(),
                                 MeshConfig.PROTOCOL_MAX,
                                 passwords.isEmpty() ? null : passwords.getFirst().bytes(),
                                 outbound,
@@ -78,7 +93,8 @@ final class Introducer {
                                 passwords.stream().skip(1).map(Password::bytes).toList(),
                                 keyring.acceptsUnencrypted(),
                                 true,
-                                parts.secrets()));
+                                parts.secrets()),
+                        member);
     }
 
     void start() {
@@ -93,6 +109,9 @@ final class Introducer {
      */
     Optional<IntroductionResult.Done> receive(byte[] chunk) throws MeshException, WireException {
         length += chunk.length;
+        if (farewell != null) {
+            throw farewell;
+        }
         if (introduction.result() instanceof IntroductionResult.Done unproved) {
             unproved.decoder().feed(ByteBuffer.wrap(chunk));
             return ifProved(unproved);
@@ -101,9 +120,13 @@ final class Introducer {
         if (answer.length > 0) {
             wire.write(answer);
         }
+        if (member.rejection().isPresent()) {
+            String host = AddressText.hostOf(AddressText.of(wire.remoteAddress()));
+            throw parts.members().rejectedBy(host, member.rejection().get());
+        }
         switch (introduction.result()) {
             case IntroductionResult.Done done -> {
-                return ifProved(done);
+                return isTurnedAway(done) ? Optional.empty() : ifProved(done);
             }
             case IntroductionResult.Failed failed ->
                     throw new MeshException(
@@ -111,6 +134,41 @@ final class Introducer {
             case IntroductionResult.Pending pending -> goOn();
         }
         return Optional.empty();
+    }
+
+    /**
+     * Answers a host that joins or is refused. An acceptor then waits for it to close the
+     * connection, because a reset could discard the answer.
+     */
+    private boolean isTurnedAway(IntroductionResult.Done done) throws MeshException {
+        if (member.refusal().isPresent()) {
+            Refusal reason = member.refusal().get();
+            farewell = new MeshException("refused: " + reason.text(), CloseCause.REFUSED);
+            if (outbound) {
+                send(done, new MembershipMessage.Refused(reason));
+                throw farewell;
+            }
+            deadline.set(parts.times().headerDeadline());
+        } else if (member.request().isPresent()) {
+            farewell = new MeshException("peer " + done.remote().name(), CloseCause.JOIN);
+            Membership own = member.announced().orElseThrow();
+            JoinResponder.respond(
+                            own,
+                            member.prove(own),
+                            member.request().get(),
+                            done.remote().nickName(),
+                            parts.members().facts())
+                    .thenAccept(answer -> send(done, answer));
+        }
+        return farewell != null;
+    }
+
+    private void send(IntroductionResult.Done done, MembershipMessage message) {
+        try {
+            wire.write(done.encoder().encode(message.encode()));
+        } catch (WireException tooLarge) {
+            throw new AssertionError(tooLarge);
+        }
     }
 
     /**
@@ -147,6 +205,9 @@ final class Introducer {
      * come.
      */
     MeshException ended(String reason) {
+        if (farewell != null) {
+            return farewell;
+        }
         boolean comparesPasswords = introduction.comparesPasswords();
         String why = reason;
         if (reason.equals(Wire.END)) {
@@ -172,18 +233,22 @@ final class Introducer {
      * @throws MeshException if two hosts with passwords have met unencrypted, because the acceptor
      *     got its password between two of the dialler's attempts
      */
-    Authentication authentication(IntroductionResult.Done done) throws MeshException {
+    Authentication authentication(IntroductionResult.Done done, Consumer<ProtocolMessage> sender)
+            throws MeshException {
+        MemberSession session =
+                new MemberSession(parts.members()::current, member, done.remote(), sender);
         boolean hasKeyring = done.remote().others().containsKey(PasswordProofs.FEATURE);
         if (done.sessionKey() == null) {
-            if (hasKeyring && !parts.keyring().get().isEmpty()) {
+            if (hasKeyring && hasSecrets()) {
                 throw new MeshException("both peers have passwords; reconnecting with encryption");
             }
-            return new Authentication(parts.keyring(), null, false);
+            return new Authentication(parts, null, session, false);
         }
         Password password = passwords.get(introduction.passwordIndex());
         return new Authentication(
-                parts.keyring(),
+                parts,
                 new PasswordProofs(password, done.sessionKey(), outbound, hasKeyring),
+                session,
                 introduction.featuresKey().isPresent());
     }
 
@@ -253,14 +318,19 @@ final class Introducer {
         Map<String, String> features = new HashMap<>();
         features.put(Incarnation.FEATURE, announced.toFeature());
         features.put(UnderlayFeature.NAME, UnderlayFeature.VALUE);
-        if (!parts.keyring().get().isEmpty()) {
+        if (hasSecrets()) {
             features.put(PasswordProofs.FEATURE, "1");
+            features.put(MemberProof.FEATURE, "");
         }
         if (parts.config().topologyDeltas()) {
             features.put(TopologyDeltas.FEATURE, TopologyDeltas.announced(deltaChannels));
         }
         parts.overlays().forEach(overlay -> features.putAll(overlay.features()));
         return features;
+    }
+
+    private boolean hasSecrets() {
+        return !parts.members().secretsToDial(parts.keyring().get()).isEmpty();
     }
 
     private void goOn() throws MeshException {

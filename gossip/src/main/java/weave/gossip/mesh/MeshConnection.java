@@ -16,7 +16,6 @@ import weave.gossip.channel.GossipData;
 import weave.gossip.channel.GossipException;
 import weave.gossip.channel.GossipSlots;
 import weave.gossip.topology.Peer;
-import weave.gossip.wire.Envelope;
 import weave.gossip.wire.Features;
 import weave.gossip.wire.IntroductionResult;
 import weave.gossip.wire.ProtocolMessage;
@@ -43,7 +42,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
 
     private final String remoteAddress;
     private final Connector connector;
-    private final GossipSlots slots = new GossipSlots(new SlotOutput());
+    private final GossipSlots slots;
     private final Delayed drain;
     private final Deadline deadline;
     private final Introducer introducer;
@@ -74,6 +73,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
         this.outbound = dial != null;
         this.remoteAddress = outbound ? dial.target() : AddressText.of(wire.remoteAddress());
         this.connector = connector;
+        this.slots = new GossipSlots(new SlotOutput(parts.config().name(), this::send));
         this.drain = new Delayed(parts.loop(), 0, this::writable);
         this.deadline = new Deadline(parts.loop(), () -> close("i/o timeout"));
         this.introducer = new Introducer(parts, wire, outbound ? dial.attempt() : null, deadline);
@@ -180,10 +180,10 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
         return authentication;
     }
 
-    /** Proves the new passwords, and ends a connection in the mesh if it depended on an old one. */
-    void keyringChanged() {
+    /** Proves a new password or key, and ends a connection that is no longer admitted. */
+    void credentialsChanged() {
         guarded(() -> {
-            authentication.prove(this::send);
+            authentication.prove(this::send, false);
             requireAuthentication();
         });
     }
@@ -283,7 +283,8 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
             throw new MeshException("expected " + arrangement.peer() + " on this connection");
         }
         UnderlayFeature.require(wire.remoteAddress().getAddress(), done.remote());
-        authentication = introducer.authentication(done);
+        authentication = introducer.authentication(done, this::send);
+        requireAuthentication();
         if (!outbound) {
             parts.connectionMaker().authenticated(remoteHost());
         }
@@ -320,7 +321,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
         parts.handovers().added(this);
         connector.progressed(this);
         live.overlays().confirm();
-        authentication.prove(this::send);
+        authentication.prove(this::send, true);
         heartbeat = parts.loop().schedule(parts.times().heartbeatInterval(), this::beat);
         deadline.set(parts.times().readTimeout());
         for (ProtocolMessage message : held) {
@@ -335,7 +336,10 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
             if (remotePeer != null) {
                 parts.connectionMaker().expel(remotePeer.name());
             }
-            throw new MeshException("no password in common any more", CloseCause.PASSWORD);
+            throw authentication.reject();
+        }
+        if (authentication.needsRedial()) {
+            throw new MeshException("this host has become a member; reconnecting");
         }
     }
 
@@ -376,7 +380,11 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
             if (message == null) {
                 return;
             }
-            if (!admission.intercepts(message)) {
+            if (live == null) {
+                // A change of the credentials reaches only the connections in the mesh.
+                requireAuthentication();
+            }
+            if (authentication.takesAtOnce(message) || !admission.intercepts(message)) {
                 handle(message);
             }
             if (!closed) {
@@ -398,10 +406,12 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
             default -> {
                 if (OverlaySwitch.isControl(message.tag())) {
                     live.overlays().control(message.tag(), message.payload());
-                } else if (message.tag() == ProtocolMessage.KEYRING
-                        && authentication.exchangesProofs()) {
-                    authentication.receive(message.payload());
+                } else if (authentication.takes(message)) {
+                    authentication.receive(message, remoteHost());
                     requireAuthentication();
+                    if (live != null) {
+                        authentication.prove(this::send, false);
+                    }
                 } else {
                     log("ignoring unknown protocol tag: " + message.tag());
                 }
@@ -440,15 +450,16 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
             return;
         }
         closed = true;
-        String when = live == null ? " during handshake: " : ": ";
-        String question = cause == CloseCause.PASSWORD ? MeshStatus.PASSWORD_QUESTION : "";
-        log("connection shutting down due to error" + when + question + reason);
+        log(cause.describe(reason, live == null));
         wire.close();
         deadline.cancel();
         heartbeat.cancel();
         drain.cancel();
         if (admission != null) {
             admission.closed();
+        }
+        if (authentication != null) {
+            authentication.session().close();
         }
         if (introduction != null) {
             wipe(introduction.sessionKey());
@@ -479,18 +490,5 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
 
     interface Step {
         void run() throws MeshException, WireException, GossipException;
-    }
-
-    private final class SlotOutput implements GossipSlots.Output {
-        @Override
-        public void gossip(String channel, byte[] data) {
-            PeerName self = parts.peers().self().name();
-            send(new Envelope.Gossip(channel, self, data).encode());
-        }
-
-        @Override
-        public void broadcast(String channel, PeerName source, byte[] data) {
-            send(new Envelope.Broadcast(channel, source, data).encode());
-        }
     }
 }

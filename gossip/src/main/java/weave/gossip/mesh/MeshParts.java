@@ -28,5 +28,6 @@ record MeshParts(
         IdentityChannel identity,
         Handovers handovers,
         Supplier<Keyring> keyring,
+        MemberConnections members,
         SecureRandom secrets,
         RandomGenerator random) {}

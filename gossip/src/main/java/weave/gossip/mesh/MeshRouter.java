@@ -19,6 +19,7 @@ import weave.gossip.channel.GossipChannel;
 import weave.gossip.channel.GossipSender;
 import weave.gossip.crypto.Keyring;
 import weave.gossip.crypto.Password;
+import weave.gossip.membership.MeshMembership;
 import weave.gossip.topology.Introduction;
 import weave.gossip.topology.PeerRecord;
 import weave.gossip.topology.Peers;
@@ -47,6 +48,7 @@ public final class MeshRouter implements Mesh {
     private final Gossiper gossiper;
     private final Topology topology;
     private final UnattendedPeers unattended;
+    private final MemberConnections members;
     private final NameClaim claim;
     private final Connector connector;
     private final MeshParts parts;
@@ -117,6 +119,10 @@ public final class MeshRouter implements Mesh {
                         connectionMaker::expel,
                         gossiper::register);
         topology.onPeersRemoved(unattended::removed);
+        this.members =
+                new MemberConnections(
+                        config.name(), times, loop, neighbours, connectionMaker, unattended);
+        gossiper.dropFrom(members::isRevoked);
         LocalPeer localPeer =
                 new LocalPeer(peers, neighbours, routes, topology, gossiper, connectionMaker);
         this.claim = new NameClaim(times, loop, peers.self(), neighbours);
@@ -137,6 +143,7 @@ public final class MeshRouter implements Mesh {
                         identity,
                         new Handovers(times, loop, peers, neighbours, topology),
                         () -> keyring,
+                        members,
                         new SecureRandom(),
                         random);
         this.connector = new Connector(parts, transport, neighbours);
@@ -177,6 +184,7 @@ public final class MeshRouter implements Mesh {
         topology.stop();
         gossiper.stop();
         unattended.stop();
+        members.stop();
         parts.handovers().stop();
         routes.stop();
     }
@@ -226,7 +234,7 @@ public final class MeshRouter implements Mesh {
     public MeshStatus status() {
         return new MeshStatusBuilder(
                         config,
-                        !keyring.isEmpty(),
+                        isEncrypted(),
                         port,
                         peers,
                         routes.fresh(),
@@ -244,7 +252,7 @@ public final class MeshRouter implements Mesh {
     public MeshStatus ownStatus() {
         return new MeshStatusBuilder(
                         config,
-                        !keyring.isEmpty(),
+                        isEncrypted(),
                         port,
                         peers,
                         routes.current(),
@@ -257,19 +265,31 @@ public final class MeshRouter implements Mesh {
 
     /**
      * Replaces the passwords, which are at first the one of the configuration. Connections stay if
-     * the other end knows one of the new passwords. Call it before {@link #start}, or on the loop.
+     * the other end knows one of the new passwords, or is a member. Call it before {@link #start},
+     * or on the loop.
      *
      * @throws IllegalArgumentException if that would disable encryption
      */
     public void useKeyring(Keyring next) {
-        if (next.isEmpty() && !keyring.isEmpty()) {
+        if (next.isEmpty() && !keyring.isEmpty() && members.current().isEmpty()) {
             throw new IllegalArgumentException("a running mesh cannot disable encryption");
         }
         keyring = next;
         if (begun) {
             connectionMaker.retryRefused();
         }
-        neighbours.all().forEach(MeshConnection::keyringChanged);
+        neighbours.all().forEach(MeshConnection::credentialsChanged);
+    }
+
+    /** Whether this host has a password or a certificate. */
+    public boolean isEncrypted() {
+        return !keyring.isEmpty() || members.current().isPresent();
+    }
+
+    /** This host's identity and the network's members. For weaved and weave-bench only. */
+    @SuppressWarnings("exports")
+    public MeshMembership membership() {
+        return members;
     }
 
     public KeyringStatus keyringStatus() {
@@ -372,7 +392,7 @@ public final class MeshRouter implements Mesh {
         return neighbours.authentication(peer).isPresent();
     }
 
-    /** Whether the keyring would still admit the current or the last connection to a peer. */
+    /** Whether a password or a certificate would still admit the last connection to a peer. */
     public boolean sharesPassword(PeerName peer) {
         return neighbours.authentication(peer).filter(Authentication::isValid).isPresent();
     }
@@ -417,6 +437,9 @@ public final class MeshRouter implements Mesh {
                         () -> {
                             scheduleGossip();
                             gossiper.sendAllToSome();
+                            if (members.current().isPresent()) {
+                                members.announceTo(gossiper.someNeighbours(config.name()));
+                            }
                         });
     }
 

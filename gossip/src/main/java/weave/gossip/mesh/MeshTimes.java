@@ -36,6 +36,11 @@ record MeshTimes(int timeScale) {
         return scaled(SECONDS.toNanos(1));
     }
 
+    /** How long new certificates and tokens are gathered into one announcement. */
+    long recordsDelay() {
+        return scaled(MILLISECONDS.toNanos(200));
+    }
+
     /** How long to wait for a whole record that was asked for. */
     long askAgain() {
         return scaled(SECONDS.toNanos(1));

@@ -12,8 +12,10 @@ import weave.gossip.crypto.Password;
  * @param mayFallBack whether an unencrypted attempt follows if the acceptor has no password
  */
 record PasswordAttempt(List<Password> passwords, boolean mayFallBack) {
-    static PasswordAttempt first(Keyring keyring) {
-        return new PasswordAttempt(keyring.passwords(), keyring.acceptsUnencrypted());
+    static PasswordAttempt first(MeshParts parts) {
+        Keyring keyring = parts.keyring().get();
+        return new PasswordAttempt(
+                parts.members().secretsToDial(keyring), keyring.acceptsUnencrypted());
     }
 
     /** The attempt after this one was refused; empty if there is none. */

@@ -52,6 +52,7 @@ public final class UnattendedPeers {
     private Set<PeerName> probed = Set.of();
     private Set<PeerName> current = Set.of();
     private Set<PeerName> awaited = Set.of();
+    private Set<PeerName> revoked = Set.of();
     private Predicate<PeerName> isOwner = _ -> false;
     private Set<PeerName> sent = Set.of();
     private long sentNanos;
@@ -81,7 +82,7 @@ public final class UnattendedPeers {
 
     /** Replaces the peers whose kernels tell this host's probes that no daemon runs. */
     public void probed(Set<PeerName> peers) {
-        probed = Set.copyOf(peers);
+        probed = without(peers, revoked);
         update();
     }
 
@@ -96,8 +97,9 @@ public final class UnattendedPeers {
 
     /** Replaces the lost peers to which this host resumes forwarding if their kernels respond. */
     public void awaited(Set<PeerName> peers) {
-        if (!peers.equals(awaited)) {
-            awaited = Set.copyOf(peers);
+        Set<PeerName> next = without(peers, revoked);
+        if (!next.equals(awaited)) {
+            awaited = next;
             List.copyOf(changeListeners).forEach(Runnable::run);
         }
     }
@@ -116,12 +118,14 @@ public final class UnattendedPeers {
     public void cutOff(PeerName peer) {
         expel.accept(peer);
         announced.remove(peer);
-        awaited(without(awaited, peer));
-        probed(without(probed, peer));
+        awaited(without(awaited, Set.of(peer)));
+        probed(without(probed, Set.of(peer)));
     }
 
-    private static Set<PeerName> without(Set<PeerName> peers, PeerName peer) {
-        return peers.stream().filter(one -> !one.equals(peer)).collect(Collectors.toSet());
+    private static Set<PeerName> without(Set<PeerName> peers, Set<PeerName> excluded) {
+        return peers.stream()
+                .filter(one -> !excluded.contains(one))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** The unattended peers, by this host's probes or those of another host. */
@@ -147,6 +151,15 @@ public final class UnattendedPeers {
         update();
     }
 
+    /** Replaces the revoked peers. None of them is unattended, whatever probes or hosts say. */
+    void exclude(Set<PeerName> peers) {
+        if (!peers.equals(revoked)) {
+            revoked = peers;
+            awaited(awaited);
+            probed(probed);
+        }
+    }
+
     void stop() {
         tick.cancel();
     }
@@ -163,7 +176,7 @@ public final class UnattendedPeers {
     private void update() {
         long now = loop.nanoTime();
         announced.values().removeIf(atNanos -> now - atNanos > HEARSAY_NANOS);
-        announced.keySet().removeIf(isInTopology);
+        announced.keySet().removeIf(isInTopology.or(revoked::contains));
         losses.keySet().removeIf(isInTopology);
         setCurrent(
                 Stream.concat(probed.stream(), announced.keySet().stream())
@@ -191,7 +204,10 @@ public final class UnattendedPeers {
     private void release(long now) {
         List<PeerRecord> released =
                 losses.values().stream()
-                        .filter(loss -> !isProbing || now - loss.atNanos() >= PROBING_NANOS)
+                        .filter(loss ->
+                                !isProbing
+                                        || now - loss.atNanos() >= PROBING_NANOS
+                                        || revoked.contains(loss.peer().name()))
                         .map(Loss::peer)
                         .filter(peer -> !current.contains(peer.name()))
                         .toList();

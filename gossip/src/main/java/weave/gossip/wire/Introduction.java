@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import weave.gossip.crypto.KeyPair;
+import weave.gossip.handshake.Authenticator;
 
 /**
  * The introduction at the beginning of a connection, seen from one side. Give the bytes of {@link
@@ -40,6 +41,7 @@ public final class Introduction {
 
     private final IntroductionTerms terms;
     private final KeyExchangeOptions options;
+    private final Authenticator authenticator;
     private final ByteQueue received = new ByteQueue();
     private final ByteArrayOutputStream answer = new ByteArrayOutputStream();
 
@@ -69,8 +71,16 @@ public final class Introduction {
     }
 
     public Introduction(IntroductionTerms terms, KeyExchangeOptions options) {
+        this(terms, options, Authenticator.NONE);
+    }
+
+    /** For this module only. */
+    @SuppressWarnings("exports")
+    public Introduction(
+            IntroductionTerms terms, KeyExchangeOptions options, Authenticator authenticator) {
         this.terms = terms;
         this.options = options;
+        this.authenticator = authenticator;
     }
 
     /** The first bytes to send; both sides begin at once. */
@@ -243,14 +253,16 @@ public final class Introduction {
         received.take(1);
         state = State.FEATURES;
         if (keys == null) {
-            sendFeatures(Map.of());
+            sendFeatures(terms.features(), Map.of());
             return true;
         }
         keys.agree(received.take(KeyPair.KEY_LENGTH));
         if (terms.dialler()) {
             keys.useFirstPassword();
             encryptWith(keys.classicalKey());
-            sendFeatures(keys.offer());
+            Map<String, String> offer = new LinkedHashMap<>(keys.offer());
+            keys.offerTranscript().map(authenticator::offer).ifPresent(offer::putAll);
+            sendFeatures(terms.features(), offer);
         } else {
             state = State.PASSWORD;
         }
@@ -302,8 +314,11 @@ public final class Introduction {
         }
         if (terms.dialler()) {
             keys.finish(values);
+            authenticator.examine(values, keys.passwordIndex(), keys.transcript());
         } else {
-            sendFeatures(keys.respond(values));
+            Map<String, String> response = keys.respond(values);
+            authenticator.examine(values, keys.passwordIndex(), keys.transcript());
+            sendFeatures(authenticator.answer(terms.features()), response);
         }
         if (keys.isHybrid()) {
             encryptWith(keys.sessionKey());
@@ -313,8 +328,8 @@ public final class Introduction {
         return rest;
     }
 
-    private void sendFeatures(Map<String, String> ofKeyExchange) {
-        Map<String, String> values = new LinkedHashMap<>(terms.features());
+    private void sendFeatures(Map<String, String> own, Map<String, String> ofKeyExchange) {
+        Map<String, String> values = new LinkedHashMap<>(own);
         values.putAll(ofKeyExchange);
         send(encoder.encodeFeatures(values));
     }

@@ -6,9 +6,11 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import weave.gossip.crypto.KeyPair;
 import weave.gossip.crypto.MlKem;
 import weave.gossip.crypto.SessionKeys;
+import weave.gossip.handshake.Transcript;
 
 /**
  * The keys of one encrypted introduction. The features are sealed under the classical key, of
@@ -29,6 +31,7 @@ final class KeyExchange {
     private byte[] classicalKey;
     private byte[] hybridKey;
     private MlKem offered;
+    private Transcript transcript;
 
     KeyExchange(IntroductionTerms terms, KeyExchangeOptions options) {
         this.keys = terms.keyPairs().get();
@@ -81,6 +84,17 @@ final class KeyExchange {
         }
         offered = MlKem.generate(options.random());
         return feature(offered.publicKey());
+    }
+
+    /** The hash of what a dialler has sent and received; empty unless it has offered ML-KEM. */
+    Optional<byte[]> offerTranscript() {
+        return Optional.ofNullable(offered)
+                .map(kem -> Transcript.ofOffer(publicKey(), remotePublicKey, kem.publicKey()));
+    }
+
+    /** Empty unless both ends use ML-KEM. */
+    Optional<Transcript> transcript() {
+        return Optional.ofNullable(transcript);
     }
 
     /** Takes the dialler's features; returns those that the acceptor adds to its own. */
@@ -138,14 +152,11 @@ final class KeyExchange {
     }
 
     private void mix(byte[] secret, byte[] kemKey, byte[] ciphertext) {
+        byte[] ofDialler = dialler ? publicKey() : remotePublicKey;
+        byte[] ofAcceptor = dialler ? remotePublicKey : publicKey();
         hybridKey =
-                SessionKeys.hybrid(
-                        classicalKey,
-                        secret,
-                        dialler ? publicKey() : remotePublicKey,
-                        dialler ? remotePublicKey : publicKey(),
-                        kemKey,
-                        ciphertext);
+                SessionKeys.hybrid(classicalKey, secret, ofDialler, ofAcceptor, kemKey, ciphertext);
+        transcript = Transcript.of(ofDialler, ofAcceptor, kemKey, ciphertext);
         wipe(secret);
     }
 

@@ -36,6 +36,11 @@ public record ProtocolMessage(int tag, byte[] payload) {
     /** The UID of an earlier connection that the sender has given up; sent before admission. */
     public static final int REPLACES = 11;
 
+    /**
+     * Proofs of keys and the records of members, between peers that announce {@code WeavedMember}.
+     */
+    public static final int MEMBERSHIP = 12;
+
     /** Says that a message has no tag. */
     public static final int NO_TAG = -1;
 

@@ -1,0 +1,82 @@
+package weave.gossip.join;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import weave.core.peer.PeerName;
+import weave.gossip.membership.Credential;
+import weave.gossip.membership.FieldReader;
+import weave.gossip.membership.FieldWriter;
+import weave.gossip.membership.Head;
+import weave.gossip.membership.LogRecord;
+import weave.gossip.membership.MembershipException;
+import weave.gossip.membership.Refusal;
+
+/** The payload of a {@link MembershipMessage}: a type byte, then its fields. */
+final class MembershipCodec {
+    private static final int PROOF = 1;
+    private static final int SUMMARY = 2;
+    private static final int RECORDS = 3;
+    private static final int REFUSED = 4;
+    private static final int WELCOME = 5;
+
+    private MembershipCodec() {}
+
+    static byte[] encode(MembershipMessage message) {
+        FieldWriter out = new FieldWriter();
+        switch (message) {
+            case MembershipMessage.Proof it -> it.proof().write(out.u8(PROOF));
+            case MembershipMessage.Summary it -> {
+                out.u8(SUMMARY).u8(it.wantsReply() ? 1 : 0);
+                it.heads().forEach(head -> head.write(out));
+            }
+            case MembershipMessage.Records it ->
+                    out.u8(RECORDS).bytes(LogRecord.encodeAll(it.records()));
+            case MembershipMessage.Refused it -> out.u8(REFUSED).text(it.reason().code());
+            case MembershipMessage.Welcome it -> {
+                out.u8(WELCOME).bytes(LogRecord.encodeAll(List.of(it.founding())));
+                it.credential().write(it.proof().write(out.bytes(it.issuer().toBytes())));
+                it.facts().forEach((name, value) -> out.text(name).text(value));
+            }
+            case MembershipMessage.Unknown it -> out.u8(it.type());
+        }
+        return out.toBytes();
+    }
+
+    static MembershipMessage decode(FieldReader in) throws MembershipException {
+        int type = in.u8();
+        return switch (type) {
+            case PROOF -> new MembershipMessage.Proof(MemberProof.read(in));
+            case SUMMARY -> summary(in);
+            case RECORDS -> new MembershipMessage.Records(LogRecord.readAll(in));
+            case REFUSED -> new MembershipMessage.Refused(Refusal.ofCode(in.text()));
+            case WELCOME ->
+                    new MembershipMessage.Welcome(
+                            LogRecord.read(in),
+                            PeerName.fromBytes(in.bytes(PeerName.LENGTH)),
+                            MemberProof.read(in),
+                            Credential.read(in),
+                            facts(in));
+            default -> new MembershipMessage.Unknown(type);
+        };
+    }
+
+    private static MembershipMessage summary(FieldReader in) throws MembershipException {
+        boolean wantsReply = in.u8() != 0;
+        List<Head> heads = new ArrayList<>();
+        while (in.hasMore()) {
+            heads.add(Head.read(in));
+        }
+        return new MembershipMessage.Summary(heads, wantsReply);
+    }
+
+    private static Map<String, String> facts(FieldReader in) throws MembershipException {
+        Map<String, String> facts = new TreeMap<>();
+        while (in.hasMore()) {
+            facts.put(in.text(), in.text());
+        }
+        return Collections.unmodifiableMap(facts);
+    }
+}

@@ -1,0 +1,39 @@
+package weave.gossip.membership;
+
+import java.util.Arrays;
+
+/** Why a host is not admitted. Only the code is sent, so a refusal reveals no name. */
+public enum Refusal {
+    KEY_REVOKED("revoked", "the host's key is revoked"),
+    CERTIFICATE_INVALID("invalid", "the host's certificate is not valid in this network"),
+    TOKEN_UNKNOWN("unknown-token", "the token was not issued by the host at this address"),
+    TOKEN_EXPIRED("expired", "the token has expired"),
+    TOKEN_USED("used", "the token has been used already"),
+    TOKEN_WITHDRAWN("withdrawn", "the token was withdrawn, or its issuer is no administrator now"),
+    NAME_TAKEN("name-taken", "a member with another key has the host's peer name"),
+    LOG_FULL("full", "the network's membership log is full"),
+    NOT_STORED("not-stored", "the token's issuer cannot write to its disk"),
+
+    /** Stands for the codes of later versions. */
+    OTHER("other", "the reason is unknown to this version");
+
+    private final String code;
+    private final String text;
+
+    Refusal(String code, String text) {
+        this.code = code;
+        this.text = text;
+    }
+
+    public static Refusal ofCode(String code) {
+        return Arrays.stream(values()).filter(one -> one.code.equals(code)).findAny().orElse(OTHER);
+    }
+
+    public String code() {
+        return code;
+    }
+
+    public String text() {
+        return text;
+    }
+}
