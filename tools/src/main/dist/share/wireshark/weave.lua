@@ -40,6 +40,7 @@ local m = {
         [7] = "overlay control",
         [8] = "identity",
         [9] = "keyring",
+        [12] = "membership",
     }),
     channel = ProtoField.string("weave.channel", "Channel"),
     source = ProtoField.string("weave.source", "Source"),
@@ -982,9 +983,11 @@ end
 local KIND_NAMES = {
     [0] = "heartbeat", "heartbeat received", "fragmentation test received", "MTU probe received",
     "gossip", "unicast", "broadcast", "overlay control", "identity", "keyring",
+    [12] = "membership",
 }
 local IDENTITY, IDENTITY_KINDS = 8, 6
 local KEYRING, PROOF_LENGTH = 9, 32
+local MEMBERSHIP, MEMBERSHIP_TYPES = 12, 5
 
 local function add_message(tree, range)
     local kind = range(0, 1):uint()
@@ -1035,7 +1038,11 @@ local function is_message(start, length)
         return length == (kind == 3 and 3 or 1)
     end
     if kind == KEYRING then
-        return length > 1 and length % PROOF_LENGTH == 1
+        -- A member without passwords sends an empty list.
+        return length % PROOF_LENGTH == 1
+    end
+    if kind == MEMBERSHIP then
+        return length >= 2 and start:byte(2) >= 1 and start:byte(2) <= MEMBERSHIP_TYPES
     end
     if kind == IDENTITY then
         return length >= 2 and start:byte(2) >= 1 and start:byte(2) <= IDENTITY_KINDS
