@@ -16,7 +16,10 @@ public interface NodeBypass extends AutoCloseable {
     /** The verdict on the netfilter rules. */
     BypassState state();
 
-    /** Sets the endpoint program for frames that are delivered past a container's port. */
+    /**
+     * Sets the endpoint program for frames that are delivered past a container's port. The caller
+     * holds the enforcer's lock, so this must not wait for anything that sets the {@link #state}.
+     */
     void guardBy(BpfProgram guard);
 
     /** Releases that program, before it is closed. */

@@ -31,6 +31,13 @@ final class OnDemandBypass implements NodeBypass {
     private final Function<BypassState, WatchedBypass> starter;
     private final BypassState state = new BypassState(BypassState.UNWATCHED);
     private final Duration interval;
+
+    /**
+     * Protects {@link #guard} and changes of {@link #current}. The enforcer calls {@link #guardBy}
+     * with its lock held, and a start or stop needs that lock while it holds this object's.
+     */
+    private final Object guardLock = new Object();
+
     private volatile WatchedBypass current = IDLE;
     private BpfProgram guard;
     private boolean ignoresIdleness;
@@ -65,10 +72,7 @@ final class OnDemandBypass implements NodeBypass {
         try {
             if (isBusy && remaining == 0) {
                 remaining = LINGER;
-                current = starter.apply(state);
-                if (guard != null) {
-                    current.guardBy(guard);
-                }
+                use(starter.apply(state));
             } else if (isBusy && current.programs().isPresent()) {
                 remaining = LINGER;
             } else if (remaining > 0 && --remaining == 0) {
@@ -81,6 +85,17 @@ final class OnDemandBypass implements NodeBypass {
         } catch (RuntimeException e) {
             LOG.log(Level.ERROR, "the bridge bypass failed: " + e.getMessage(), e);
         }
+    }
+
+    private void use(WatchedBypass next) {
+        synchronized (guardLock) {
+            current = next;
+            if (guard != null) {
+                next.guardBy(guard);
+            }
+        }
+        // Endpoint programs may have changed since its start inspected the ports.
+        next.guardsChanged();
     }
 
     @Override
@@ -105,9 +120,11 @@ final class OnDemandBypass implements NodeBypass {
     }
 
     @Override
-    public synchronized void removeGuard() {
-        guard = null;
-        current.removeGuard();
+    public void removeGuard() {
+        synchronized (guardLock) {
+            guard = null;
+            current.removeGuard();
+        }
     }
 
     @Override
@@ -117,15 +134,17 @@ final class OnDemandBypass implements NodeBypass {
 
     /** Until the bypass has the program, frames go through the port, where policy applies too. */
     @Override
-    public synchronized void guardBy(BpfProgram program) {
-        guard = program;
-        current.guardBy(program);
+    public void guardBy(BpfProgram program) {
+        synchronized (guardLock) {
+            guard = program;
+            current.guardBy(program);
+        }
     }
 
     @Override
     public synchronized void close() {
         WatchedBypass running = current;
-        current = IDLE;
+        use(IDLE);
         running.close();
     }
 }
