@@ -66,6 +66,12 @@ final class FirewalldReload {
         }
     }
 
+    /**
+     * @param obstacle the difference that prevents a reload
+     * @param added the settings that exist only at runtime
+     */
+    private record Differences(Optional<String> obstacle, List<Setting> added) {}
+
     /** The zone and the policy of these names take their permanent settings. */
     FirewalldReload(FirewallCmd cmd, String zone, String policy) {
         this.cmd = cmd;
@@ -76,9 +82,22 @@ final class FirewalldReload {
      * @return the difference that has prevented the reload; empty after a reload
      */
     Optional<String> run() {
+        Differences differences = FirewallCmd.retryingRaces(this::compare);
+        if (differences.obstacle.isEmpty()) {
+            try {
+                cmd.run("--reload");
+            } finally {
+                // A reload that has failed or was interrupted may have discarded them too.
+                restore(differences.added);
+            }
+        }
+        return differences.obstacle;
+    }
+
+    private Differences compare() {
         Optional<String> obstacle = otherDifference();
         if (obstacle.isPresent()) {
-            return obstacle;
+            return new Differences(obstacle, List.of());
         }
         Set<Setting> permanent = settings(List.of("--permanent"));
         Set<Setting> runtime = settings(List.of());
@@ -92,11 +111,7 @@ final class FirewalldReload {
                 Stream.concat(pending, added.stream().filter(one -> one.option().isEmpty()))
                         .map(Setting::toString)
                         .findFirst();
-        if (obstacle.isEmpty()) {
-            cmd.run("--reload");
-            restore(added);
-        }
-        return obstacle;
+        return new Differences(obstacle, added);
     }
 
     private Optional<String> otherDifference() {

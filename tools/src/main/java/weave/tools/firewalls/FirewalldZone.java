@@ -5,6 +5,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -181,13 +182,21 @@ final class FirewalldZone {
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.filter(one -> one.toString().endsWith(".xml")).toList()) {
                 boolean isOwn = file.equals(zoneFile()) || file.equals(policyFile());
-                String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-                if (!isOwn && naming.matcher(text).find()) {
+                if (!isOwn && naming.matcher(textIfPresent(file)).find()) {
                     found.add(file);
                 }
             }
         }
         return found;
+    }
+
+    /** Another process may have deleted the file since its folder was listed. */
+    private static String textIfPresent(Path file) throws IOException {
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1);
+        } catch (NoSuchFileException _) {
+            return "";
+        }
     }
 
     /**
@@ -243,11 +252,19 @@ final class FirewalldZone {
         delete(policyFile(), "--delete-policy=" + policy(), isRunning);
         delete(zoneFile(), "--delete-zone=" + name(), isRunning);
         // Without its interface the zone has no effect, and the next reload drops it.
-        if (isRunning && cmd.words("--get-zones").contains(name()) && reload().isPresent()) {
-            cmd.run("--zone=" + name(), "--remove-interface=" + bridge);
+        if (isRunning && isLoaded() && reload().isPresent()) {
+            var _ = FirewallCmd.retryingRaces(this::unbind);
         }
         Files.delete(marker);
         return List.of();
+    }
+
+    private boolean isLoaded() {
+        return cmd.words("--get-zones").contains(name());
+    }
+
+    private String unbind() {
+        return isLoaded() ? cmd.run("--zone=" + name(), "--remove-interface=" + bridge) : "";
     }
 
     private void delete(Path file, String option, boolean isRunning) throws IOException {

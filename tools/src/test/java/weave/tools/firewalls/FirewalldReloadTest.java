@@ -1,13 +1,20 @@
 package weave.tools.firewalls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import weave.tools.host.firewall.FirewallException;
 
 class FirewalldReloadTest {
     private static final String PUBLIC =
@@ -26,12 +33,23 @@ class FirewalldReloadTest {
             new HashMap<>(Map.of("--list-all-zones", SAVED, "--permanent --list-all-zones", SAVED));
     private final List<String> changes = new ArrayList<>();
 
+    /** The errors with which the next runs of a command fail. */
+    private final Map<String, Queue<String>> errors = new HashMap<>();
+
+    private void fail(String command, int times, String error) {
+        errors.put(command, new ArrayDeque<>(Collections.nCopies(times, error)));
+    }
+
     private Optional<String> reload() {
         FirewallCmd cmd =
                 arguments -> {
                     String command = String.join(" ", arguments);
                     if (!command.contains("--list-") && !command.contains("--get-")) {
                         changes.add(command);
+                    }
+                    String error = errors.getOrDefault(command, new ArrayDeque<>()).poll();
+                    if (error != null) {
+                        throw new FirewallException(error.formatted(command));
                     }
                     return answers.getOrDefault(command, "");
                 };
@@ -63,6 +81,42 @@ class FirewalldReloadTest {
 
         assertEquals(Optional.empty(), reload());
         assertEquals(List.of("--reload"), changes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--permanent --list-all-zones, INVALID_ZONE: weaved",
+        "--permanent --list-all-policies, INVALID_POLICY: weaved-out",
+        "--list-all-zones, INVALID_ZONE: libvirt",
+        "--permanent --ipset=banned --get-entries, INVALID_IPSET: banned",
+        "--permanent --list-all-zones, Method getSettings2 doesn't exist"
+    })
+    void shouldReloadOnceWhenANameVanishesDuringAQuery(String query, String error) {
+        answers.put("--get-ipsets", "banned\n");
+        answers.put("--permanent --get-ipsets", "banned\n");
+        fail(query, 2, "firewall-cmd %s: Error: " + error);
+
+        assertEquals(Optional.empty(), reload());
+        assertEquals(List.of("--reload"), changes);
+    }
+
+    @Test
+    void shouldNotReloadWhenAQueryKeepsFailingOrTimesOut() {
+        fail("--list-all-zones", FirewallCmd.ATTEMPTS, "firewall-cmd %s: Error: INVALID_ZONE: a");
+        assertThrows(FirewallException.class, this::reload);
+
+        fail("--list-all-zones", 1, "firewall-cmd timed out after 30 s");
+        assertThrows(FirewallException.class, this::reload);
+        assertEquals(List.of(), changes);
+    }
+
+    @Test
+    void shouldAddRuntimeSettingsAgainWhenTheReloadIsInterrupted() {
+        answers.put("--list-all-zones", PUBLIC.formatted("", "http ssh", "no", ""));
+        fail("--reload", 1, "interrupted while firewall-cmd ran");
+
+        assertThrows(FirewallException.class, this::reload);
+        assertEquals(List.of("--reload", "--zone=public --add-service=http"), changes);
     }
 
     @Test
