@@ -81,7 +81,7 @@ final class Shutdown {
             return Optional.of(await(node, config));
         }
         disown();
-        node.close();
+        StopDeadline.OF_PROCESS.run(Weaved.FAILED, node::close);
         return Optional.empty();
     }
 
@@ -101,28 +101,34 @@ final class Shutdown {
         if (ending.isFailure()) {
             LOG.log(Level.ERROR, ending.failure());
         }
-        node.close();
+        int status = ending.isFailure() ? Weaved.FAILED : Weaved.OK;
+        StopDeadline.OF_PROCESS.run(status, node::close);
         if (ending.reset()) {
             // Whatever is left, nobody shall start it again: the status is that of a stop.
             HostReset.runAndNote(config);
         }
         LOG.log(Level.INFO, "*** exiting");
-        return ending.isFailure() ? Weaved.FAILED : Weaved.OK;
+        return status;
     }
 
     private void signalled() {
-        if (start != null) {
-            LOG.log(Level.INFO, "=== received SIGINT/SIGTERM ===");
-            closeNode();
-            LOG.log(Level.INFO, "*** exiting");
+        CompletableFuture<Node> started = start;
+        if (started != null) {
+            StopDeadline.OF_PROCESS.run(
+                    Weaved.OK,
+                    () -> {
+                        LOG.log(Level.INFO, "=== received SIGINT/SIGTERM ===");
+                        closeNode(started);
+                        LOG.log(Level.INFO, "*** exiting");
+                    });
         }
         // Without this the JVM reports the signal as its exit status, as if we had not heard it.
         Runtime.getRuntime().halt(Weaved.OK);
     }
 
-    private void closeNode() {
+    private static void closeNode(CompletableFuture<Node> started) {
         try {
-            start.get(START_SECONDS_MAX, TimeUnit.SECONDS).close();
+            started.get(START_SECONDS_MAX, TimeUnit.SECONDS).close();
         } catch (ExecutionException refused) {
             // A start that fails closes what it has opened.
         } catch (TimeoutException | InterruptedException e) {

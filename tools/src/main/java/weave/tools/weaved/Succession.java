@@ -257,10 +257,10 @@ final class Succession {
             }
             running = Optional.empty();
             shutdown.disown();
-            handover.retreat(!inheritance.peek(Resource.TAP).isEmpty());
+            inTime(() -> handover.retreat(!inheritance.peek(Resource.TAP).isEmpty()));
             try {
                 successor.offer(inheritance, manager.variables());
-                successor.awaitStart(node::close);
+                successor.awaitStart(() -> inTime(node::close));
                 LOG.log(Level.INFO, "The new daemon has taken over");
                 manager.tellSuccessor(successor.pid());
                 return Optional.empty();
@@ -271,10 +271,14 @@ final class Succession {
             }
             successor.close();
             inheritance.discard(Resource.TAP);
-            node.close();
+            inTime(node::close);
             awaitRelease(config.node());
             return Optional.of(shutdown.start(config, inheritance, () -> {}));
         }
+    }
+
+    private static void inTime(Runnable stopping) {
+        StopDeadline.OF_PROCESS.run(Weaved.FAILED, stopping);
     }
 
     /** The kernel closes the descriptors of a process that has died one after the other. */

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.testkit.Await;
@@ -234,9 +233,7 @@ final class Host implements AutoCloseable {
 
     void awaitExit() {
         try {
-            if (!daemon.waitFor(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                throw new AssertionError(nickname + " still runs after " + EXIT_TIMEOUT);
-            }
+            new DaemonExit(nickname, daemon, log).await(EXIT_TIMEOUT);
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
