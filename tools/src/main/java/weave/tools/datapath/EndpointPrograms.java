@@ -23,6 +23,7 @@ import weave.kernel.vxlan.BridgeBypass;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.host.monitor.HostState;
+import weave.tools.support.Plural;
 
 /**
  * Owns the daemon's {@link PolicyEnforcer}. With network policy it is always open, and the policy
@@ -354,7 +355,9 @@ final class EndpointPrograms implements AutoCloseable {
         int count = PolicyEnforcer.removeAll(bridge);
         bypass.guardsChanged();
         closeEnforcer();
-        LOG.log(Level.INFO, "removed the endpoint programs from " + count + " interfaces");
+        LOG.log(
+                Level.INFO,
+                "removed the endpoint programs from " + Plural.count(count, "interface"));
         return true;
     }
 

@@ -19,6 +19,7 @@ import weave.core.policy.Side;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.Drop;
 import weave.linux.LinuxException;
+import weave.tools.support.Plural;
 import weave.tools.support.http.EventStream;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
@@ -199,8 +200,7 @@ public final class DropWatch implements AutoCloseable {
                 + (isEgress ? outside : inside)
                 + (drop.destination() == 0 ? "" : " port " + drop.destination())
                 + ", "
-                + packets
-                + (packets == 1 ? " packet" : " packets")
+                + Plural.count(packets, "packet")
                 + " "
                 + (isEgress ? "leaving" : "arriving")
                 + ", by "

@@ -26,6 +26,7 @@ import weave.tools.datapath.EndpointService;
 import weave.tools.host.SwitchPorts;
 import weave.tools.mesh.hosts.KnownHosts;
 import weave.tools.support.HostException;
+import weave.tools.support.Plural;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.task.Scheduler;
@@ -312,7 +313,9 @@ public final class PolicyService implements Service, WorkloadListener {
     private String dropped() {
         return drops.byPolicy().entrySet().stream()
                 .sorted((one, other) -> Long.compare(other.getValue(), one.getValue()))
-                .map(one -> "  " + one.getValue() + " packets blocked by " + one.getKey() + "\n")
+                .map(one ->
+                        "  %s blocked by %s\n"
+                                .formatted(Plural.count(one.getValue(), "packet"), one.getKey()))
                 .collect(Collectors.joining());
     }
 

@@ -9,6 +9,7 @@ import java.util.function.LongSupplier;
 import weave.core.policy.Remote;
 import weave.core.policy.Workload;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.support.Plural;
 
 /** Counts and describes the packets that source verification has dropped. Thread-safe. */
 final class SpoofedDrops {
@@ -39,10 +40,9 @@ final class SpoofedDrops {
         total += packets;
         expire();
         bySender.put(name, new Latest(source, nanoTime.getAsLong()));
-        return "blocked %d %s from %s with %s, by %s; a router needs %s"
+        return "blocked %s from %s with %s, by %s; a router needs %s"
                 .formatted(
-                        packets,
-                        packets == 1 ? "packet" : "packets",
+                        Plural.count(packets, "packet"),
                         name,
                         source,
                         REASON,

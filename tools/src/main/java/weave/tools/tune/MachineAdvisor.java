@@ -3,6 +3,7 @@ package weave.tools.tune;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import weave.tools.support.Plural;
 
 /** Derives advice on the whole host: CPU governor, socket buffers and huge pages. */
 final class MachineAdvisor {
@@ -43,8 +44,8 @@ final class MachineAdvisor {
             advisor.raise(
                     Machine.BACKLOG,
                     BACKLOG,
-                    "the kernel has dropped %d packets from full input queues"
-                            .formatted(machine.backlogDrops()));
+                    "the kernel has dropped %s from full input queues"
+                            .formatted(Plural.count(machine.backlogDrops(), "packet")));
         }
         advisor.hugePages(daemon);
         return advisor.advice;

@@ -3,6 +3,7 @@ package weave.tools.tune;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import weave.tools.support.Plural;
 import weave.tools.tune.Setting.Kind;
 
 /** Derives advice on one NIC: offloads, queues, RSS, rings and interrupts. */
@@ -115,7 +116,8 @@ final class NicAdvisor {
                                     nic.rxRing().current(),
                                     nic.rxRing().max(),
                                     nic.drops() > 0
-                                            ? ", and has dropped " + nic.drops() + " packets"
+                                            ? ", and has dropped "
+                                                    + Plural.count(nic.drops(), "packet")
                                             : ""),
                     "one GSO frame arrives as about 45 packets, so a short ring overflows in"
                             + " bursts",

@@ -64,7 +64,7 @@ class DomainReportsIT {
                             .anyMatch(line ->
                                     line.contains("  " + SHORT_LIVED) && line.contains("allowed")),
                     flows);
-            await(() -> one.get("/policy"), "packets blocked by Admin policy egress, rule rest");
+            await(() -> one.get("/policy"), " blocked by Admin policy egress, rule rest");
             assertHas(one.get("/policy"), "outgoing: allowed unless denied by Admin policy egress");
         }
     }

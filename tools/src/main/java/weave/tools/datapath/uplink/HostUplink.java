@@ -24,6 +24,7 @@ import weave.gossip.mesh.ControlLoop;
 import weave.kernel.uplink.UplinkFollower;
 import weave.linux.LinuxException;
 import weave.tools.support.HostException;
+import weave.tools.support.Plural;
 import weave.xdp.port.Arrival;
 import weave.xdp.port.Departure;
 import weave.xdp.port.UplinkSample;
@@ -130,8 +131,11 @@ public final class HostUplink implements AutoCloseable {
         if (uplink.shares().size() < tuning.queues()) {
             LOG.log(
                     Level.WARNING,
-                    "Uplink: the dataplane has %d queues instead of %d, limited by the queues of %s"
-                            .formatted(uplink.shares().size(), tuning.queues(), device.name()));
+                    "Uplink: the dataplane has %s instead of %d, limited by the queues of %s"
+                            .formatted(
+                                    Plural.count(uplink.shares().size(), "queue"),
+                                    tuning.queues(),
+                                    device.name()));
         }
         uplink.opener
                 .refusals()

@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import weave.tools.support.Plural;
 
 /** What is wrong with an uplink, for status; each change is logged once. For the control thread. */
 final class UplinkHealth {
@@ -105,10 +106,10 @@ final class UplinkHealth {
         if (queuesUnserved > 0) {
             now.add(
                     "no memory is reserved for "
-                            + queuesUnserved
-                            + " queues of "
+                            + Plural.count(queuesUnserved, "queue")
+                            + " of "
                             + device
-                            + ", so their traffic is received through UDP sockets: stop weaved, set"
+                            + ", so that traffic is received through UDP sockets: stop weaved, set"
                             + " the queues with ethtool -L, and start it again");
         }
         for (String warning : now) {
