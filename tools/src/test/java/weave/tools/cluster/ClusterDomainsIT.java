@@ -2,7 +2,6 @@ package weave.tools.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static weave.tools.domains.DnsMessages.A;
 
 import java.net.DatagramPacket;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Seed;
@@ -30,6 +30,7 @@ import weave.tools.domains.MockSites;
 /** Rules with domain names, which CoreDNS resolves by asking a server outside the cluster. */
 @InCluster
 @Tag("policy")
+@EnabledIf("hasIpv4Dns")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterDomainsIT {
     private static final String KUBE_DNS = "10.96.0.10";
@@ -58,9 +59,12 @@ class ClusterDomainsIT {
     private String coreDnsPod;
     private int addresses;
 
+    static boolean hasIpv4Dns() {
+        return Family.primary() == Family.IPV4;
+    }
+
     @BeforeAll
     void deploy(Cluster shared) throws Exception {
-        assumeTrue(Family.primary() == Family.IPV4, "the cluster's DNS has an IPv6 address");
         cluster = shared;
         daemons = keep(new Daemons(cluster));
         space = keep(new Workspace(cluster, "domains"));
