@@ -12,9 +12,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /**
  * Sleeve by AF_XDP, on one side or on both, in every mode that a veth has. All tests use the same
@@ -98,7 +98,6 @@ class UplinkIT {
     @CsvSource({
         "xdp, sockets",
         "sockets --password=secret, xdp --password=secret --xdp-mode=copy",
-        "xdp --password=secret, xdp --password=secret",
         "xdp --xdp-mode=generic, xdp --xdp-mode=generic"
     })
     void shouldCarryAllTraffic(String flagsOfOne, String flagsOfTwo) throws Exception {
@@ -124,7 +123,6 @@ class UplinkIT {
     @ParameterizedTest
     @CsvSource({
         "xdp, --datapath=vxlan",
-        "xdp --xdp-mode=generic, --datapath=vxlan",
         "xdp --queues=2 --password=secret --trusted-subnets=10.98.0.0/24, --password=secret"
                 + " --trusted-subnets=10.98.0.0/24 --datapath=vxlan"
     })
@@ -190,8 +188,7 @@ class UplinkIT {
     @ParameterizedTest
     @CsvSource({
         "xdp --queues=2 --threads=dedicated, xdp --queues=4 --threads=shared",
-        "xdp --queues=3 --password=secret, xdp --queues=4 --password=secret",
-        "sockets --queues=2 --password=secret, xdp --queues=4 --password=secret"
+        "xdp --queues=3 --password=secret, xdp --queues=4 --password=secret"
     })
     void shouldCarryAllTrafficByEveryQueue(String flagsOfOne, String flagsOfTwo) throws Exception {
         start(flagsOfOne, flagsOfTwo);
@@ -247,9 +244,12 @@ class UplinkIT {
     }
 
     /** Datagrams of several frames, and a relay with an uplink on one side and a socket beyond. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void shouldCarryJumboFramesAndRelay(int queues) throws Exception {
+    @Test
+    void shouldCarryJumboFramesAndRelay() throws Exception {
+        carryJumboFramesAndRelay(2);
+    }
+
+    private void carryJumboFramesAndRelay(int queues) throws Exception {
         setMtu(JUMBO_MTU);
         String flags = "xdp --no-discovery --queues=" + queues;
         start(flags, flags);
@@ -266,6 +266,20 @@ class UplinkIT {
 
         three.terminate();
         setMtu(Lab.ETHERNET_MTU);
+    }
+
+    /** The other tests have each of these settings, but not together. */
+    @Test
+    @Soak
+    void shouldCarryAllTrafficWhenSettingsAreCombinedOtherwise() throws Exception {
+        shouldCarryAllTraffic("xdp --password=secret", "xdp --password=secret");
+        stop();
+        shouldCarryAllTrafficWithAKernelDatapath("xdp --xdp-mode=generic", "--datapath=vxlan");
+        stop();
+        shouldCarryAllTrafficByEveryQueue(
+                "sockets --queues=2 --password=secret", "xdp --queues=4 --password=secret");
+        stop();
+        carryJumboFramesAndRelay(1);
     }
 
     private void setMtu(int mtu) {
