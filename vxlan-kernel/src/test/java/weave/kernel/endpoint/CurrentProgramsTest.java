@@ -16,7 +16,8 @@ import weave.testkit.Privileged;
 @Privileged
 class CurrentProgramsTest {
     private static final int TABLE_SIZE = 1024;
-    private static final LinuxException REFUSAL = new LinuxException("load", Errno.E2BIG);
+
+    private final LinuxException refusal = new LinuxException("load", Errno.E2BIG);
 
     @Test
     void shouldStartWithoutAdoptedAddressesWhenTheKernelRefusesTheDomainStages() {
@@ -28,7 +29,7 @@ class CurrentProgramsTest {
                 try (CurrentPrograms programs = new CurrentPrograms(maps, () -> load(maps))) {
                     assertNotNull(programs.of(ProgramHook.FROM_CONTAINER));
                     assertTrue(programs.learning().isEmpty());
-                    assertEquals(Optional.of(REFUSAL.getMessage()), programs.unsupported());
+                    assertEquals(Optional.of(refusal.getMessage()), programs.unsupported());
                     assertFalse(maps.has(Table.DNS_PORTS));
                     assertEquals(id(predecessor, Table.CONNECTIONS), id(maps, Table.CONNECTIONS));
                 }
@@ -36,9 +37,9 @@ class CurrentProgramsTest {
         }
     }
 
-    private static LoadedPrograms load(EndpointMaps maps) {
+    private LoadedPrograms load(EndpointMaps maps) {
         if (maps.hasDomains()) {
-            throw REFUSAL;
+            throw refusal;
         }
         return new LoadedPrograms(maps, new HostIdentity(), ContextOffsets.REAL);
     }
