@@ -17,6 +17,7 @@ import weave.tools.flows.policy.Observation;
 import weave.tools.flows.policy.Observation.Category;
 import weave.tools.flows.policy.PolicySuggestion;
 import weave.tools.mesh.hosts.KnownHosts;
+import weave.tools.support.Plural;
 import weave.tools.support.TerminalText;
 import weave.tools.support.http.BareHttp;
 
@@ -82,7 +83,7 @@ final class FlowPolicies {
                         + " would block "
                         + blocked.size()
                         + " of "
-                        + Coverage.count(total, "flow")
+                        + Plural.count(total, "flow")
                         + " "
                         + period);
         if (total == 0) {
@@ -93,7 +94,7 @@ final class FlowPolicies {
         if (!undecided.isEmpty()) {
             warn(
                     "cannot decide "
-                            + Coverage.count(undecided.size(), "flow")
+                            + Plural.count(undecided.size(), "flow")
                             + " without a domain name or node labels, such as "
                             + TerminalText.oneLine(
                                     undecided.getFirst().source().displayName()
@@ -113,12 +114,7 @@ final class FlowPolicies {
 
     private void warn(String action, List<Flow> flows, Category category) {
         if (!flows.isEmpty()) {
-            warn(
-                    action
-                            + " "
-                            + Coverage.count(flows.size(), "flow")
-                            + ": "
-                            + category.description());
+            warn(action + " " + Plural.count(flows.size(), "flow") + ": " + category.description());
         }
     }
 

@@ -13,6 +13,7 @@ import weave.tools.cli.flows.FlowTable;
 import weave.tools.cli.flows.InlineJson;
 import weave.tools.flows.model.FlowQuery;
 import weave.tools.flows.model.FlowReport;
+import weave.tools.support.Plural;
 
 /** {@code weave flows}. */
 @Command(
@@ -79,7 +80,7 @@ final class FlowsCommand extends Subcommand {
         print(report);
         if (!isJson) {
             weave.complain(
-                    Coverage.count(report.flows().size(), "flow")
+                    Plural.count(report.flows().size(), "flow")
                             + " from "
                             + Coverage.period(report));
         }

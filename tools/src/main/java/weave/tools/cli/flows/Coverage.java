@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowReport;
+import weave.tools.support.Plural;
 import weave.tools.support.TerminalText;
 
 /** Describes the traffic that a report covers, and the traffic that it misses. */
@@ -23,7 +24,10 @@ public final class Coverage {
         String length = Duration.between(from, to).toString().substring("PT".length());
         return "%s to %s (%s) on %s"
                 .formatted(
-                        from, to, length.toLowerCase(Locale.ROOT), count(report.hosts(), "host"));
+                        from,
+                        to,
+                        length.toLowerCase(Locale.ROOT),
+                        Plural.count(report.hosts(), "host"));
     }
 
     /** One line for each reason why the report is incomplete. */
@@ -33,17 +37,19 @@ public final class Coverage {
         if (report.omitted() > 0) {
             lines.add(
                     "incomplete: "
-                            + count(report.omitted(), "flow")
+                            + Plural.count(report.omitted(), "flow")
                             + " exceeded the report's size; narrow it with --namespace or --since");
         }
         if (report.lostPackets() > 0) {
-            lines.add("overflow: a full table missed " + count(report.lostPackets(), "packet"));
+            lines.add(
+                    "overflow: a full table missed "
+                            + Plural.count(report.lostPackets(), "packet"));
         }
         long summed = report.flows().stream().filter(Flow::isOverflow).count();
         if (summed > 0) {
             lines.add(
                     "overflow: "
-                            + count(summed, "flow")
+                            + Plural.count(summed, "flow")
                             + " had too many ports or peers to record separately");
         }
         return lines;
@@ -57,11 +63,6 @@ public final class Coverage {
                 + (byReason.isEmpty()
                         ? "no host records them"
                         : String.join("; ", byReason.values()));
-    }
-
-    /** A number with a noun that has a regular plural. */
-    public static String count(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
     }
 
     static Instant instant(long millis) {

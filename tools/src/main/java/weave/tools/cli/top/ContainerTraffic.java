@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import weave.tools.support.Plural;
 
 /**
  * What containers send and receive, as the daemon's metrics have it.
@@ -97,7 +98,7 @@ public record ContainerTraffic(
         page.append(
                 line(
                         "%s, out %sbit/s, in %sbit/s%n%n",
-                        rates.size() == 1 ? "1 container" : rates.size() + " containers",
+                        Plural.count(rates.size(), "container"),
                         si(rates.stream().mapToDouble(Rate::bitsOut).sum()),
                         si(rates.stream().mapToDouble(Rate::bitsIn).sum())));
         page.append(line(row, HEAD, "ADDRESS", "OUT bit/s", "packets/s", "IN bit/s", "packets/s"));

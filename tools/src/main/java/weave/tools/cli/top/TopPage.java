@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import weave.tools.support.Plural;
 
 /** The rates as a page of text. */
 final class TopPage {
@@ -26,7 +27,7 @@ final class TopPage {
                 line(
                         "weaved %d: %s, out %sbit/s %sdgram/s, in %sbit/s %sdgram/s%n",
                         processId,
-                        all.size() == 1 ? "1 connection" : all.size() + " connections",
+                        Plural.count(all.size(), "connection"),
                         si(sum(all, Rates.Connection::bytesSent) * BITS),
                         si(sum(all, Rates.Connection::datagramsSent)),
                         si(sum(all, Rates.Connection::bytesReceived) * BITS),
