@@ -155,7 +155,7 @@
                         </configuration>
                     </execution>
                     <execution>
-                        <!-- Of Bouncy Castle's 6000 classes, 34 are used. The signature over all of
+                        <!-- Of Bouncy Castle's 6000 classes, few are used. The signature over all of
                              them is as long, and the JVM would read and keep it in every daemon. -->
                         <id>bouncycastle</id>
                         <phase>prepare-package</phase>
@@ -164,7 +164,7 @@
                         </goals>
                         <configuration>
                             <includeArtifactIds>bcprov-jdk18on</includeArtifactIds>
-                            <includes>org/bouncycastle/*.class,org/bouncycastle/util/**,org/bouncycastle/crypto/*.class,org/bouncycastle/crypto/constraints/*.class,org/bouncycastle/crypto/digests/*.class,org/bouncycastle/crypto/engines/*.class,org/bouncycastle/crypto/macs/*.class,org/bouncycastle/crypto/params/*.class,org/bouncycastle/math/raw/*.class,org/bouncycastle/math/ec/rfc*/*.class</includes>
+                            <includes>org/bouncycastle/*.class,org/bouncycastle/asn1/ASN1Encodable.class,org/bouncycastle/asn1/ASN1Object.class,org/bouncycastle/asn1/x9/X9ECParameters.class,org/bouncycastle/asn1/x9/X9ObjectIdentifiers.class,org/bouncycastle/util/**,org/bouncycastle/crypto/*.class,org/bouncycastle/crypto/constraints/*.class,org/bouncycastle/crypto/digests/*.class,org/bouncycastle/crypto/engines/*.class,org/bouncycastle/crypto/macs/*.class,org/bouncycastle/crypto/params/*.class,org/bouncycastle/math/raw/*.class,org/bouncycastle/math/ec/rfc*/*.class</includes>
                             <outputDirectory>${project.build.directory}/bouncycastle</outputDirectory>
                         </configuration>
                     </execution>

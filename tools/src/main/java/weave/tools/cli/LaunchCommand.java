@@ -1,5 +1,6 @@
 package weave.tools.cli;
 
+import weave.tools.daemon.config.WrittenArguments;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -144,7 +145,7 @@ final class LaunchCommand extends Subcommand {
 
     private boolean differs(String byDefault, String... names) {
         String installed = weave.installation().value(names).orElse(byDefault);
-        return Installation.lastValue(flags, names)
+        return WrittenArguments.lastValue(flags, names)
                 .filter(value -> !value.isBlank() && !value.equals(installed))
                 .isPresent();
     }
@@ -333,7 +334,7 @@ final class LaunchCommand extends Subcommand {
 
     /** Where the daemon will listen: as its own flag says, else as for every command. */
     private HttpAddress address() {
-        String given = Installation.lastValue(flags, HTTP_ADDRESS).orElse(null);
+        String given = WrittenArguments.lastValue(flags, HTTP_ADDRESS).orElse(null);
         if (given == null) {
             return weave.address(
                     weave.chosenAddress()
@@ -370,8 +371,8 @@ final class LaunchCommand extends Subcommand {
 
     /** The value of a flag: the last one of the command line, else of the configuration. */
     private Optional<String> given(String... names) {
-        return Installation.lastValue(flags, names)
-                .or(() -> Installation.lastValue(configured, names));
+        return WrittenArguments.lastValue(flags, names)
+                .or(() -> WrittenArguments.lastValue(configured, names));
     }
 
     private static boolean answers(WeaveClient client) {

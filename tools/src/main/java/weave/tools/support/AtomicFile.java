@@ -1,5 +1,7 @@
 package weave.tools.support;
 
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.channels.FileChannel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +19,34 @@ public final class AtomicFile {
 
     public static void replace(Path file, String text) throws IOException {
         replace(file, next -> Files.writeString(next, text, StandardCharsets.UTF_8));
+    }
+
+    /** Returns when the content is on disk, in a file that only its owner can read. */
+    public static void replacePrivately(Path file, byte[] content) throws IOException {
+        var mode = PosixFilePermissions.fromString("rw-------");
+        replaceDurably(
+                file,
+                next ->
+                        Files.write(
+                                Files.createFile(next, PosixFilePermissions.asFileAttribute(mode)),
+                                content));
+    }
+
+    /** Returns when the content and the file's new directory entry are on disk. */
+    public static void replaceDurably(Path file, Content content) throws IOException {
+        replace(
+                file,
+                next -> {
+                    content.writeTo(next);
+                    sync(next);
+                });
+        sync(file.toAbsolutePath().getParent());
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
     }
 
     /** After a failure the old file remains, and nothing is left of the attempt. */

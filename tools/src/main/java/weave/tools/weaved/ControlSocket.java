@@ -32,18 +32,18 @@ final class ControlSocket {
         return Optional.of(
                 config.httpAddress() instanceof HttpAddress.Unix(Path path)
                         ? path
-                        : defaultPath(config.bridge()));
+                        : defaultPath("control", config.bridge()));
     }
 
     /**
      * One daemon runs per bridge and network namespace, so the two make the name unique. Both are
      * left out where they are the usual ones, which gives scripts a fixed path.
      */
-    private static Path defaultPath(String bridge) {
+    static Path defaultPath(String purpose, String bridge) {
         String name =
                 bridge.equals(NodeConfig.BRIDGE_DEFAULT)
-                        ? "control"
-                        : "control-" + bridge.replaceAll("[^!-~]", "_");
+                        ? purpose
+                        : purpose + "-" + bridge.replaceAll("[^!-~]", "_");
         String namespace = ServiceRecord.namespaceOf("self");
         Path plain = DIRECTORY.resolve(name + ".sock");
         // A container with its own process 1 looks like the host, but may share the host's /run.

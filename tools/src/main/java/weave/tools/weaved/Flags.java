@@ -61,6 +61,10 @@ public final class Flags {
         try {
             ParseResult result = line.parseArgs(written.texts().toArray(String[]::new));
             options.control.isInstalledService = written.includes(Installation.FILE);
+            options.identity.flagsFile =
+                    options.control.isInstalledService
+                            ? Optional.of(Installation.FILE)
+                            : written.firstFile();
             return new Flags(options, result, warnings, written);
         } catch (UnmatchedArgumentException e) {
             String text = e.getUnmatched().getFirst();

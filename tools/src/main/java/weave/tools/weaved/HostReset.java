@@ -1,5 +1,6 @@
 package weave.tools.weaved;
 
+import weave.tools.membership.MemberFiles;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -110,6 +111,7 @@ public final class HostReset {
         left.addAll(FirewallService.remove(config.node()));
         left.addAll(ConfinementService.remove(config.node().bridge()));
         left.addAll(restoreUplinks(config.node().databasePrefix()));
+        left.addAll(removeIdentity(config.node()));
         left.addAll(removeFiles(config.node().databasePrefix()));
         // A second daemon without Docker must leave the first one's file.
         if (!(config.node().docker() instanceof HttpAddress.Off)) {
@@ -200,6 +202,18 @@ public final class HostReset {
         } catch (FirewallException | LinuxException refused) {
             return List.of("iptables: " + refused.getMessage());
         }
+    }
+
+    private static List<String> removeIdentity(NodeConfig config) {
+        List<String> left = new ArrayList<>();
+        for (Path file : MemberFiles.of(config).all()) {
+            try {
+                Files.deleteIfExists(file);
+            } catch (IOException e) {
+                left.add("cannot delete " + file + ": " + FileTrouble.reason(e));
+            }
+        }
+        return left;
     }
 
     private static List<String> removeFiles(String prefix) {

@@ -93,7 +93,7 @@ public final class Installation {
 
     /** The last value of a flag with these names; empty if it is blank or cannot be read. */
     public Optional<String> value(String... names) {
-        return lastValue(arguments(), names).filter(value -> !value.isBlank());
+        return WrittenArguments.lastValue(arguments(), names).filter(value -> !value.isBlank());
     }
 
     /** The file's arguments; none if it is unreadable or malformed, which the daemon reports. */
@@ -118,23 +118,6 @@ public final class Installation {
             // There are no drop-ins.
         }
         return files.stream().filter(Installation::configuresDaemon).findFirst();
-    }
-
-    /** The value of the last flag with one of these names, in either of its two forms. */
-    public static Optional<String> lastValue(List<String> arguments, String... names) {
-        String value = null;
-        for (int i = 0; i < arguments.size(); i++) {
-            String[] parts = arguments.get(i).split("=", 2);
-            if (!List.of(names).contains(parts[0])) {
-                continue;
-            }
-            if (parts.length == 2) {
-                value = parts[1];
-            } else if (i + 1 < arguments.size()) {
-                value = arguments.get(i + 1);
-            }
-        }
-        return Optional.ofNullable(value);
     }
 
     private Optional<WrittenArguments> written() {

@@ -1,5 +1,7 @@
 package weave.tools.weaved;
 
+import weave.tools.membership.MemberFiles;
+import weave.gossip.membership.HostIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -116,6 +118,7 @@ public final class Node implements AutoCloseable {
     private NettyTransport transport;
     private StateStore store;
     private PeerName name;
+    private Optional<HostIdentity> identity;
     private HostSide host;
     private ForwardingTable routes;
     private Dataplane dataplane;
@@ -239,6 +242,9 @@ public final class Node implements AutoCloseable {
         new Takeover(store).detect(config.databasePrefix());
         PeerNames.Found found = NodeName.find(config, store);
         name = found.name();
+        MemberFiles files = MemberFiles.of(config);
+        identity = files.readIdentity();
+        identity.ifPresent(own -> files.requireUsable(own, name, config.isKubernetesNode()));
         NodeState.persist(store, name);
         LOG.log(Level.INFO, "Peer name " + name + " (" + found.origin() + ")");
     }
@@ -374,7 +380,7 @@ public final class Node implements AutoCloseable {
         services.require("confinement", host::confinement);
         features =
                 new NodeServices(services, scheduler, settings, store, host, dataplane, mesh, loop);
-        findings = features.addAll(neighbours, mtus, this::isReady, inherited);
+        findings = features.addAll(identity, neighbours, mtus, this::isReady, inherited);
     }
 
     /** Traffic stops from here until the neighbours are connected, so little is left to do. */

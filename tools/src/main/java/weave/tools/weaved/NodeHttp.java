@@ -58,7 +58,7 @@ final class NodeHttp {
         Routes control = new Routes(pages);
         StopRoutes.addTo(control, HostReset.leftFile(config), stop);
         services.addRoutes(control);
-        serveApi(findings.observing(control), pages);
+        serveApi(findings.observing(control), pages, scheduler);
         if (!config.statusAddress().equals(config.httpAddress())) {
             Routes status = withPage(config.statusAddress(), pages);
             listen(config.statusAddress(), status, "--status-addr", "status");
@@ -69,14 +69,18 @@ final class NodeHttp {
     }
 
     /** The control socket opens first, so that it is ready when TCP refers a client to it. */
-    private void serveApi(Routes all, Routes status) {
+    private void serveApi(Routes all, Routes status, Scheduler scheduler) {
         HttpAddress address = config.httpAddress();
         Routes served = withPage(address, all);
         Optional<Path> socket = ControlSocket.path(config);
+        ReadOnlyApi api = new ReadOnlyApi();
+        if (address instanceof HttpAddress.Tcp) {
+            closer.add(new RootSocket(config, loop, api, all, socket))
+                    .addTo(served, scheduler.serial());
+        }
         HttpAddress published = address;
         boolean isControlSocket = false;
         if (socket.isPresent()) {
-            ReadOnlyApi api = new ReadOnlyApi();
             HttpAddress unix = new HttpAddress.Unix(socket.get());
             isControlSocket = unix.equals(address);
             Routes privileged = withPage(unix, all);

@@ -1,5 +1,8 @@
 package weave.tools.weaved;
 
+import weave.tools.membership.DialAddresses;
+import weave.tools.membership.MembershipService;
+import weave.gossip.membership.HostIdentity;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -152,11 +155,13 @@ final class NodeServices {
      * @return the findings of all services and of the mesh
      */
     NodeFindings addAll(
+ Optional<HostIdentity> member,
             NeighbourAddresses neighbours,
             NeighbourMtus mtus,
             BooleanSupplier isReady,
             Inheritance inherited) {
         services.add("state", () -> Optional.of(new StateService(store)));
+        var membership = services.require(MembershipService.NAME, () -> membership(member));
         IdentityService identity = new IdentityService(node, mesh);
         services.require("identity", () -> Optional.of(identity));
         var discovery = services.require(DiscoveryService.NAME, this::discovery);
@@ -191,7 +196,8 @@ final class NodeServices {
                                         .addTo(services, host.watch()));
         services.add("docker events", () -> monitor);
         services.add("peers", () -> Optional.of(new PeersService(mesh, store)));
-        services.add(TraversalService.NAME, this::traversal);
+        services.add(TraversalService.NAME, this::traversal)
+                .ifPresent(nat -> membership.orElseThrow().usePublicAddresses(nat::publicAddresses));
         services.add(RoamingService.NAME, this::roaming);
         services.require("kubernetes", () -> kubernetes(ipam, translation, findings));
         services.add("probes", () -> attach.map(here -> probes(here, dns, ring)));
@@ -220,6 +226,12 @@ final class NodeServices {
         host.datapath().ifPresent(datapath -> lines.putAll(datapath.ways()));
         bigTcp.ifPresent(service -> lines.put("BIG TCP", service.status()));
         return lines;
+    }
+
+    private Optional<MembershipService> membership(Optional<HostIdentity> identity) {
+        var addresses =
+                new DialAddresses(node, host.state(), config.of(TraversalOptions.class).advertised());
+        return Optional.of(new MembershipService(node, identity, mesh, loop, scheduler, addresses));
     }
 
     private Optional<BigTcpService> bigTcp() {

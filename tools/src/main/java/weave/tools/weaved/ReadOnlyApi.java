@@ -72,6 +72,11 @@ public final class ReadOnlyApi {
         return tcp;
     }
 
+    /** Sends a client of the routes for root to a socket that serves {@link #forSocket}. */
+    Response referralForRoot(Path socket) {
+        return new ControlRedirect(socket, instance).refusal("as root, use the socket " + socket);
+    }
+
     /** The response would reveal whether a file exists that only root can see. */
     private static boolean namesPath(Request request) {
         return request.all("container").stream().anyMatch(name -> name.contains("/"));

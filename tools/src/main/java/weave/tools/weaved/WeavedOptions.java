@@ -1,5 +1,6 @@
 package weave.tools.weaved;
 
+import weave.tools.daemon.config.IdentityOptions;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -122,6 +123,8 @@ final class WeavedOptions {
     String password;
 
     @Mixin PasswordOptions passwords = new PasswordOptions();
+
+    @Mixin IdentityOptions identity = new IdentityOptions();
 
     @Option(
             names = "--frame-cipher",
@@ -372,7 +375,8 @@ final class WeavedOptions {
                 arguments.name(name),
                 arguments.nickname(nickname),
                 secret,
-                passwords.settings(secret != null),
+                passwords.settings(secret != null, kubernetes.isOn),
+ identity.settings(arguments.databasePrefix(databasePrefix), kubernetes.isOn),
                 arguments.frameCipher(frameCipher),
                 arguments.keyLog(keyLog),
                 arguments.trustedSubnets(trustedSubnets),

@@ -1,5 +1,10 @@
 package weave.tools.cli.client;
 
+import weave.tools.support.http.Response;
+import weave.tools.support.TerminalText;
+import weave.tools.daemon.config.ServiceRecord;
+import java.nio.file.LinkOption;
+import java.nio.file.FileSystemException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.SocketException;
@@ -42,6 +47,46 @@ final class DaemonHttp {
         Reply reply = send(method, path, form);
         Optional<ControlRedirect> redirect = ControlRedirect.in(reply.status(), reply::header);
         return redirect.isEmpty() ? reply : verified(redirect.get()).send(method, path, form);
+    }
+
+    /**
+     * The same daemon on its unix socket, for requests that must not travel over TCP.
+     *
+     * @param referral the route that names the socket
+     * @throws ControlDeniedException if there is none that we can use
+     */
+    DaemonHttp onSocket(String referral) throws IOException {
+        if (address instanceof HttpAddress.Unix) {
+            return this;
+        }
+        Reply reply = send("GET", referral, "");
+        Optional<ControlRedirect> redirect = ControlRedirect.in(reply.status(), reply::header);
+        if (redirect.isEmpty()) {
+            throw new ControlDeniedException(
+                    reply.status() == Response.NOT_FOUND
+                            ? "the running weaved is too old for this command; restart or upgrade it"
+                            : TerminalText.oneLine(reply.body().strip()),
+                    null);
+        }
+        try {
+            if (isTrusted(redirect.get().socket())) {
+                return verified(redirect.get());
+            }
+        } catch (FileSystemException | ControlDeniedException _) {
+            // Reported below.
+        }
+        throw new ControlDeniedException(
+                "this command does not work over TCP, and weaved at "
+                        + address
+                        + " has no socket here: run it as root on the daemon's host or in its"
+                        + " container",
+                null);
+    }
+
+    /** Any local user could be listening on the TCP port while the daemon is down. */
+    private static boolean isTrusted(Path socket) throws IOException {
+        return ServiceRecord.FILE.getParent().equals(socket.getParent())
+                || Files.getAttribute(socket, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(0);
     }
 
     /** Reads a stream line by line, and returns the response's status. */

@@ -52,6 +52,7 @@ public record NodeConfig(
         String nickname,
         byte[] password,
         PasswordSettings passwords,
+        IdentitySettings identity,
         CipherChoice frameCipher,
         Optional<Path> keyLog,
         TrustedSubnets trustedSubnets,
@@ -98,9 +99,9 @@ public record NodeConfig(
                 .build();
     }
 
-    /** Whether a password is configured, directly or in a file. */
+    /** Whether the daemon starts with a password or an identity. It can gain an identity later. */
     public boolean isEncrypted() {
-        return password != null || passwords.file().isPresent();
+        return password != null || passwords.file().isPresent() || identity.isInUse();
     }
 
     /** The firewall of a daemon with this configuration. */

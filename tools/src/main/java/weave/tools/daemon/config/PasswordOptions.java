@@ -21,20 +21,21 @@ public final class PasswordOptions {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Also connect, unencrypted, to peers without a password, while encryption is"
+                    "Also connect, unencrypted, to peers without a password or certificate, while encryption is"
                             + " being enabled in a running mesh.")
     boolean isTransition;
 
     /**
      * @param hasPassword whether {@code --password} or its variable gives one
      */
-    public PasswordSettings settings(boolean hasPassword) {
+    public PasswordSettings settings(boolean hasPassword, boolean isKubernetesNode) {
         if (file != null && hasPassword) {
             throw new UsageException(
                     "--password-file: remove --password and WEAVE_PASSWORD, and put that password"
                             + " into the file");
         }
-        if (isTransition && file == null && !hasPassword) {
+        // Elsewhere, it prepares the host for `weave invite` or `weave join`.
+        if (isTransition && isKubernetesNode && file == null && !hasPassword) {
             throw new UsageException("--encryption-transition: requires --password-file");
         }
         if (file != null && (file.isBlank() || file.startsWith("=") || file.indexOf('\0') >= 0)) {

@@ -1,5 +1,6 @@
 package weave.tools.daemon.config;
 
+import java.util.Optional;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ public final class WrittenArguments {
     private final List<Argument> arguments = new ArrayList<>();
     private final Set<Path> files = new HashSet<>();
     private final Set<Path> filesRead = new HashSet<>();
+    private Path firstFile;
     private boolean isExact;
 
     private WrittenArguments() {}
@@ -67,6 +69,28 @@ public final class WrittenArguments {
         return false;
     }
 
+    /** The value of the last flag with one of these names, in either of its two forms. */
+    public static Optional<String> lastValue(List<String> arguments, String... names) {
+        String value = null;
+        for (int i = 0; i < arguments.size(); i++) {
+            String[] parts = arguments.get(i).split("=", 2);
+            if (!List.of(names).contains(parts[0])) {
+                continue;
+            }
+            if (parts.length == 2) {
+                value = parts[1];
+            } else if (i + 1 < arguments.size()) {
+                value = arguments.get(i + 1);
+            }
+        }
+        return Optional.ofNullable(value);
+    }
+
+    /** The first file that the command line itself names, unless that is a pipe or the like. */
+    public Optional<Path> firstFile() {
+        return Optional.ofNullable(firstFile).filter(Files::isRegularFile);
+    }
+
     private void add(String given, String location, Words.Word word) {
         String argument = DASHES.matcher(PlainText.value(given)).replaceFirst("--");
         int equals = argument.indexOf('=');
@@ -103,6 +127,9 @@ public final class WrittenArguments {
     private void addAll(Path file, String location) {
         if (!files.add(file.toAbsolutePath().normalize())) {
             throw new UsageException(location + ": @" + file + ": the file includes itself");
+        }
+        if (firstFile == null) {
+            firstFile = file.toAbsolutePath();
         }
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(FILE_LENGTH_MAX + 1);

@@ -23,8 +23,13 @@ public final class ReportJson {
     private ReportJson() {}
 
     public static String render(Report report) {
+        return renderValue(report);
+    }
+
+    /** Any record, map or list, in the report's layout. */
+    public static String renderValue(Object value) {
         try {
-            return WRITER.writeValueAsString(report);
+            return WRITER.writeValueAsString(value);
         } catch (JsonProcessingException impossible) {
             throw new AssertionError(impossible);
         }

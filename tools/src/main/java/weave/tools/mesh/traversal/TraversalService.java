@@ -1,5 +1,6 @@
 package weave.tools.mesh.traversal;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +60,11 @@ public final class TraversalService implements Service {
         if (advertises) {
             scheduler.start(resolver);
         }
+    }
+
+    /** This host's addresses as neighbours beyond a NAT see them. On the control loop. */
+    public List<InetAddress> publicAddresses() {
+        return List.copyOf(traversal.publicAddresses());
     }
 
     @Override

@@ -29,11 +29,15 @@ public record ControlRedirect(Path socket, String instance) {
 
     /** The 403 response that carries it. */
     public Response refusal() {
-        return Response.refusal(
-                        Response.FORBIDDEN,
-                        "this address is read-only (--http-read-only): as root or a member of the"
-                                + " group weave, use the weave command or curl --unix-socket "
-                                + socket)
+        return refusal(
+                "this address is read-only (--http-read-only): as root or a member of the"
+                        + " group weave, use the weave command or curl --unix-socket "
+                        + socket);
+    }
+
+    /** The same with another reason. */
+    public Response refusal(String reason) {
+        return Response.refusal(Response.FORBIDDEN, reason)
                 .with(SOCKET, socket.toString())
                 .with(INSTANCE, instance);
     }

@@ -20,6 +20,7 @@ import weave.gossip.text.PlainText;
  * @param parameters of the query and, behind them, of a form in the body
  * @param parts of the path, by the names that the route gives them
  * @param body where the route takes another than a form; else empty
+ * @param isFromRoot whether it came over a unix socket from user 0
  */
 public record Request(
         String method,
@@ -27,7 +28,8 @@ public record Request(
         Map<String, List<String>> parameters,
         Map<String, String> parts,
         HttpHeaders headers,
-        byte[] body) {
+        byte[] body,
+        boolean isFromRoot) {
     private static final int PARAMETERS_MAX = 1_000;
     private static final byte[] NO_BODY = {};
 
@@ -47,7 +49,7 @@ public record Request(
             decode("request", target.substring(question + 1), parameters);
         }
         decode("form", form, parameters);
-        return new Request(method, path(target), parameters, Map.of(), headers, body);
+        return new Request(method, path(target), parameters, Map.of(), headers, body, false);
     }
 
     /** Without the query. */
@@ -67,12 +69,17 @@ public record Request(
         // A plus sign is one, in a path.
         encoded.forEach((name, part) ->
                 decoded.put(name, PlainText.value(plain("request", part.replace("+", "%2B")))));
-        return new Request(method, path, parameters, decoded, headers, body);
+        return new Request(method, path, parameters, decoded, headers, body, isFromRoot);
     }
 
     /** The same with another body. */
     public Request withBody(byte[] content) {
-        return new Request(method, path, parameters, parts, headers, content);
+        return new Request(method, path, parameters, parts, headers, content, isFromRoot);
+    }
+
+    /** The same from a client that the kernel has identified as root. */
+    public Request fromRoot() {
+        return new Request(method, path, parameters, parts, headers, body, true);
     }
 
     /** The value of a header; the first one, if there are several. */

@@ -1,5 +1,8 @@
 package weave.tools.support.http;
 
+import java.io.IOException;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
+import io.netty.channel.Channel;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -79,7 +82,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
                         http.method().equals(HttpMethod.HEAD),
                         http.protocolVersion().equals(HttpVersion.HTTP_1_0),
                         HttpUtil.isKeepAlive(http) && http.decoderResult().isSuccess());
-        answer(http, asked)
+        answer(http, asked, isRoot(context.channel()))
                 .thenAccept(response ->
                         context.executor().execute(() -> write(context, response, asked)));
     }
@@ -90,16 +93,25 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
         context.close();
     }
 
-    private CompletionStage<Response> answer(FullHttpRequest http, Asked asked) {
+    private CompletionStage<Response> answer(FullHttpRequest http, Asked asked, boolean isRoot) {
         Request request;
         try {
             request = read(http);
         } catch (RefusalException e) {
             return CompletableFuture.completedStage(e.response());
         }
-        working = routes.answer(request).toCompletableFuture();
+        working = routes.answer(isRoot ? request.fromRoot() : request).toCompletableFuture();
         return working.thenApply(Objects::requireNonNull)
                 .exceptionally(failure -> failed(asked, failure));
+    }
+
+    private static boolean isRoot(Channel client) {
+        try {
+            return client instanceof EpollDomainSocketChannel unix
+                    && unix.peerCredentials().uid() == 0;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private Request read(FullHttpRequest http) {

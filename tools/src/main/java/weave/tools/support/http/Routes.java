@@ -37,6 +37,21 @@ public final class Routes {
         return this;
     }
 
+    /** A route that only root may call, and only over a unix socket. */
+    public Routes addForRoot(String method, String path, Body body, Handler handler) {
+        return add(
+                method,
+                path,
+                body,
+                request ->
+                        request.isFromRoot()
+                                ? handler.handle(request)
+                                : refusal(
+                                        Response.FORBIDDEN,
+                                        "only root may manage members, and not over TCP; run the"
+                                                + " weave command with sudo on the daemon's host"));
+    }
+
     /** Whether there is a route for this method and pattern. */
     public boolean has(String method, String path) {
         return routes.getOrDefault(path, Map.of()).containsKey(method);

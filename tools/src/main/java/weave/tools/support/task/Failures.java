@@ -18,7 +18,7 @@ public final class Failures {
     }
 
     /** The exception without the wrapper that a future adds. */
-    static Throwable cause(Throwable thrown) {
+    public static Throwable cause(Throwable thrown) {
         boolean isWrapper =
                 thrown instanceof ExecutionException || thrown instanceof CompletionException;
         return isWrapper && thrown.getCause() != null ? thrown.getCause() : thrown;

@@ -1,0 +1,157 @@
+package weave.tools.membership;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import weave.gossip.membership.HostIdentity;
+import weave.gossip.membership.LogRecord;
+import weave.gossip.membership.LogStore;
+import weave.gossip.membership.Membership;
+import weave.gossip.membership.MembershipException;
+import weave.gossip.membership.MeshMembership;
+import weave.gossip.mesh.MeshRouter;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.support.FileTrouble;
+import weave.tools.support.http.RefusalException;
+import weave.tools.support.http.Response;
+
+/**
+ * Gives the running daemon an identity, by founding a network or joining one. The identity is on
+ * disk before the mesh uses it. Used on the control loop.
+ */
+final class Enrolment {
+    private final NodeConfig config;
+    private final MeshRouter mesh;
+    private final LogStore store;
+    private final Executor loop;
+    private final Executor disk;
+    private final InstantSource clock;
+    private CompletableFuture<Membership> change = CompletableFuture.completedFuture(null);
+
+    /**
+     * @param disk runs blocking jobs in order
+     */
+    Enrolment(
+            NodeConfig config,
+            MeshRouter mesh,
+            LogStore store,
+            Executor loop,
+            Executor disk,
+            InstantSource clock) {
+        this.config = config;
+        this.mesh = mesh;
+        this.store = store;
+        this.loop = loop;
+        this.disk = disk;
+        this.clock = clock;
+    }
+
+    /** This host's membership; founds a network if it has none. */
+    CompletableFuture<Membership> currentOrFounded() {
+        if (!change.isDone()) {
+            return change.copy();
+        }
+        if (mesh.membership().current().isPresent()) {
+            return CompletableFuture.completedFuture(mesh.membership().current().get());
+        }
+        requireNoCluster();
+        requireFreeToFound();
+        return adopt(
+                HostIdentity.found(
+                        mesh.name(), config.nickname(), clock.instant(), new SecureRandom()));
+    }
+
+    /** Replaces any earlier identity. */
+    CompletableFuture<Membership> install(HostIdentity identity) {
+        requireNoCluster();
+        if (!identity.certificate().name().equals(mesh.name())) {
+            throw conflict(
+                    "the certificate is for peer %s, but this host is %s"
+                            .formatted(identity.certificate().name(), mesh.name()));
+        }
+        if (!change.isDone()) {
+            throw conflict("another `weave invite` or `weave join` is in progress; try again");
+        }
+        return adopt(identity);
+    }
+
+    /** Whether the file may be ahead of the mesh. */
+    boolean isChanging() {
+        return !change.isDone();
+    }
+
+    private void requireNoCluster() {
+        if (config.isKubernetesNode()) {
+            throw conflict("a Kubernetes cluster has no members; it uses --password-file");
+        }
+    }
+
+    private void requireFreeToFound() {
+        List<MeshMembership.Neighbour> neighbours = mesh.membership().neighbours();
+        List<String> members =
+                neighbours.stream()
+                        .filter(MeshMembership.Neighbour::isOfAnotherNetwork)
+                        .map(MeshMembership.Neighbour::nickName)
+                        .toList();
+        if (!members.isEmpty()) {
+            throw conflict(
+                    "this mesh has a network already, with "
+                            + Listing.some(members)
+                            + "; run `weave invite` on its administrator, and `weave join` here");
+        }
+        List<String> open =
+                neighbours.stream()
+                        .filter(it -> !it.isEncrypted())
+                        .map(MeshMembership.Neighbour::nickName)
+                        .toList();
+        if (!open.isEmpty() && !config.passwords().isTransition()) {
+            throw conflict(
+                    "this would cut off the unencrypted peers ("
+                            + Listing.some(open)
+                            + "); first restart weaved on every host with --encryption-transition,"
+                            + " and remove that flag when all have joined");
+        }
+    }
+
+    private CompletableFuture<Membership> adopt(HostIdentity identity) {
+        change =
+                CompletableFuture.runAsync(() -> write(identity), disk)
+                        .handleAsync((_, failure) -> use(identity, failure), loop);
+        return change.copy();
+    }
+
+    private void write(HostIdentity identity) {
+        IdentityFile file = new IdentityFile(config.identity().file());
+        try {
+            file.write(identity);
+        } catch (IOException e) {
+            throw new RefusalException(
+                    Response.SERVICE_UNAVAILABLE,
+                    "cannot write %s: %s; repair that, and repeat the command"
+                            .formatted(file.path(), FileTrouble.reason(e)));
+        }
+    }
+
+    private Membership use(HostIdentity identity, Throwable failure) {
+        if (failure != null) {
+            throw failure instanceof RuntimeException e ? e : new IllegalStateException(failure);
+        }
+        // A host that joins its network again keeps the revocations that it knows.
+        List<LogRecord> known =
+                mesh.membership().current().map(it -> it.roster().records()).orElse(List.of());
+        try {
+            Membership next = new Membership(identity, known, store, clock);
+            mesh.membership().use(next);
+            return next;
+        } catch (MembershipException e) {
+            throw new IllegalStateException("verified records were refused", e);
+        }
+    }
+
+    static RefusalException conflict(String reason) {
+        return new RefusalException(Response.CONFLICT, reason);
+    }
+}

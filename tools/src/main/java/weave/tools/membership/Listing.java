@@ -1,0 +1,52 @@
+package weave.tools.membership;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import weave.tools.support.TerminalText;
+
+/** Formats names, times and tables for people. */
+final class Listing {
+    private static final int NAMES_MAX = 5;
+
+    private Listing() {}
+
+    /** The first few names, and the number of the others. */
+    static String some(List<String> names) {
+        String first = names.stream().sorted().limit(NAMES_MAX).collect(Collectors.joining(", "));
+        int more = names.size() - NAMES_MAX;
+        return TerminalText.oneLine(more > 0 ? first + " and " + more + " more" : first);
+    }
+
+    /** A duration, rounded to one unit. */
+    static String rough(Duration time) {
+        long seconds = Math.max(0, time.toSeconds());
+        if (seconds < 90) {
+            return seconds + " s";
+        }
+        if (seconds < 90 * 60) {
+            return (seconds + 30) / 60 + " min";
+        }
+        long hours = (seconds + 1800) / 3600;
+        return hours < 48 ? hours + " h" : (hours + 12) / 24 + " days";
+    }
+
+    /** Aligns rows of equal length. */
+    static String table(List<List<String>> rows) {
+        int[] widths = new int[rows.getFirst().size()];
+        for (List<String> row : rows) {
+            for (int i = 0; i < widths.length; i++) {
+                widths[i] = Math.max(widths[i], row.get(i).length());
+            }
+        }
+        StringBuilder text = new StringBuilder();
+        for (List<String> row : rows) {
+            StringBuilder line = new StringBuilder();
+            for (int i = 0; i < widths.length; i++) {
+                line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 2);
+            }
+            text.append(TerminalText.oneLine(line.toString().stripTrailing())).append('\n');
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,97 @@
+package weave.tools.membership;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import weave.core.peer.PeerName;
+import weave.gossip.membership.HostIdentity;
+import weave.tools.daemon.config.IdentitySettings;
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.support.FileTrouble;
+import weave.tools.support.HostException;
+
+/** The files of a member, and the check of its identity at the start. */
+public record MemberFiles(IdentitySettings identity, String databasePrefix) {
+    public static MemberFiles of(NodeConfig config) {
+        return new MemberFiles(config.identity(), config.databasePrefix());
+    }
+
+    Path log() {
+        return Path.of(databasePrefix + "members.db");
+    }
+
+    Path lastSeen() {
+        return Path.of(databasePrefix + "members.seen");
+    }
+
+    /** What a reset deletes, including the remains of an interrupted write. */
+    public List<Path> all() {
+        return Stream.of(
+                        log(),
+                        lastSeen(),
+                        Path.of(databasePrefix + IdentitySettings.FILE),
+                        identity.file())
+                .flatMap(file -> Stream.of(file, Path.of(file + ".new")))
+                .toList();
+    }
+
+    /**
+     * Reads the identity; empty on a host that is no member.
+     *
+     * @throws HostException if the host should have one, and it is unusable
+     */
+    public Optional<HostIdentity> readIdentity() {
+        Path file = identity.file();
+        if (!identity.isInUse() && !Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new IdentityFile(file).read());
+        } catch (IOException e) {
+            throw refusal(
+                    "cannot read this host's key in " + file + ": " + FileTrouble.reason(e),
+                    "restore the file, or revoke this host on an administrator and "
+                            + rejoinSteps());
+        }
+    }
+
+    /**
+     * @throws HostException if this daemon cannot use the identity
+     */
+    public void requireUsable(HostIdentity own, PeerName name, boolean isKubernetesNode) {
+        Path file = identity.file();
+        if (isKubernetesNode) {
+            throw new HostException(
+                    "--kubernetes: this host is a member by %s, but a cluster uses passwords;"
+                                    .formatted(file)
+                            + " delete the file, and use --password-file");
+        }
+        PeerName certified = own.certificate().name();
+        if (!certified.equals(name)) {
+            throw refusal(
+                    "the key in %s belongs to peer %s(%s), but this host is %s"
+                            .formatted(file, certified, own.certificate().nickName(), name),
+                    "on a cloned machine, %s; on the original, start weaved with --name=%s"
+                            .formatted(rejoinSteps(), certified));
+        }
+    }
+
+    /** How a host whose daemon does not start gets a new identity. */
+    private String rejoinSteps() {
+        String flags = identity.flagsFile().map(Path::toString).orElse("weaved's flags");
+        return "join again: delete the file, "
+                + (identity.isRequired()
+                        ? "remove " + IdentitySettings.FLAG + " from " + flags + ", "
+                        : "")
+                + "start weaved, and run `weave join` with a new token";
+    }
+
+    private HostException refusal(String problem, String remedy) {
+        String flag = identity.isRequired() ? IdentitySettings.FLAG + ": " : "";
+        return new HostException(flag + problem + "; " + remedy);
+    }
+}

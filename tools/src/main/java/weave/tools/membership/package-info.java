@@ -1,0 +1,2 @@
+/** This host's identity, the membership log on disk, and the routes that change both. COLD. */
+package weave.tools.membership;
