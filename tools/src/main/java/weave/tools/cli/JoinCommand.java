@@ -1,17 +1,109 @@
 package weave.tools.cli;
 
+import static weave.tools.cli.CommandException.requireSuccess;
+
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import weave.core.peer.PeerName;
+import weave.gossip.join.JoinOutcome;
+import weave.gossip.membership.JoinToken;
+import weave.gossip.membership.SigningKey;
+import weave.tools.cli.client.MembersClient;
+import weave.tools.membership.join.IssuerClient;
+import weave.tools.membership.join.JoinException;
+import weave.tools.membership.join.Remedies;
+import weave.tools.membership.join.TokenText;
+import weave.tools.support.FileTrouble;
 
 /** {@code weave join}. */
 @Command(
         name = "join",
-        description = "Joins a network with a token from weave invite.",
-        footer = {"", "Examples:", "  weave join <token>"})
+        description = {
+            "Joins a network with a token from weave invite.",
+            "",
+            "The host gets a key and a certificate, encrypts from then on, and connects to the"
+                    + " token's issuer. A host that would conflict with the network is refused"
+                    + " before the token is used. Repeating the command is harmless. Needs root.",
+            ""
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  weave join <token>",
+            "  weave join --token-file=/run/secrets/weave-token",
+            "  ssh host1 weave invite | weave join -"
+        })
 final class JoinCommand extends Subcommand {
+    @Option(
+            names = "--token-file",
+            paramLabel = "<file>",
+            description = "Read the token from a file. Other users can see a command's arguments.")
+    private Path file;
+
+    @Parameters(paramLabel = "<token>", description = "The token, or - for standard input.")
+    private List<String> words = new ArrayList<>();
+
     @Override
-    public Integer call() throws IOException {
-        MemberCommands.connect(weave);
-        return WeaveCommand.FAILED;
+    public Integer call() throws IOException, InterruptedException {
+        try {
+            return join(token());
+        } catch (JoinException e) {
+            throw new CommandException(e.getMessage());
+        }
+    }
+
+    private int join(JoinToken token) throws IOException, JoinException, InterruptedException {
+        MembersClient client = MemberCommands.connect(weave);
+        MembersClient.Host host = MemberCommands.host(client);
+        PeerName name = PeerName.parse(host.name());
+        IssuerClient issuer = new IssuerClient(token, name, host.nickName(), weave::complain);
+        SigningKey key = SigningKey.generate(new SecureRandom());
+        IssuerClient.Answer preview = issuer.preview(key);
+        JoinOutcome.Accepted accepted =
+                Remedies.accepted(issuer.join(preview, key), preview.given(), name);
+        byte[] identity = accepted.identity().orElseThrow().encode();
+        requireSuccess(client.install(Base64.getEncoder().encodeToString(identity)));
+        MemberCommands.persistFlag(weave, host);
+        return weave.print(weave.client().connect(List.of(preview.given()), false));
+    }
+
+    private JoinToken token() throws JoinException {
+        refuseIf(file != null && !words.isEmpty(), "want a token or --token-file, not both");
+        boolean isPiped = words.isEmpty() && file == null;
+        refuseIf(isPiped && isTerminal(), "want the token that weave invite prints on a member");
+        boolean isInput = isPiped || words.equals(List.of("-")) || Path.of("-").equals(file);
+        try {
+            if (isInput) {
+                return TokenText.read(System.in);
+            }
+            if (file == null) {
+                return TokenText.parse(String.join(" ", words));
+            }
+            try (InputStream in = Files.newInputStream(file)) {
+                return TokenText.read(in);
+            }
+        } catch (IOException e) {
+            // The path is not repeated, because it may be a token.
+            throw new JoinException(
+                    (isInput ? "cannot read standard input: " : "cannot read the --token-file: ")
+                            + TokenText.hide(FileTrouble.reason(e)));
+        }
+    }
+
+    private static boolean isTerminal() {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString().matches("/dev/(pts/|tty|console).*");
+        } catch (IOException _) {
+            return false;
+        }
     }
 }
