@@ -1,5 +1,9 @@
 package weave.tools.cli;
 
+import weave.tools.support.FileTrouble;
+import weave.tools.daemon.config.IdentitySettings;
+import weave.tools.daemon.config.IdentityFlag;
+import java.util.Optional;
 import static weave.tools.cli.CommandException.requireSuccess;
 
 import java.io.IOException;
@@ -24,7 +28,7 @@ import weave.tools.support.http.Response;
             "Removes this host from the network permanently.",
             "",
             "Transfers the host's IP address ranges to another peer, stops the daemon, detaches all"
-                    + " containers, and removes the bridge, the iptables rules and the state."
+                    + " containers, and removes the bridge, the iptables rules and the state, including the host's key."
         },
         footer = {"", "Examples:", "  weave reset", "  weave reset --force --interface=weave1"})
 final class ResetCommand extends Subcommand {
@@ -76,9 +80,12 @@ final class ResetCommand extends Subcommand {
         }
         List<String> answer = requireSuccess(weave.client().stop(true)).lines().toList();
         Daemon.awaitEnd(answer.isEmpty() ? "" : answer.getFirst());
+        // A daemon on another host names a file whose namesake here still has its key.
+        Optional<Path> flags = answer.stream().skip(2).findFirst().map(Path::of);
+        int status = flags.map(file -> removeFlag(file, true)).orElse(WeaveCommand.OK);
         Path left = Path.of(answer.size() < 2 ? "" : answer.get(1));
         if (!Files.isRegularFile(left)) {
-            return WeaveCommand.OK;
+            return status;
         }
         Files.readAllLines(left).forEach(weave::complain);
         if (Files.isWritable(left)) {
@@ -87,10 +94,34 @@ final class ResetCommand extends Subcommand {
         return WeaveCommand.FAILED;
     }
 
+    /** Removes {@code --identity-file}, with which the daemon would not start again. */
+    private int removeFlag(Path file, boolean isKeptWithKey) {
+        try {
+            boolean isKept = isKeptWithKey && IdentityFlag.valueIn(file).filter(Files::exists).isPresent();
+            if (!isKept && IdentityFlag.remove(file)) {
+                weave.complain("removed " + IdentitySettings.FLAG + " from " + file);
+            }
+            return WeaveCommand.OK;
+        } catch (IOException e) {
+            weave.complain(
+                    "cannot edit %s: %s; remove %s from it, or weaved will not start"
+                            .formatted(file, FileTrouble.reason(e), IdentitySettings.FLAG));
+            return WeaveCommand.FAILED;
+        }
+    }
+
+    /** The configured identity file, unless the options name another daemon's state. */
+    private Optional<String> identityFile() {
+        return weave.configured(IdentitySettings.FLAG)
+                .filter(_ -> databasePrefix().equals(weave.configuredDatabasePrefix()));
+    }
+
     /** Whether no daemon has ever run here, or a reset was the last that it did. */
     private boolean isFresh() {
         String name = bridge();
         return Files.notExists(Path.of(databasePrefix() + "state.db"))
+                && Files.notExists(Path.of(databasePrefix() + IdentitySettings.FILE))
+                && identityFile().isEmpty()
                 && !Links.isThere(name)
                 && !WeaveBridge.isAtWork(name);
     }
@@ -109,9 +140,17 @@ final class ResetCommand extends Subcommand {
         command.add("--reset");
         command.add("--interface=" + bridge());
         command.add("--db-prefix=" + databasePrefix());
+        Optional<String> identity = identityFile();
+        identity.ifPresent(file -> command.add(IdentitySettings.FLAG + "=" + file));
         Process process = new ProcessBuilder(command).inheritIO().start();
         try {
-            return process.waitFor() == 0 ? WeaveCommand.OK : WeaveCommand.FAILED;
+            boolean isClean = process.waitFor() == 0;
+            int status =
+                    identity.flatMap(_ -> weave.installation().file())
+                            .filter(_ -> isClean)
+                            .map(file -> removeFlag(file, false))
+                            .orElse(WeaveCommand.OK);
+            return isClean ? status : WeaveCommand.FAILED;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return WeaveCommand.FAILED;

@@ -23,6 +23,7 @@ final class Subcommands {
                     ReportCommand.class,
                     InviteCommand.class,
  JoinCommand.class,
+ MembersCommand.class,
  RevokeCommand.class,
  ConnectCommand.class,
                     ForgetCommand.class,

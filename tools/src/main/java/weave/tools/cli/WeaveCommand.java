@@ -212,6 +212,10 @@ public final class WeaveCommand implements Callable<Integer> {
 
     /** That nobody answers, why, and what to do. */
     String absence(String reason) {
+        Optional<String> refusal = installation.startRefusal().filter(_ -> isInstalledDaemon());
+        if (refusal.isPresent()) {
+            return "weaved is not running; its last start failed: " + refusal.get();
+        }
         return "cannot reach weaved at "
                 + address()
                 + " ("
@@ -232,8 +236,11 @@ public final class WeaveCommand implements Callable<Integer> {
 
     /** The value of a flag in the installed configuration, unless another daemon is addressed. */
     Optional<String> configured(String... names) {
-        boolean isInstalledDaemon = chosenAddress().map(installedAddress()::equals).orElse(true);
-        return isInstalledDaemon ? installation.value(names) : Optional.empty();
+        return isInstalledDaemon() ? installation.value(names) : Optional.empty();
+    }
+
+    private boolean isInstalledDaemon() {
+        return chosenAddress().map(installedAddress()::equals).orElse(true);
     }
 
     /** The bridge of the addressed daemon, for commands that work while it is stopped. */

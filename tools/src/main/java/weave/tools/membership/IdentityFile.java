@@ -22,13 +22,7 @@ record IdentityFile(Path path) {
      * @throws IOException with a reason that repeats nothing of the content
      */
     HostIdentity read() throws IOException {
-        if (Files.exists(path) && !Files.isRegularFile(path)) {
-            throw new IOException("not a regular file");
-        }
-        String text;
-        try (InputStream in = Files.newInputStream(path)) {
-            text = PlainText.ofFile(in.readNBytes(LENGTH_MAX));
-        }
+        String text = text();
         try {
             String body = text.replace(BEGIN, "").replace(END, "").replaceAll("\\s", "");
             return HostIdentity.decode(Base64.getDecoder().decode(body));
@@ -44,6 +38,24 @@ record IdentityFile(Path path) {
                         .encodeToString(identity.encode());
         String text = BEGIN + "\n" + body + "\n" + END + "\n";
         AtomicFile.replacePrivately(path, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Whether the file begins as {@link #write} leaves it. */
+    boolean hasHeader() {
+        try {
+            return text().contains(BEGIN);
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private String text() throws IOException {
+        if (Files.exists(path) && !Files.isRegularFile(path)) {
+            throw new IOException("not a regular file");
+        }
+        try (InputStream in = Files.newInputStream(path)) {
+            return PlainText.ofFile(in.readNBytes(LENGTH_MAX));
+        }
     }
 
     /** Whether users other than the owner have any access. */

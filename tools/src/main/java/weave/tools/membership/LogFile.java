@@ -1,5 +1,6 @@
 package weave.tools.membership;
 
+import weave.tools.daemon.findings.Finding;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -117,9 +118,15 @@ final class LogFile implements LogStore, AutoCloseable {
         return saved;
     }
 
-    /** Why the last write has failed; empty if it has not. */
-    Optional<String> trouble() {
-        return writer.trouble();
+    /** Present while the last write has failed. */
+    Optional<Finding> finding() {
+        return writer.trouble()
+                .map(why ->
+                        Finding.fail(
+                                "MembershipLogUnwritable",
+                                path.toString(),
+                                why + "; no host can join here, and a restart would lose changes",
+                                "free space on the disk, or make it writable; weaved retries"));
     }
 
     private void write() throws IOException {

@@ -1,5 +1,6 @@
 package weave.tools.membership;
 
+import weave.tools.daemon.StartRefusal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -28,15 +29,31 @@ public record MemberFiles(IdentitySettings identity, String databasePrefix) {
         return Path.of(databasePrefix + "members.seen");
     }
 
-    /** What a reset deletes, including the remains of an interrupted write. */
+    /** What a reset deletes. A mistaken flag must not make it delete an unrelated file. */
     public List<Path> all() {
-        return Stream.of(
-                        log(),
-                        lastSeen(),
-                        Path.of(databasePrefix + IdentitySettings.FILE),
-                        identity.file())
+        return Stream.concat(
+                        Stream.of(log(), lastSeen(), Path.of(databasePrefix + IdentitySettings.FILE)),
+                        Stream.of(identity.file()).filter(it -> new IdentityFile(it).hasHeader()))
                 .flatMap(file -> Stream.of(file, Path.of(file + ".new")))
                 .toList();
+    }
+
+    /**
+     * Reads and checks the identity for a starting daemon that has locked the state.
+     *
+     * @throws HostException if the daemon must not start; {@link StartRefusal} has the reason too
+     */
+    public Optional<HostIdentity> identityFor(PeerName name, boolean isKubernetesNode) {
+        StartRefusal note = new StartRefusal(databasePrefix);
+        try {
+            Optional<HostIdentity> own = readIdentity();
+            own.ifPresent(it -> requireUsable(it, name, isKubernetesNode));
+            note.clear();
+            return own;
+        } catch (HostException refusal) {
+            note.write(refusal.getMessage());
+            throw refusal;
+        }
     }
 
     /**
@@ -59,10 +76,7 @@ public record MemberFiles(IdentitySettings identity, String databasePrefix) {
         }
     }
 
-    /**
-     * @throws HostException if this daemon cannot use the identity
-     */
-    public void requireUsable(HostIdentity own, PeerName name, boolean isKubernetesNode) {
+    private void requireUsable(HostIdentity own, PeerName name, boolean isKubernetesNode) {
         Path file = identity.file();
         if (isKubernetesNode) {
             throw new HostException(

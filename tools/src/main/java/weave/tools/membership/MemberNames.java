@@ -1,5 +1,6 @@
 package weave.tools.membership;
 
+import java.util.Optional;
 import weave.gossip.membership.Membership;
 import java.util.List;
 import java.util.Locale;
@@ -63,10 +64,18 @@ final class MemberNames {
                 .orElseGet(key::abbreviated);
     }
 
+    /** Empty until a new member has received the log. */
+    static Optional<Member> self(Membership own) {
+        return own.roster().member(own.identity().key().publicKey());
+    }
+
+    static boolean isSelf(Membership own, Member member) {
+        return member.key().equals(own.identity().key().publicKey());
+    }
+
     /** This host's role. Its certificate stands in until the log has arrived. */
     static String ownRole(Membership own) {
-        return own.roster()
-                .member(own.identity().key().publicKey())
+        return self(own)
                 .map(MemberNames::roleOf)
                 .orElse(own.identity().certificate().isAdministrator() ? "administrator" : "member");
     }

@@ -1,5 +1,6 @@
 package weave.tools.membership;
 
+import java.util.function.Supplier;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -25,8 +26,8 @@ import weave.tools.support.http.RefusalException;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 
-/** Installs this host's identity, revokes members and changes their roles. */
-record MemberRoutes(NodeConfig config, MeshRouter mesh, Enrolment enrolment, InstantSource clock) {
+/** Installs this host's identity; lists and revokes members, and changes their roles. */
+record MemberRoutes(NodeConfig config, MeshRouter mesh, Enrolment enrolment, LastSeen seen, InstantSource clock) {
     private static final int RECORD_ID_MIN = 6;
 
     /** A command of an administrator. */
@@ -76,6 +77,26 @@ record MemberRoutes(NodeConfig config, MeshRouter mesh, Enrolment enrolment, Ins
         return enrolment.install(identity).thenApply(_ -> Response.text(Response.OK, ""));
     }
 
+    CompletionStage<Response> list(Request request) {
+        request.expect("all", "json");
+        MemberList list = MemberList.of(require(mesh), mesh, seen, request.flag("all"));
+        return render(request, list, () -> list.text(clock.instant()));
+    }
+
+    CompletionStage<Response> records(Request request) {
+        request.expect("json");
+        List<RecordRow> rows = RecordRow.of(require(mesh));
+        return render(request, rows, () -> RecordRow.table(rows));
+    }
+
+    private static CompletionStage<Response> render(
+            Request request, Object value, Supplier<String> text) {
+        return CompletableFuture.completedStage(
+                request.flag("json")
+                        ? Response.json(ReportJson.renderValue(value))
+                        : Response.text(Response.OK, text.get()));
+    }
+
     CompletionStage<Response> promote(Request request) {
         request.expect("host");
         Membership own = require(mesh);
@@ -120,7 +141,7 @@ record MemberRoutes(NodeConfig config, MeshRouter mesh, Enrolment enrolment, Ins
     }
 
     private static Member named(Membership own, Request request) {
-        if (own.roster().member(own.identity().key().publicKey()).isEmpty()) {
+        if (MemberNames.self(own).isEmpty()) {
             throw Enrolment.conflict(
                     "this host has not received the network's records yet; see `weave status"
                             + " connections`");

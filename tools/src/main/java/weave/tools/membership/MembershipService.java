@@ -1,5 +1,14 @@
 package weave.tools.membership;
 
+import weave.tools.support.metrics.MetricGroup;
+import weave.tools.daemon.report.Report;
+import weave.tools.daemon.findings.Finding;
+import weave.gossip.membership.Roster;
+import weave.gossip.membership.Membership;
+import weave.gossip.membership.LogRecord;
+import java.util.ArrayList;
+import java.lang.System.Logger.Level;
+import java.lang.System.Logger;
 import java.net.InetAddress;
 import java.time.InstantSource;
 import java.util.List;
@@ -18,6 +27,7 @@ import weave.tools.support.task.Scheduler;
 public final class MembershipService implements Service {
     public static final String NAME = "membership";
 
+    private static final Logger LOG = System.getLogger("weaved");
     private static final Body IDENTITY = Body.bytes(1 << 16);
 
     private final InstantSource clock = InstantSource.system();
@@ -28,7 +38,14 @@ public final class MembershipService implements Service {
     private final DialAddresses addresses;
     private final LogFile log;
     private final Enrolment enrolment;
+    private final LastSeen seen;
+    private final IdentityWatch watch;
     private Supplier<List<InetAddress>> observed = List::of;
+
+    // Used on the control loop.
+    private Optional<Membership> followed = Optional.empty();
+    private Roster roster;
+    private int logBytes;
 
     /**
      * @param identity from {@link MemberFiles#readIdentity}
@@ -49,7 +66,29 @@ public final class MembershipService implements Service {
         disk = scheduler.serial();
         log = new LogFile(files.log(), loop);
         enrolment = new Enrolment(config, mesh, log, loop, disk, clock);
+        seen = new LastSeen(files.lastSeen(), mesh, loop, clock);
+        watch = new IdentityWatch(new IdentityFile(config.identity().file()), scheduler);
+        mesh.membership().onChange(this::changed);
         identity.ifPresent(own -> mesh.membership().use(log.load(own, clock)));
+    }
+
+    private void changed() {
+        Membership own = mesh.membership().current().orElseThrow();
+        if (followed.equals(Optional.of(own))) {
+            RosterChanges.between(roster, own.roster()).forEach(line -> LOG.log(Level.INFO, line));
+        } else {
+            LOG.log(
+                    Level.INFO,
+                    "This host is in network %s; its role: %s"
+                            .formatted(
+                                    own.identity().network().abbreviated(),
+                                    MemberNames.ownRole(own)));
+        }
+        followed = Optional.of(own);
+        roster = own.roster();
+        logBytes = LogRecord.encodeAll(roster.records()).length;
+        watch.expect(own.identity());
+        seen.rosterChanged();
     }
 
     /** Sets the source of this host's addresses beyond a NAT, before the routes are added. */
@@ -65,13 +104,16 @@ public final class MembershipService implements Service {
     @Override
     public void begin(Scheduler scheduler) {
         log.start(scheduler);
+        seen.start(scheduler);
     }
 
     @Override
     public void addRoutes(Routes routes) {
-        var members = new MemberRoutes(config, mesh, enrolment, clock);
+        var members = new MemberRoutes(config, mesh, enrolment, seen, clock);
         var tokens = new TokenRoutes(mesh, enrolment, addresses, observed, loop, disk, clock);
-        routes.addForRoot("GET", "/members/identity", Body.FORM, members::host)
+        routes.addForRoot("GET", "/members", Body.FORM, members::list)
+.addForRoot("GET", "/members/records", Body.FORM, members::records)
+.addForRoot("GET", "/members/identity", Body.FORM, members::host)
                 .addForRoot("POST", "/members/identity", IDENTITY, members::install)
                 .addForRoot("POST", "/members/revoke", Body.FORM, members::revoke)
                 .addForRoot("POST", "/members/promote", Body.FORM, members::promote)
@@ -82,7 +124,34 @@ public final class MembershipService implements Service {
     }
 
     @Override
+    public List<MetricGroup> metrics() {
+        return List.of(new MembershipMetrics(this::section));
+    }
+
+    @Override
+    public Report addTo(Report report) {
+        return section().map(report::with).orElse(report);
+    }
+
+    private Optional<MembershipReport> section() {
+        return followed.map(own -> MembershipReport.of(own, seen, logBytes));
+    }
+
+    @Override
+    public List<Finding> findings() {
+        List<Finding> findings = new ArrayList<>();
+        if (followed.isPresent()) {
+            findings.addAll(MembershipFindings.of(followed.get(), mesh.membership(), logBytes));
+            watch.finding().filter(_ -> !enrolment.isChanging()).ifPresent(findings::add);
+            log.finding().ifPresent(findings::add);
+        }
+        return findings;
+    }
+
+    @Override
     public void close() {
+        watch.close();
         log.close();
+        seen.close();
     }
 }

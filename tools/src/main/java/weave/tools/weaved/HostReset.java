@@ -1,5 +1,6 @@
 package weave.tools.weaved;
 
+import weave.tools.daemon.StartRefusal;
 import weave.tools.membership.MemberFiles;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -55,6 +56,8 @@ public final class HostReset {
                     "workloads.new",
                     ClusterSafeguardsCache.FILE,
                     LEFT,
+ StartRefusal.FILE,
+ RootSocket.FILE,
                     StateLock.FILE);
 
     private HostReset() {}

@@ -1,5 +1,7 @@
 package weave.tools.weaved;
 
+import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.StartRefusal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -81,6 +83,12 @@ public final class Installation {
             return "weave launch";
         }
         return (Files.isReadable(file) ? "" : "sudo ") + "systemctl start weaved";
+    }
+
+    /** Why the daemon with this configuration refused its last start, if it has recorded that. */
+    public Optional<String> startRefusal() {
+        return new StartRefusal(value("--db-prefix").orElse(NodeConfig.DATABASE_PREFIX_DEFAULT))
+                .read();
     }
 
     /** The API's address: that of the running service, else the configured one. */

@@ -242,9 +242,7 @@ public final class Node implements AutoCloseable {
         new Takeover(store).detect(config.databasePrefix());
         PeerNames.Found found = NodeName.find(config, store);
         name = found.name();
-        MemberFiles files = MemberFiles.of(config);
-        identity = files.readIdentity();
-        identity.ifPresent(own -> files.requireUsable(own, name, config.isKubernetesNode()));
+        identity = MemberFiles.of(config).identityFor(name, config.isKubernetesNode());
         NodeState.persist(store, name);
         LOG.log(Level.INFO, "Peer name " + name + " (" + found.origin() + ")");
     }

@@ -56,7 +56,7 @@ final class NodeHttp {
         Routes pages = new Routes(numbers);
         ReportRoutes.addTo(pages, report, scheduler);
         Routes control = new Routes(pages);
-        StopRoutes.addTo(control, HostReset.leftFile(config), stop);
+        StopRoutes.addTo(control, config, stop);
         services.addRoutes(control);
         serveApi(findings.observing(control), pages, scheduler);
         if (!config.statusAddress().equals(config.httpAddress())) {

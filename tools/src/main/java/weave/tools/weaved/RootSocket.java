@@ -15,10 +15,13 @@ import weave.tools.support.http.Routes;
 
 /**
  * Refers a client on TCP to a unix socket, where it can show that it is root. That is the control
- * socket; a daemon without one opens a socket at the first request.
+ * socket; a daemon without one opens a socket at the first request, beside its state or in /run.
  */
 final class RootSocket implements AutoCloseable {
-    static final String ROUTE = "/members/socket";
+    private static final String ROUTE = "/members/socket";
+
+    /** The socket, after {@code --db-prefix}. */
+    static final String FILE = "root.sock";
 
     private final NodeConfig config;
     private final NettyControlLoop loop;
@@ -65,7 +68,21 @@ final class RootSocket implements AutoCloseable {
         if (isClosed) {
             throw new IOException("is stopping");
         }
-        Path socket = ControlSocket.defaultPath("root", config.bridge());
+        // The path is sent in a header, and clients trust it outside /run only if root owns it.
+        String besideState = Path.of(config.databasePrefix() + FILE).toAbsolutePath().toString();
+        if (besideState.matches("[ -~]{1," + HttpAddress.UNIX_PATH_LENGTH_MAX + "}")
+                && System.getProperty("user.name").equals("root")) {
+            try {
+                listen(Path.of(besideState));
+                return;
+            } catch (IOException _) {
+                // The disk is full or read-only, or has no sockets.
+            }
+        }
+        listen(ControlSocket.defaultPath("root", config.bridge()));
+    }
+
+    private void listen(Path socket) throws IOException {
         Access access = Access.OWNER.withFolder("rwxr-xr-x");
         server =
                 Optional.of(

@@ -1,6 +1,8 @@
 package weave.tools.weaved;
 
-import java.nio.file.Path;
+import weave.tools.daemon.config.IdentitySettings;
+import weave.tools.daemon.config.NodeConfig;
+import java.nio.file.Files;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import weave.tools.support.http.Response;
@@ -14,13 +16,13 @@ public final class StopRoutes {
 
     /**
      * Adds what ends the daemon. The answer is the process's id, for whoever waits; and with {@code
-     * reset}, in a second line, the file that is there afterwards if not all could be removed.
+     * reset}, in a second line, the file that is there afterwards if not all could be removed. A
+     * member names its file of flags in a third line, from which the caller removes the identity.
      *
-     * @param leftFile that one
      * @param stop told whether everything on the host is to be removed, too; returns at once, and
      *     leaves time for the answer
      */
-    public static void addTo(Routes routes, Path leftFile, Consumer<Boolean> stop) {
+    public static void addTo(Routes routes, NodeConfig config, Consumer<Boolean> stop) {
         routes.add(
                 "POST",
                 "/stop",
@@ -29,8 +31,16 @@ public final class StopRoutes {
                     boolean isReset = request.flag("reset");
                     stop.accept(isReset);
                     String pid = ProcessHandle.current().pid() + "\n";
-                    String answer = isReset ? pid + leftFile + "\n" : pid;
+                    String answer = isReset ? pid + filesOfReset(config) : pid;
                     return CompletableFuture.completedStage(Response.text(ACCEPTED, answer));
                 });
+    }
+
+    private static String filesOfReset(NodeConfig config) {
+        IdentitySettings identity = config.identity();
+        boolean isMember = identity.isRequired() || Files.exists(identity.file());
+        return HostReset.leftFile(config)
+                + "\n"
+                + identity.flagsFile().filter(_ -> isMember).map(file -> file + "\n").orElse("");
     }
 }

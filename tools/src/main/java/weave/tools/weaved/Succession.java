@@ -1,5 +1,6 @@
 package weave.tools.weaved;
 
+import weave.tools.membership.MemberFiles;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -144,6 +145,8 @@ final class Succession {
     }
 
     private Node takeOver(Path path, DaemonConfig config) throws IOException {
+        // Without its key, the running daemon could not resume either.
+        var _ = MemberFiles.of(config.node()).readIdentity();
         try (Predecessor predecessor = request(path, config)) {
             Node node = startInTime(config, predecessor.inheritance());
             listen(config, node);

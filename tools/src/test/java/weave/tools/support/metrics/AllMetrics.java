@@ -23,6 +23,7 @@ import weave.tools.ipam.IpamMetrics;
 import weave.tools.ipam.RangesMetrics;
 import weave.tools.kubernetes.ClusterMetrics;
 import weave.tools.kubernetes.service.TranslationMetrics;
+import weave.tools.membership.MembershipMetrics;
 import weave.tools.mesh.MeshMetrics;
 import weave.tools.policy.PolicyMetrics;
 import weave.tools.routing.DirectRoutingMetrics;
@@ -34,6 +35,7 @@ public final class AllMetrics {
             List.of(
                     new FindingMetrics(List::of),
                     new MeshMetrics(() -> null),
+                    new MembershipMetrics(Optional::empty),
                     new DataplaneMetrics(() -> null),
                     new FastDatapathMetrics(() -> null),
                     new DirectRoutingMetrics(List::of, () -> OverlayTraffic.NONE),

@@ -1,0 +1,89 @@
+package weave.tools.cli;
+
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import weave.tools.cli.client.MembersClient;
+
+/** {@code weave members}. */
+@Command(
+        name = "members",
+        sortOptions = false,
+        description = {
+            "Lists the network's members, or changes a member's role.",
+            "",
+            "Shows names, keys, roles, who invited whom, and when this host last saw each. Needs"
+                    + " root.",
+            ""
+        },
+        subcommands = {MembersCommand.Promote.class, MembersCommand.Demote.class},
+        footer = {
+            "",
+            "Examples:",
+            "  weave members",
+            "  weave members --all --json",
+            "  weave members promote host2"
+        })
+final class MembersCommand extends Subcommand {
+    private static final String HOST = "Nickname, peer name or key, as shown by weave members.";
+
+    @Option(names = "--all", description = "Include revoked hosts.")
+    private boolean isAll;
+
+    @Option(
+            names = "--records",
+            description = "List the signed records instead, with IDs for revoke --last-record.")
+    private boolean isRecords;
+
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws IOException {
+        MembersClient client = MemberCommands.connect(weave);
+        return weave.print(isRecords ? client.records(isJson) : client.members(isAll, isJson));
+    }
+
+    /** {@code weave members promote}. */
+    @Command(
+            name = "promote",
+            description = "Makes a member an administrator, which can invite and revoke hosts.",
+            footer = {"", "Examples:", "  weave members promote host2"})
+    static final class Promote implements Callable<Integer> {
+        @ParentCommand private MembersCommand parent;
+
+        @Parameters(paramLabel = "<host>", description = HOST)
+        private String host;
+
+        @Override
+        public Integer call() throws IOException {
+            WeaveCommand weave = parent.weave;
+            return MemberCommands.print(
+                    weave, parent.out(), MemberCommands.connect(weave).promote(host));
+        }
+    }
+
+    /** {@code weave members demote}. */
+    @Command(
+            name = "demote",
+            description =
+                    "Makes another administrator an ordinary member, and ends its tokens. The hosts"
+                            + " that it has invited stay.",
+            footer = {"", "Examples:", "  weave members demote host2"})
+    static final class Demote implements Callable<Integer> {
+        @ParentCommand private MembersCommand parent;
+
+        @Parameters(paramLabel = "<host>", description = HOST)
+        private String host;
+
+        @Override
+        public Integer call() throws IOException {
+            WeaveCommand weave = parent.weave;
+            return MemberCommands.print(
+                    weave, parent.out(), MemberCommands.connect(weave).demote(host));
+        }
+    }
+}

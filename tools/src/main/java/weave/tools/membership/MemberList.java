@@ -1,0 +1,179 @@
+package weave.tools.membership;
+
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import weave.core.peer.PeerName;
+import weave.gossip.membership.Member;
+import weave.gossip.membership.Membership;
+import weave.gossip.membership.MeshMembership.Neighbour;
+import weave.gossip.membership.Roster;
+import weave.gossip.mesh.KeyringStatus;
+import weave.gossip.mesh.MeshRouter;
+import weave.gossip.topology.Peer;
+
+/**
+ * The output of {@code weave members}.
+ *
+ * @param network the fingerprint
+ * @param otherPeers those in the mesh that are not known to be members
+ * @param notes advice, a line each
+ */
+@JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
+record MemberList(
+        String network, List<Row> members, List<OtherPeer> otherPeers, List<String> notes) {
+    /** As long as {@code MemberKey.abbreviated}. */
+    private static final int ABBREVIATION = 16;
+
+    /**
+     * @param key the public one
+     * @param invitedBy a nickname; empty for the founder
+     * @param revokedBy a nickname, or empty
+     * @param joined by the issuer's clock
+     * @param lastSeen by this host; {@code null} if that is unknown
+     */
+    @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
+    record Row(
+            String nickName,
+            String name,
+            String key,
+            String role,
+            String invitedBy,
+            String revokedBy,
+            Instant joined,
+            boolean self,
+            boolean reachable,
+            Instant lastSeen) {}
+
+    /**
+     * @param admission what lets it into the mesh
+     */
+    @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
+    record OtherPeer(String nickName, String name, String admission) {}
+
+    /** On the control loop. */
+    static MemberList of(Membership own, MeshRouter mesh, LastSeen seen, boolean withFormer) {
+        Roster roster = own.roster();
+        List<Row> rows =
+                roster.members().stream()
+                        .filter(it -> withFormer || it.isLive() || MemberNames.isSelf(own, it))
+                        .map(it -> row(own, it, seen))
+                        .toList();
+        List<OtherPeer> others = otherPeers(roster, mesh, seen);
+        List<String> notes = new ArrayList<>();
+        KeyringStatus keyring = mesh.keyringStatus();
+        long live = roster.members().stream().filter(Member::isLive).count();
+        if (MemberNames.self(own).isEmpty()) {
+            notes.add("This host has not received the network's records yet.");
+        } else if (others.isEmpty() && live > 1) {
+            String all = "Every peer in the mesh is a member. Unless one is offline, remove ";
+            if (!keyring.labels().isEmpty()) {
+                notes.add(all + "the password.");
+            }
+            if (keyring.acceptsUnencrypted()) {
+                notes.add(all + "--encryption-transition.");
+            }
+        }
+        if (live > 1 && roster.administrators().size() == 1) {
+            notes.add("There is only one administrator. Add one with: weave members promote HOST");
+        }
+        if (rows.size() < roster.members().size()) {
+            notes.add("Former members are not shown: see weave members --all");
+        }
+        return new MemberList(own.identity().network().toString(), rows, others, notes);
+    }
+
+    private static Row row(Membership own, Member member, LastSeen seen) {
+        Roster roster = own.roster();
+        // A former member's name may be in use with another key.
+        Optional<Instant> lastSeen =
+                seen.of(member.name())
+                        .filter(_ -> member.isLive() || !seen.isReachable(member.name()));
+        return new Row(
+                member.nickName(),
+                member.name().toString(),
+                member.key().toString(),
+                MemberNames.roleOf(member),
+                member.invitedBy().equals(member.key())
+                        ? ""
+                        : MemberNames.nickNameOf(roster, member.invitedBy()),
+                member.revokedBy().map(key -> MemberNames.nickNameOf(roster, key)).orElse(""),
+                member.certificate().time(),
+                MemberNames.isSelf(own, member),
+                member.isLive() && seen.isReachable(member.name()),
+                lastSeen.map(time -> time.truncatedTo(ChronoUnit.SECONDS)).orElse(null));
+    }
+
+    private static List<OtherPeer> otherPeers(Roster roster, MeshRouter mesh, LastSeen seen) {
+        Map<PeerName, Neighbour> neighbours =
+                mesh.membership().neighbours().stream()
+                        .collect(Collectors.toMap(Neighbour::name, it -> it));
+        List<OtherPeer> others = new ArrayList<>();
+        for (Peer peer : mesh.peers().all()) {
+            PeerName name = peer.name();
+            Neighbour neighbour = neighbours.get(name);
+            boolean isListed =
+                    neighbour == null
+                            ? roster.holderOf(name).isPresent() || !seen.isReachable(name)
+                            : neighbour.key().flatMap(roster::member).isPresent();
+            if (!isListed && !name.equals(mesh.name())) {
+                String admission = neighbour == null ? "through another peer" : admission(neighbour);
+                others.add(new OtherPeer(peer.nickName(), name.toString(), admission));
+            }
+        }
+        others.sort(Comparator.comparing(OtherPeer::nickName).thenComparing(OtherPeer::name));
+        return others;
+    }
+
+    private static String admission(Neighbour neighbour) {
+        if (neighbour.key().isPresent()) {
+            return "certificate; its record has not arrived";
+        }
+        String way = neighbour.isEncrypted() ? "password" : "unencrypted";
+        return neighbour.isOfAnotherNetwork() ? way + "; member of another network" : way;
+    }
+
+    String text(Instant now) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("HOST", "PEER NAME", "KEY", "ROLE", "INVITED BY", "LAST SEEN"));
+        for (Row row : members) {
+            rows.add(
+                    List.of(
+                            row.nickName,
+                            row.name,
+                            row.key.substring(0, ABBREVIATION),
+                            row.revokedBy.isEmpty() ? row.role : "revoked by " + row.revokedBy,
+                            row.invitedBy.isEmpty() ? "-" : row.invitedBy,
+                            lastSeen(row, now)));
+        }
+        StringBuilder text = new StringBuilder("Network ");
+        text.append(network, 0, ABBREVIATION).append("\n\n").append(Listing.table(rows));
+        if (!otherPeers.isEmpty()) {
+            List<List<String>> others = new ArrayList<>();
+            others.add(List.of("OTHER PEER", "PEER NAME", "ADMITTED"));
+            otherPeers.forEach(it -> others.add(List.of(it.nickName, it.name, it.admission)));
+            text.append('\n').append(Listing.table(others));
+        }
+        if (!notes.isEmpty()) {
+            text.append('\n').append(String.join("\n", notes)).append('\n');
+        }
+        return text.toString();
+    }
+
+    private static String lastSeen(Row row, Instant now) {
+        if (row.self || row.reachable) {
+            return row.self ? "this host" : "now";
+        }
+        return row.lastSeen == null
+                ? "-"
+                : Listing.rough(Duration.between(row.lastSeen, now)) + " ago";
+    }
+}

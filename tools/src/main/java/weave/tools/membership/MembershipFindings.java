@@ -1,0 +1,94 @@
+package weave.tools.membership;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import weave.gossip.membership.Member;
+import weave.gossip.membership.Membership;
+import weave.gossip.membership.MeshMembership;
+import weave.gossip.membership.Refusal;
+import weave.tools.daemon.findings.Finding;
+
+/** The problems of a member that follow from the log and the connections. */
+final class MembershipFindings {
+    /** Gossip stops admitting hosts at 7 MiB. */
+    private static final int LOG_WARNING_BYTES = 6 << 20;
+
+    private static final String JOIN_AGAIN =
+            "to return, run `weave invite` on an administrator and `weave join` here";
+
+    private MembershipFindings() {}
+
+    static List<Finding> of(Membership own, MeshMembership mesh, int logBytes) {
+        List<Finding> findings = new ArrayList<>();
+        List<MeshMembership.Neighbour> neighbours = mesh.neighbours();
+        boolean isAdmitted = neighbours.stream().anyMatch(it -> it.key().isPresent());
+        ended(own)
+                .or(() -> mesh.rejection().map(it -> refused(own, it, isAdmitted)))
+                .ifPresent(findings::add);
+        neighbours.stream()
+                .filter(MeshMembership.Neighbour::isOfAnotherNetwork)
+                .map(MembershipFindings::foreign)
+                .forEach(findings::add);
+        if (logBytes > LOG_WARNING_BYTES) {
+            findings.add(
+                    Finding.warn(
+                            "MembershipLogFull",
+                            "log",
+                            "the membership log has %s KiB; at 7 MiB no more hosts can join"
+                                    .formatted(logBytes >> 10),
+                            "found a new network, and move the hosts to it: see"
+                                    + " docs/operating/members.md"));
+        }
+        return findings;
+    }
+
+    private static Optional<Finding> ended(Membership own) {
+        return MemberNames.self(own)
+                .filter(self -> !self.isLive())
+                .map(self ->
+                        Finding.fail(
+                                "MembershipEnded",
+                                self.name().toString(),
+                                why(own, self),
+                                self.status() == Member.Status.DISPLACED
+                                        ? "give this host a unique peer name, or revoke the other"
+                                                + " key on an administrator"
+                                        : JOIN_AGAIN));
+    }
+
+    private static String why(Membership own, Member self) {
+        return switch (self.status()) {
+            case VOID -> "this host's certificate is void, because its issuer was revoked or demoted";
+            case DISPLACED -> "another key has an earlier certificate for this host's peer name";
+            default ->
+                    "this host was revoked by "
+                            + MemberNames.nickNameOf(own.roster(), self.revokedBy().orElseThrow());
+        };
+    }
+
+    private static Finding refused(
+            Membership own, MeshMembership.Rejection rejection, boolean isAdmitted) {
+        String subject = own.identity().certificate().name().toString();
+        String message = rejection.host() + " refuses this host: " + rejection.reason().text();
+        String remedy =
+                (rejection.reason() == Refusal.KEY_REVOKED
+                                ? ""
+                                : "see `weave members --all` on an administrator; ")
+                        + JOIN_AGAIN;
+        return isAdmitted
+                ? Finding.warn("MembershipRefused", subject, message, remedy)
+                : Finding.fail("MembershipRefused", subject, message, remedy);
+    }
+
+    private static Finding foreign(MeshMembership.Neighbour neighbour) {
+        return Finding.warn(
+                "PeerOfAnotherNetwork",
+                neighbour.name().toString(),
+                neighbour.nickName()
+                        + " is a member of another network, and stays connected only by the"
+                        + " password or the transition",
+                "keep one network: run `weave invite` on its administrator, and `weave join` on"
+                        + " the hosts of the other");
+    }
+}
