@@ -91,7 +91,8 @@ final class InviteCommand extends Subcommand {
     private Duration lifetime() {
         Optional<Duration> given =
                 expires.matches("[0-9]{1,9} ?(d|days?)")
-                        ? Optional.of(Duration.ofDays(Long.parseLong(expires.replaceAll("\\D", ""))))
+                        ? Optional.of(
+                                Duration.ofDays(Long.parseLong(expires.replaceAll("\\D", ""))))
                         : Durations.parse(expires);
         return given.filter(time -> time.toSeconds() > 0 && time.compareTo(LIFETIME_MAX) <= 0)
                 .orElseThrow(() -> usageError("--expires: want a duration from 1s to 3650d"));

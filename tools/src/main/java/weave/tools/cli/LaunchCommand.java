@@ -1,6 +1,5 @@
 package weave.tools.cli;
 
-import weave.tools.daemon.config.WrittenArguments;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -20,6 +19,7 @@ import weave.tools.cli.client.WeaveClient;
 import weave.tools.daemon.config.ErrorLocator;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
+import weave.tools.daemon.config.WrittenArguments;
 import weave.tools.host.Distribution;
 import weave.tools.host.DockerBridge;
 import weave.tools.host.RangeCheck;

@@ -53,8 +53,7 @@ final class MemberCommands {
      * daemon finds its key without the flag, so a failure is only a warning.
      */
     static void persistFlag(WeaveCommand weave, MembersClient.Host host) {
-        String advice =
-                "add %s to %s, so that weaved never starts unencrypted if the key is lost";
+        String advice = "add %s to %s, so that weaved never starts unencrypted if the key is lost";
         String flag = IdentityFlag.text(host.identityFile());
         if (host.flagsFile().isEmpty()) {
             if (!host.hasFlag()) {

@@ -1,9 +1,5 @@
 package weave.tools.cli;
 
-import weave.tools.support.FileTrouble;
-import weave.tools.daemon.config.IdentitySettings;
-import weave.tools.daemon.config.IdentityFlag;
-import java.util.Optional;
 import static weave.tools.cli.CommandException.requireSuccess;
 
 import java.io.IOException;
@@ -12,12 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import weave.kernel.link.Links;
 import weave.tools.cli.client.ControlDeniedException;
+import weave.tools.daemon.config.IdentityFlag;
+import weave.tools.daemon.config.IdentitySettings;
 import weave.tools.host.Distribution;
 import weave.tools.host.WeaveBridge;
+import weave.tools.support.FileTrouble;
 import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.Response;
 
@@ -28,7 +28,8 @@ import weave.tools.support.http.Response;
             "Removes this host from the network permanently.",
             "",
             "Transfers the host's IP address ranges to another peer, stops the daemon, detaches all"
-                    + " containers, and removes the bridge, the iptables rules and the state, including the host's key."
+                + " containers, and removes the bridge, the iptables rules and the state, including"
+                + " the host's key."
         },
         footer = {"", "Examples:", "  weave reset", "  weave reset --force --interface=weave1"})
 final class ResetCommand extends Subcommand {
@@ -97,7 +98,8 @@ final class ResetCommand extends Subcommand {
     /** Removes {@code --identity-file}, with which the daemon would not start again. */
     private int removeFlag(Path file, boolean isKeptWithKey) {
         try {
-            boolean isKept = isKeptWithKey && IdentityFlag.valueIn(file).filter(Files::exists).isPresent();
+            boolean isKept =
+                    isKeptWithKey && IdentityFlag.valueIn(file).filter(Files::exists).isPresent();
             if (!isKept && IdentityFlag.remove(file)) {
                 weave.complain("removed " + IdentitySettings.FLAG + " from " + file);
             }

@@ -76,7 +76,9 @@ final class IdentityWatch implements AutoCloseable {
                 "IdentityFileExposed",
                 path,
                 "other local users have access to this host's key in " + path,
-                "chmod 600 " + path + "; if the key may have been copied, revoke this host and"
+                "chmod 600 "
+                        + path
+                        + "; if the key may have been copied, revoke this host and"
                         + " join again");
     }
 

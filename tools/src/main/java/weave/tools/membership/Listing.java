@@ -24,7 +24,7 @@ final class Listing {
         if (seconds < 90) {
             return seconds + " s";
         }
-        if (seconds < 90 * 60) {
+        if (seconds < 90 * 60 && seconds != 3600) {
             return (seconds + 30) / 60 + " min";
         }
         long hours = (seconds + 1800) / 3600;

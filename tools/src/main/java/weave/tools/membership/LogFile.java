@@ -1,6 +1,5 @@
 package weave.tools.membership;
 
-import weave.tools.daemon.findings.Finding;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -21,6 +20,7 @@ import weave.gossip.membership.LogRecord;
 import weave.gossip.membership.LogStore;
 import weave.gossip.membership.Membership;
 import weave.gossip.membership.MembershipException;
+import weave.tools.daemon.findings.Finding;
 import weave.tools.support.AtomicFile;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.task.Scheduler;

@@ -1,6 +1,5 @@
 package weave.tools.membership;
 
-import weave.tools.daemon.StartRefusal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.gossip.membership.HostIdentity;
+import weave.tools.daemon.StartRefusal;
 import weave.tools.daemon.config.IdentitySettings;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.support.FileTrouble;
@@ -32,7 +32,8 @@ public record MemberFiles(IdentitySettings identity, String databasePrefix) {
     /** What a reset deletes. A mistaken flag must not make it delete an unrelated file. */
     public List<Path> all() {
         return Stream.concat(
-                        Stream.of(log(), lastSeen(), Path.of(databasePrefix + IdentitySettings.FILE)),
+                        Stream.of(
+                                log(), lastSeen(), Path.of(databasePrefix + IdentitySettings.FILE)),
                         Stream.of(identity.file()).filter(it -> new IdentityFile(it).hasHeader()))
                 .flatMap(file -> Stream.of(file, Path.of(file + ".new")))
                 .toList();

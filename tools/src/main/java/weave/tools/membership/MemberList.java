@@ -125,7 +125,8 @@ record MemberList(
                             ? roster.holderOf(name).isPresent() || !seen.isReachable(name)
                             : neighbour.key().flatMap(roster::member).isPresent();
             if (!isListed && !name.equals(mesh.name())) {
-                String admission = neighbour == null ? "through another peer" : admission(neighbour);
+                String admission =
+                        neighbour == null ? "through another peer" : admission(neighbour);
                 others.add(new OtherPeer(peer.nickName(), name.toString(), admission));
             }
         }

@@ -1,13 +1,13 @@
 package weave.tools.membership;
 
-import java.util.Optional;
-import weave.gossip.membership.Membership;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import weave.gossip.membership.JoinToken;
 import weave.gossip.membership.Member;
 import weave.gossip.membership.MemberKey;
+import weave.gossip.membership.Membership;
 import weave.gossip.membership.Roster;
 import weave.gossip.text.PlainText;
 import weave.tools.support.TerminalText;
@@ -77,7 +77,10 @@ final class MemberNames {
     static String ownRole(Membership own) {
         return self(own)
                 .map(MemberNames::roleOf)
-                .orElse(own.identity().certificate().isAdministrator() ? "administrator" : "member");
+                .orElse(
+                        own.identity().certificate().isAdministrator()
+                                ? "administrator"
+                                : "member");
     }
 
     /** Such as {@code administrator} or {@code revoked}. */

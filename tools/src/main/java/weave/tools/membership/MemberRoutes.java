@@ -1,6 +1,5 @@
 package weave.tools.membership;
 
-import java.util.function.Supplier;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import weave.gossip.membership.HostIdentity;
 import weave.gossip.membership.IssuedToken;
 import weave.gossip.membership.LogRecord;
@@ -27,7 +27,12 @@ import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 
 /** Installs this host's identity; lists and revokes members, and changes their roles. */
-record MemberRoutes(NodeConfig config, MeshRouter mesh, Enrolment enrolment, LastSeen seen, InstantSource clock) {
+record MemberRoutes(
+        NodeConfig config,
+        MeshRouter mesh,
+        Enrolment enrolment,
+        LastSeen seen,
+        InstantSource clock) {
     private static final int RECORD_ID_MIN = 6;
 
     /** A command of an administrator. */

@@ -59,7 +59,8 @@ final class MembershipFindings {
 
     private static String why(Membership own, Member self) {
         return switch (self.status()) {
-            case VOID -> "this host's certificate is void, because its issuer was revoked or demoted";
+            case VOID ->
+                    "this host's certificate is void, because its issuer was revoked or demoted";
             case DISPLACED -> "another key has an earlier certificate for this host's peer name";
             default ->
                     "this host was revoked by "

@@ -1,26 +1,26 @@
 package weave.tools.membership;
 
-import weave.tools.support.metrics.MetricGroup;
-import weave.tools.daemon.report.Report;
-import weave.tools.daemon.findings.Finding;
-import weave.gossip.membership.Roster;
-import weave.gossip.membership.Membership;
-import weave.gossip.membership.LogRecord;
-import java.util.ArrayList;
-import java.lang.System.Logger.Level;
 import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import weave.gossip.membership.HostIdentity;
+import weave.gossip.membership.LogRecord;
+import weave.gossip.membership.Membership;
+import weave.gossip.membership.Roster;
 import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.report.Report;
 import weave.tools.support.http.Body;
 import weave.tools.support.http.Routes;
+import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.task.Scheduler;
 
 /** Keeps this host's identity and the membership log, and serves the commands that change them. */
@@ -112,8 +112,8 @@ public final class MembershipService implements Service {
         var members = new MemberRoutes(config, mesh, enrolment, seen, clock);
         var tokens = new TokenRoutes(mesh, enrolment, addresses, observed, loop, disk, clock);
         routes.addForRoot("GET", "/members", Body.FORM, members::list)
-.addForRoot("GET", "/members/records", Body.FORM, members::records)
-.addForRoot("GET", "/members/identity", Body.FORM, members::host)
+                .addForRoot("GET", "/members/records", Body.FORM, members::records)
+                .addForRoot("GET", "/members/identity", Body.FORM, members::host)
                 .addForRoot("POST", "/members/identity", IDENTITY, members::install)
                 .addForRoot("POST", "/members/revoke", Body.FORM, members::revoke)
                 .addForRoot("POST", "/members/promote", Body.FORM, members::promote)

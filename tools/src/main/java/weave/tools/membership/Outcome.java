@@ -34,8 +34,7 @@ record Outcome(String text, List<String> notes, boolean isStored) {
                 "the change is in effect and goes to the connected members, but is not stored"
                         + " here: %s; weaved keeps trying, so do not restart it yet"
                                 .formatted(Failures.cause(failure).getMessage());
-        return Stream.concat(notes.stream(), Stream.of(line))
-                .toList();
+        return Stream.concat(notes.stream(), Stream.of(line)).toList();
     }
 
     Response response() {

@@ -1,12 +1,12 @@
 package weave.tools.support;
 
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.channels.FileChannel;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /** Replaces a file so that a reader sees its old or its new content, never a part. */
 public final class AtomicFile {

@@ -1,7 +1,5 @@
 package weave.tools.weaved;
 
-import weave.tools.daemon.StartRefusal;
-import weave.tools.membership.MemberFiles;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -15,6 +13,7 @@ import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.tools.bigtcp.BigTcpService;
 import weave.tools.daemon.NodeState;
+import weave.tools.daemon.StartRefusal;
 import weave.tools.daemon.StateLock;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.datapath.ConfinementService;
@@ -29,6 +28,7 @@ import weave.tools.host.WeaveBridge;
 import weave.tools.host.firewall.FirewallException;
 import weave.tools.host.monitor.HostState;
 import weave.tools.kubernetes.setup.ClusterSafeguardsCache;
+import weave.tools.membership.MemberFiles;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.HostException;
 import weave.tools.support.http.HttpAddress;
@@ -56,8 +56,8 @@ public final class HostReset {
                     "workloads.new",
                     ClusterSafeguardsCache.FILE,
                     LEFT,
- StartRefusal.FILE,
- RootSocket.FILE,
+                    StartRefusal.FILE,
+                    RootSocket.FILE,
                     StateLock.FILE);
 
     private HostReset() {}

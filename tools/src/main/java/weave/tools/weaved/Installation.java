@@ -1,7 +1,5 @@
 package weave.tools.weaved;
 
-import weave.tools.daemon.config.NodeConfig;
-import weave.tools.daemon.StartRefusal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import weave.tools.daemon.StartRefusal;
+import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.ServiceRecord;
 import weave.tools.daemon.config.UsageException;
 import weave.tools.daemon.config.WrittenArguments;

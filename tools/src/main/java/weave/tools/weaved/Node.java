@@ -1,7 +1,5 @@
 package weave.tools.weaved;
 
-import weave.tools.membership.MemberFiles;
-import weave.gossip.membership.HostIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -36,6 +34,7 @@ import weave.core.port.TapPort;
 import weave.gossip.crypto.HkdfEspKeys;
 import weave.gossip.crypto.NegotiatedFrameCiphers;
 import weave.gossip.crypto.SessionListener;
+import weave.gossip.membership.HostIdentity;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.MeshStatus;
 import weave.gossip.mesh.NettyControlLoop;
@@ -70,6 +69,7 @@ import weave.tools.host.WeaveBridge;
 import weave.tools.host.firewall.EspFirewall;
 import weave.tools.ipam.FreeRange;
 import weave.tools.ipam.IpamOptions;
+import weave.tools.membership.MemberFiles;
 import weave.tools.mesh.KeyLog;
 import weave.tools.mesh.LoggedEsp;
 import weave.tools.mesh.MeshMetrics;

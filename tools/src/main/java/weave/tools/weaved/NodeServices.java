@@ -1,8 +1,5 @@
 package weave.tools.weaved;
 
-import weave.tools.membership.DialAddresses;
-import weave.tools.membership.MembershipService;
-import weave.gossip.membership.HostIdentity;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +12,7 @@ import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.ipam.Ipv6Mapping;
+import weave.gossip.membership.HostIdentity;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
@@ -55,6 +53,8 @@ import weave.tools.kubernetes.cluster.ClusterPods;
 import weave.tools.kubernetes.cluster.ClusterWatches;
 import weave.tools.kubernetes.service.ServiceTranslation;
 import weave.tools.kubernetes.setup.KubernetesOptions;
+import weave.tools.membership.DialAddresses;
+import weave.tools.membership.MembershipService;
 import weave.tools.mesh.IdentityService;
 import weave.tools.mesh.PeersService;
 import weave.tools.mesh.diagnosis.NeighbourAddresses;
@@ -155,7 +155,7 @@ final class NodeServices {
      * @return the findings of all services and of the mesh
      */
     NodeFindings addAll(
- Optional<HostIdentity> member,
+            Optional<HostIdentity> member,
             NeighbourAddresses neighbours,
             NeighbourMtus mtus,
             BooleanSupplier isReady,
@@ -197,7 +197,8 @@ final class NodeServices {
         services.add("docker events", () -> monitor);
         services.add("peers", () -> Optional.of(new PeersService(mesh, store)));
         services.add(TraversalService.NAME, this::traversal)
-                .ifPresent(nat -> membership.orElseThrow().usePublicAddresses(nat::publicAddresses));
+                .ifPresent(
+                        nat -> membership.orElseThrow().usePublicAddresses(nat::publicAddresses));
         services.add(RoamingService.NAME, this::roaming);
         services.require("kubernetes", () -> kubernetes(ipam, translation, findings));
         services.add("probes", () -> attach.map(here -> probes(here, dns, ring)));
@@ -230,7 +231,8 @@ final class NodeServices {
 
     private Optional<MembershipService> membership(Optional<HostIdentity> identity) {
         var addresses =
-                new DialAddresses(node, host.state(), config.of(TraversalOptions.class).advertised());
+                new DialAddresses(
+                        node, host.state(), config.of(TraversalOptions.class).advertised());
         return Optional.of(new MembershipService(node, identity, mesh, loop, scheduler, addresses));
     }
 

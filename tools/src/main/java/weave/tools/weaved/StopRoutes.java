@@ -1,10 +1,10 @@
 package weave.tools.weaved;
 
-import weave.tools.daemon.config.IdentitySettings;
-import weave.tools.daemon.config.NodeConfig;
 import java.nio.file.Files;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import weave.tools.daemon.config.IdentitySettings;
+import weave.tools.daemon.config.NodeConfig;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 

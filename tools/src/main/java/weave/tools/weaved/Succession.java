@@ -1,6 +1,5 @@
 package weave.tools.weaved;
 
-import weave.tools.membership.MemberFiles;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -22,6 +21,7 @@ import weave.tools.handover.Predecessor;
 import weave.tools.handover.Successor;
 import weave.tools.host.WeaveBridge;
 import weave.tools.kubernetes.setup.Rollout;
+import weave.tools.membership.MemberFiles;
 import weave.tools.support.HostException;
 import weave.tools.support.http.SocketFile;
 import weave.tools.support.log.LineLog;

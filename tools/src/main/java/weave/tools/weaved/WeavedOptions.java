@@ -1,6 +1,5 @@
 package weave.tools.weaved;
 
-import weave.tools.daemon.config.IdentityOptions;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -13,6 +12,7 @@ import weave.tools.cni.CniSetupOptions;
 import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.ControlOptions;
 import weave.tools.daemon.config.Environment;
+import weave.tools.daemon.config.IdentityOptions;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.PasswordOptions;
 import weave.tools.daemon.config.UsageException;
@@ -376,7 +376,7 @@ final class WeavedOptions {
                 arguments.nickname(nickname),
                 secret,
                 passwords.settings(secret != null, kubernetes.isOn),
- identity.settings(arguments.databasePrefix(databasePrefix), kubernetes.isOn),
+                identity.settings(arguments.databasePrefix(databasePrefix), kubernetes.isOn),
                 arguments.frameCipher(frameCipher),
                 arguments.keyLog(keyLog),
                 arguments.trustedSubnets(trustedSubnets),

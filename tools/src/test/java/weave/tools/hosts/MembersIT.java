@@ -14,7 +14,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import weave.testkit.Await;import weave.testkit.NetworkNamespace.Result;import weave.testkit.Privileged;import weave.testkit.Soak;import weave.tools.hosts.HostAccounts.User;
+import weave.testkit.Await;
+import weave.testkit.NetworkNamespace.Result;
+import weave.testkit.Privileged;
+import weave.testkit.Soak;
+import weave.tools.hosts.HostAccounts.User;
 
 /** The commands invite, members and revoke, and a member's files, with real daemons. */
 @Privileged
@@ -37,7 +41,8 @@ class MembersIT {
         String token = invite(one, "--reusable", "--expires=2d");
         assertEquals(SAVED + "\r\n--identity-file=" + key(one) + "\r\n", Files.readString(flags));
         assertEquals(
-                "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(key(one))));
+                "rw-------",
+                PosixFilePermissions.toString(Files.getPosixFilePermissions(key(one))));
         assertFound("add --identity-file=" + key(two), join(two, token).stderr());
         awaitMembers(two, "one +\\S+ +\\w{16} +administrator +- +now");
         assertRefused("not an administrator; run the command on one", two.weave("revoke", "one"));
@@ -57,7 +62,8 @@ class MembersIT {
         Result revoked = one.weave("revoke", "two");
         assertFound("^Revoked " + two.peerName(), revoked.orFail());
         assertFound("weave rmpeer " + two.peerName(), revoked.stderr());
-        String id = one.weave("invite", "--list").orFail().lines().toList().getLast().substring(0, 16);
+        String id =
+                one.weave("invite", "--list").orFail().lines().toList().getLast().substring(0, 16);
         assertFound("weave invite --withdraw=" + id, revoked.stderr());
         one.weave("invite", "--withdraw=" + token).orFail();
         assertFalse(one.weave("revoke", "two").stderr().contains("warning"));
@@ -105,7 +111,8 @@ class MembersIT {
         host.launch("@/etc/weave/weaved.conf");
         host.awaitExit();
         assertEquals(1, host.exitStatus());
-        assertRefused("cannot read this host's key.*weave join", accounts.weave(User.ROOT, "status"));
+        assertRefused(
+                "cannot read this host's key.*weave join", accounts.weave(User.ROOT, "status"));
 
         accounts.weave(User.ROOT, "reset", "--force").orFail();
         assertFalse(accounts.shell("cat /etc/weave/weaved.conf").contains("identity"));
@@ -218,7 +225,8 @@ class MembersIT {
         assertFound("invited stay members: three", one.weave("revoke", "two").stderr());
 
         String records = one.weave("members", "--records").orFail();
-        String last = records.lines().filter(it -> it.contains("admit two")).findAny().orElseThrow();
+        String last =
+                records.lines().filter(it -> it.contains("admit two")).findAny().orElseThrow();
         Result revoked = one.weave("revoke", "two", "--last-record=" + last.substring(0, 16));
         assertFound("must join again: three", revoked.stderr());
         awaitStatus(hosts.getLast(), "Membership(Refused|Ended) \\(fail\\)");
@@ -250,7 +258,8 @@ class MembersIT {
     }
 
     private static String invite(Host host, String... options) {
-        String[] command = Stream.concat(Stream.of("invite"), Stream.of(options)).toArray(String[]::new);
+        String[] command =
+                Stream.concat(Stream.of("invite"), Stream.of(options)).toArray(String[]::new);
         String printed = host.weave(command).orFail();
         assertTrue(printed.matches("weave join weave1-\\S+\n"), printed);
         return printed.strip().substring("weave join ".length());

@@ -68,7 +68,8 @@ class MemberFilesTest {
     @Test
     void shouldSpareAnUnrelatedFileWhenResetting() throws IOException {
         Path other = Files.writeString(folder.resolve("other"), "precious");
-        var files = new MemberFiles(new IdentitySettings(other, true, true, Optional.empty()), "/x");
+        var files =
+                new MemberFiles(new IdentitySettings(other, true, true, Optional.empty()), "/x");
         assertFalse(files.all().contains(other));
         new IdentityFile(other).write(network.identity);
         assertTrue(files.all().contains(other));

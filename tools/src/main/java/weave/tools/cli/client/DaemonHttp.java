@@ -1,22 +1,22 @@
 package weave.tools.cli.client;
 
-import weave.tools.support.http.Response;
-import weave.tools.support.TerminalText;
-import weave.tools.daemon.config.ServiceRecord;
-import java.nio.file.LinkOption;
-import java.nio.file.FileSystemException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.SocketException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import weave.tools.daemon.config.ServiceRecord;
+import weave.tools.support.TerminalText;
 import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.BareHttp.Reply;
 import weave.tools.support.http.ControlRedirect;
 import weave.tools.support.http.HttpAddress;
+import weave.tools.support.http.Response;
 
 /** HTTP to the daemon. A request that a read-only listener refuses goes to the control socket. */
 final class DaemonHttp {
@@ -64,7 +64,8 @@ final class DaemonHttp {
         if (redirect.isEmpty()) {
             throw new ControlDeniedException(
                     reply.status() == Response.NOT_FOUND
-                            ? "the running weaved is too old for this command; restart or upgrade it"
+                            ? "the running weaved is too old for this command; restart or upgrade"
+                                    + " it"
                             : TerminalText.oneLine(reply.body().strip()),
                     null);
         }

@@ -21,8 +21,8 @@ public final class PasswordOptions {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Also connect, unencrypted, to peers without a password or certificate, while encryption is"
-                            + " being enabled in a running mesh.")
+                    "Also connect, unencrypted, to peers without a password or certificate, while"
+                            + " encryption is being enabled in a running mesh.")
     boolean isTransition;
 
     /**

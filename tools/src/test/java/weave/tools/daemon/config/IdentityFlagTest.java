@@ -99,7 +99,8 @@ class IdentityFlagTest {
 
         assertTrue(Files.isSymbolicLink(link));
         assertEquals("", Files.readString(real));
-        assertEquals("rw-r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(real)));
+        assertEquals(
+                "rw-r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(real)));
     }
 
     @Test
@@ -123,7 +124,8 @@ class IdentityFlagTest {
         assertTrue(config(prefix).isEncrypted());
         assertThrows(UsageException.class, () -> config("--identity-file="));
         UsageException refused =
-                assertThrows(UsageException.class, () -> config("--identity-file=/k", "--kubernetes"));
+                assertThrows(
+                        UsageException.class, () -> config("--identity-file=/k", "--kubernetes"));
         assertTrue(refused.getMessage().contains("not with --kubernetes"));
     }
 
