@@ -82,7 +82,7 @@ final class InviteCommand extends Subcommand {
         Reply reply = client.invite(lifetime, isReusable, isAdmin, Arguments.split(addresses));
         // Also after a refusal, which may have come after the founding.
         MembersClient.Host host = MemberCommands.host(client);
-        if (!host.network().isEmpty()) {
+        if (reply.isSuccess() || (!host.network().isEmpty() && host.flagsFile().isPresent())) {
             MemberCommands.persistFlag(weave, host);
         }
         return MemberCommands.print(weave, out(), reply);

@@ -98,7 +98,8 @@ final class LastSeen implements AutoCloseable {
                 .current()
                 .ifPresent(own -> {
                     for (PeerRecord peer : peers) {
-                        if (own.roster().holderOf(peer.name()).isPresent()) {
+                        if (own.roster().holderOf(peer.name()).isPresent()
+                                || own.roster().revokedNames().contains(peer.name())) {
                             times.put(peer.name(), clock.instant());
                             writer.trigger();
                         }

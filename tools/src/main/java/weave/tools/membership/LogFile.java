@@ -151,7 +151,7 @@ final class LogFile implements LogStore, AutoCloseable {
             throw new IOException(FileTrouble.reason(e), e);
         }
         synchronized (this) {
-            unwritten = unwritten.filter(latest -> latest != records);
+            unwritten = unwritten.filter(latest -> !latest.equals(records));
         }
         served.forEach(one -> loop.execute(() -> one.complete(null)));
     }

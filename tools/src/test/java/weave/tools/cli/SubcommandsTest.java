@@ -33,6 +33,11 @@ class SubcommandsTest {
                     new Row("status").refuses("nothing", "peers peers", UNKNOWN),
                     new Row("open").refuses("x", UNKNOWN),
                     new Row("report").refuses("x", "-f", UNKNOWN),
+                    new Row("invite")
+                            .refuses("x", "--expires=0", "--expires=x", "--list --admin", UNKNOWN),
+                    new Row("join x").fails("").refuses(UNKNOWN),
+                    new Row("members").refuses("x", "promote", "demote a b", UNKNOWN),
+                    new Row("revoke a").refuses("", "a b", UNKNOWN),
                     new Row("connect a").refuses("", UNKNOWN),
                     new Row("forget a").refuses("", UNKNOWN),
                     new Row("attach 10.32.0.1/12 c")

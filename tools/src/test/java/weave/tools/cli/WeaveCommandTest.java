@@ -145,7 +145,7 @@ class WeaveCommandTest {
         assertEquals("--count", completions(script, "weave", "ping", "--c"));
         assertEquals("check repair", completions(script, "weave", "ipam", ""));
         assertEquals("--dry-run", completions(script, "weave", "ipam", "repair", "--d"));
-        assertEquals("--idle", completions(script, "weave", "launch", "--id"));
+        assertEquals("--idle", completions(script, "weave", "launch", "--idl"));
         assertEquals("block", completions(script, "weave", "launch", "--idle", "=", "b"));
         assertEquals("on off", completions(script, "weave", "launch", "--offloads", "="));
         assertEquals(script.toString(), completions(script, "weave", "bugreport", "-o", part));

@@ -68,7 +68,7 @@ class MembersIT {
         one.weave("invite", "--withdraw=" + token).orFail();
         assertFalse(one.weave("revoke", "two").stderr().contains("warning"));
         awaitStatus(two, "Membership(Refused|Ended) \\(fail\\)");
-        assertFound("two .* revoked by one", one.weave("members", "--all").orFail());
+        assertFound("two .* revoked by one .* ago", one.weave("members", "--all").orFail());
         assertFound("one +revoke two", one.weave("members", "--records").orFail());
         assertFound("\"Role\": \"revoked\"", one.weave("members", "--all", "--json").orFail());
         assertEquals(1, one.metric("weave_members{role=\"former\"}"));
@@ -222,6 +222,7 @@ class MembersIT {
         awaitMembers(two, "two .* administrator");
         join(hosts.getLast(), invite(two));
         awaitMembers(one, "three .* member +two");
+        hosts.getLast().awaitConnectedTo(one);
         assertFound("invited stay members: three", one.weave("revoke", "two").stderr());
 
         String records = one.weave("members", "--records").orFail();

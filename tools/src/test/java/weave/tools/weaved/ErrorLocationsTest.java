@@ -58,7 +58,7 @@ class ErrorLocationsTest {
                 "@/does/not/exist",
                 "--pasword=secret",
                 "--cni-conf-dir=/etc/cni",
-                "--encryption-transition",
+                "--identity-file=",
                 "--no-fastdp --datapath=vxlan",
                 "--resume",
                 "--awsvpc"
