@@ -7,6 +7,7 @@ final class AllocationGate {
     private final IpamMesh mesh;
     private boolean isRepairing;
     private boolean isChecking;
+    private boolean isJoining;
     private boolean mayVote = true;
     private boolean missesPeers;
     private boolean hasLeft;
@@ -27,10 +28,22 @@ final class AllocationGate {
 
     /** What every allocation and grant waits for; empty if they may go ahead. */
     Optional<String> whyClosed() {
+        if (isJoining) {
+            return Optional.of("`weave join` to finish");
+        }
         if (isChecking) {
             return mesh.hold().or(() -> Optional.of("its peers to confirm the saved addresses"));
         }
         return isRepairing ? Optional.of("an IPAM repair to finish") : mesh.hold();
+    }
+
+    /** Whether {@code weave join} is about to connect this host to a network. */
+    boolean isJoining() {
+        return isJoining;
+    }
+
+    void joining(boolean value) {
+        isJoining = value;
     }
 
     void repairing(boolean value) {

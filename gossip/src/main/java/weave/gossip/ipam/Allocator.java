@@ -88,6 +88,10 @@ public final class Allocator {
         return safeguards;
     }
 
+    RingJoin ringJoin(ControlLoop loop) {
+        return new RingJoin(this, estate, messenger, election, loop, random);
+    }
+
     IpamChannel channel() {
         return new IpamChannel(this, estate, messenger, election);
     }

@@ -14,6 +14,9 @@ final class Election {
     /** Whether a ring is wanted, but this peer may not vote yet. */
     private boolean deferred;
 
+    /** Whether a host is about to join, which may bring a ring. */
+    private boolean awaitsJoin;
+
     /**
      * @param ringUpdated called when there is a ring
      */
@@ -33,7 +36,11 @@ final class Election {
         if (!estate.ring().isEmpty() || waiting) {
             return;
         }
-        deferred = !estate.gate().mayVote() || !estate.mesh().arePeersKnown();
+        deferred =
+                !estate.gate().mayVote()
+                        || !estate.mesh().arePeersKnown()
+                        || awaitsJoin
+                        || isJoining();
         if (deferred) {
             return;
         }
@@ -50,6 +57,11 @@ final class Election {
         decideIfAgreed();
     }
 
+    void awaitsJoin(boolean value) {
+        awaitsJoin = value;
+        resume();
+    }
+
     /** Starts what had to be deferred, if it may start by now. */
     void resume() {
         if (deferred) {
@@ -62,7 +74,7 @@ final class Election {
      * how many vote.
      */
     void tick() {
-        if (waiting && estate.paxos().quorum() == 0) {
+        if (waiting && (estate.paxos().quorum() == 0 || isJoining())) {
             waiting = false;
             begin();
         } else if (waiting) {
@@ -85,6 +97,7 @@ final class Election {
 
     /** Takes the request of a peer that does not vote but wants a ring. */
     void cryHeard() {
+        awaitsJoin = false;
         if (estate.paxos().isElector()) {
             begin();
         }
@@ -107,6 +120,9 @@ final class Election {
 
     /** Says for people how far the election has come. */
     String progress() {
+        if (deferred && (awaitsJoin || isJoining())) {
+            return awaitsJoin ? "a host is joining" : "this host is requesting the network's ring";
+        }
         if (deferred) {
             return "this host has no saved ring and is requesting one from all its peers";
         }
@@ -128,6 +144,16 @@ final class Election {
     }
 
     private void decideIfAgreed() {
-        estate.paxos().consensus().ifPresent(this::divide);
+        if (!isJoining()) {
+            estate.paxos().consensus().ifPresent(this::divide);
+        }
+    }
+
+    /**
+     * A host that joins answers proposals, but makes none and decides nothing. It knows only the
+     * issuer, so its quorum need not overlap that of another new host.
+     */
+    private boolean isJoining() {
+        return estate.gate().isJoining() || estate.recovery().isJoining();
     }
 }

@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -27,12 +28,14 @@ public final class Ipam {
     private final ControlLoop loop;
     private final Allocator allocator;
     private final Safeguards safeguards;
+    private final RingJoin join;
     private Cancellable nextTick = () -> {};
 
     private Ipam(ControlLoop loop, Allocator allocator, Safeguards safeguards) {
         this.safeguards = safeguards;
         this.loop = loop;
         this.allocator = allocator;
+        this.join = allocator.ringJoin(loop);
     }
 
     /**
@@ -126,10 +129,44 @@ public final class Ipam {
         return allocator;
     }
 
+    /** Describes the ring to a host that has a token. Called on the control loop, as all below. */
+    public byte[] describeRing() {
+        return join.describe();
+    }
+
+    /**
+     * Checks this host against another's {@link #describeRing}. Unless it keeps its ring, it then
+     * allocates nothing until the join is completed or cancelled, or a minute has passed.
+     *
+     * @return why it cannot join, with the remedy
+     */
+    public Optional<String> prepareJoin(byte[] ring) {
+        return join.prepare(ring);
+    }
+
+    public void cancelJoin() {
+        join.cancel();
+    }
+
+    /**
+     * To be called before this host connects to the network.
+     *
+     * @return fails with {@link IpamException} if {@link #prepareJoin} would refuse now
+     */
+    public CompletableFuture<Void> completeJoin(byte[] ring) {
+        return join.complete(ring);
+    }
+
+    /** Whether this host has joined, and still waits for the ring or for a part of it. */
+    public boolean isJoinPending() {
+        return join.isPending();
+    }
+
     /** Ends: nothing is tried again any more. Called on the control loop. */
     public void stop() {
         nextTick.cancel();
         safeguards.stop();
+        join.stop();
     }
 
     private void schedule() {

@@ -62,6 +62,12 @@ final class IpamMessenger {
                 .then(() -> sender.unicast(owner, of(SPACE_REQUEST, IpamCodec.encode(wanted))));
     }
 
+    /** Asks a peer for its ring, as an observer does. An elector without one starts a vote. */
+    void requestRing(PeerName from) {
+        IpamGossip empty = new IpamGossip(nowSeconds(), estate.nicknames(), null, null);
+        sender.unicast(from, of(RING_UPDATE, IpamCodec.encode(empty)));
+    }
+
     void denySpace(PeerName asker, AddressRange wanted) {
         estate.journal()
                 .thenAnyway(() ->

@@ -91,6 +91,10 @@ final class IpamHost {
         return peer;
     }
 
+    Ipam ipam() {
+        return ipam;
+    }
+
     Allocator allocator() {
         return ipam.allocator();
     }
