@@ -106,7 +106,7 @@ quick_start_beside() {
     done
     expect_tcp
     for host in host1 host2; do
-        until_true 60 on $host 'weave status connections | grep "established.*fastdp"
+        until_true 60 on $host 'weave status connections | grep "established.*encrypted"
             weave check >/tmp/check || { cat /tmp/check; exit 1; }
             if grep -i firewall /tmp/check; then exit 1; fi' || die "$host is not healthy"
     done

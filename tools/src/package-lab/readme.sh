@@ -65,6 +65,7 @@ run_section() {
     lines=$(readme_lines "$1" | grep '^host[12]# ')
     while read -r host command; do
         say "readme: $host $command"
+        [ "$command" != 'weave join <token>' ] || command=$(grep -a '^weave join ' "$work/log" | tail -n 1)
         seconds=0
         [[ $command != *' ping '* ]] || seconds=30
         until_true $seconds on "${host%#}" "$command" || die "failed: $command"

@@ -31,6 +31,17 @@ class HostSoftwareIT {
     private static final String IPV6 =
             "echo --ipv6-prefix=fd12:3456:789a::/64 >>/etc/weave/weaved.conf; ";
 
+    /** Without the resolver's multicast, which announces the host's name. */
+    private static final String START_CAPTURE =
+            """
+            systemd-run -q -u capture tcpdump -Z root -U --immediate-mode -i eth0 -w /tmp/pcap \
+                not port 5355 and not port 5353
+            until [ -e /tmp/pcap ]; do systemctl -q is-active capture; sleep 0.1; done
+            """;
+
+    /** A nickname, a container's name and a payload. */
+    private static final List<String> PLAINTEXT = List.of("host2", "box2.weave", "GET /file");
+
     private FirewalledHosts hosts;
     private Machine host1;
     private Machine host2;
@@ -56,10 +67,11 @@ class HostSoftwareIT {
         await(host1, "weave check | grep 'firewalld blocks the mesh ports'");
         await(host2, "weave check | grep 'ufw blocks the mesh ports'");
 
+        host1.run(START_CAPTURE);
         runQuickStart();
         startServers();
         awaitTraffic(false);
-        await(host1, "weave status connections | grep 'established.*fastdp'");
+        await(host1, "weave status connections | grep 'established.*encrypted'");
         awaitNoFinding(host1);
         awaitNoFinding(host2);
         await(host1, "weave check --probe");
@@ -75,6 +87,13 @@ class HostSoftwareIT {
         host1.run("firewall-cmd --reload");
         host2.run("ufw reload");
         awaitTraffic(false);
+
+        host2.run("systemctl restart weaved");
+        await(host2, "weave status connections | grep 'established.*encrypted'");
+        for (Machine host : List.of(host1, host2)) {
+            host.run("grep '^--identity-file=' /etc/weave/weaved.conf");
+        }
+        assertEquals(List.of(), capturedPlaintext());
 
         host1.run("weave reset --force");
         host2.run("dpkg -P weaved");
@@ -92,9 +111,7 @@ class HostSoftwareIT {
         await(host1, "test -e /etc/firewalld/policies/weaved-out.xml");
         host1.run(RESOLVED + START_FIREWALLD);
         host2.run("ufw default reject; " + START_UFW + RESOLVED + INSTALL + IPV6);
-        String password = "echo --password=long-enough-for-a-test >>/etc/weave/weaved.conf; ";
-        host2.run(password);
-        host1.run(password + "systemctl restart weaved");
+        host2.run("systemctl restart weaved");
         runQuickStart();
         startServers();
         for (int isOn = 0; isOn <= 1; isOn++) {
@@ -117,6 +134,61 @@ class HostSoftwareIT {
         host1.run(fetch("box1", "[$(" + address("local", 6) + ")]"));
     }
 
+    @Test
+    @Soak
+    void shouldCapturePlaintextWhenTheHostsHaveNotJoined() {
+        host1.run(INSTALL + START_CAPTURE + attach("box1"));
+        host2.run(INSTALL + "weave connect host1");
+        await(host2, "weave status connections | grep established");
+        host2.run(attach("box2") + serve("box2"));
+        await(host1, fetch("box1", "box2.weave.local"));
+
+        assertEquals(PLAINTEXT, capturedPlaintext());
+    }
+
+    @Test
+    @Soak
+    void shouldJoinAgainWhenTheKeyIsLostOrTheMachineIsAClone() {
+        host1.run(INSTALL + attach("box1"));
+        String join = host1.run("weave invite --reusable 2>/dev/null").strip();
+        host2.run(INSTALL + attach("gone") + "weave hide; ip netns del gone; " + join);
+        host2.run(attach("box2"));
+
+        host2.run("rm /var/lib/weave/weaveidentity");
+        assertFails(host2, "systemctl restart weaved");
+        assertTrue(host2.run(join + " || :").contains("weave revoke "));
+        assertFails(host2, "test -e /var/lib/weave/weaveidentity");
+        host1.run("weave revoke host2");
+        host2.run(join);
+        await(host1, "ip netns exec box1 ping -c 1 -W 1 box2.weave.local");
+
+        // As if a copy of the disk had booted with another machine ID.
+        host2.run(
+                """
+                systemctl stop weaved; ip netns del box2; ip link del weave; hostname clone
+                tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
+                """);
+        assertFails(host2, "systemctl start weaved");
+        host2.run(join + "; " + attach("box3"));
+        await(host1, "ip netns exec box1 ping -c 1 -W 1 box3.weave.local");
+
+        host2.run("weave reset");
+        host1.run("weave revoke clone");
+        host2.run(join);
+    }
+
+    private static String attach(String box) {
+        return "ip netns add %1$s; weave attach --resolv-conf -h %1$s.weave.local %1$s; "
+                .formatted(box);
+    }
+
+    private List<String> capturedPlaintext() {
+        host1.run("systemctl stop capture; tcpdump -r /tmp/pcap -c 1 tcp port 6783 | grep -q IP");
+        return PLAINTEXT.stream()
+                .filter(text -> !host1.run("grep -alF '" + text + "' /tmp/pcap || :").isEmpty())
+                .toList();
+    }
+
     private void runQuickStart() throws IOException {
         List<String> lines =
                 Files.readAllLines(Path.of("../README.md")).stream()
@@ -127,11 +199,16 @@ class HostSoftwareIT {
                         .map(String::strip)
                         .toList();
         assertTrue(lines.stream().anyMatch(line -> line.contains(" ping ")), lines::toString);
+        String join = "";
         for (String line : lines) {
             Machine host = line.startsWith("host1# ") || line.endsWith("firewalld") ? host1 : host2;
             String command = line.replaceFirst("^host\\d# ", "");
             if (command.contains(" ping ")) {
                 await(host, command);
+            } else if (command.startsWith("weave invite")) {
+                join = host.run("exec 2>/dev/null; " + command);
+            } else if (command.equals("weave join <token>")) {
+                host.run(join);
             } else if (!command.equals("tools/install")) {
                 host.run(command);
             }
