@@ -1,26 +1,21 @@
 package weave.tools.cli;
 
-import static weave.tools.cli.CommandException.requireSuccess;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
+import java.util.Stack;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import weave.core.peer.PeerName;
-import weave.gossip.join.JoinOutcome;
 import weave.gossip.membership.JoinToken;
-import weave.gossip.membership.SigningKey;
 import weave.tools.cli.client.MembersClient;
-import weave.tools.membership.join.IssuerClient;
 import weave.tools.membership.join.JoinException;
-import weave.tools.membership.join.Remedies;
 import weave.tools.membership.join.TokenText;
 import weave.tools.support.FileTrouble;
 
@@ -49,31 +44,35 @@ final class JoinCommand extends Subcommand {
             description = "Read the token from a file. Other users can see a command's arguments.")
     private Path file;
 
-    @Parameters(paramLabel = "<token>", description = "The token, or - for standard input.")
+    @Parameters(
+            paramLabel = "<token>",
+            parameterConsumer = Words.class,
+            description = "The token, or - for standard input.")
     private List<String> words = new ArrayList<>();
+
+    /** A later line of a wrapped token may begin with a dash. */
+    static final class Words implements IParameterConsumer {
+        @Override
+        @SuppressWarnings("JdkObsolete") // Picocli's interface.
+        public void consumeParameters(Stack<String> rest, ArgSpec words, CommandSpec command) {
+            List<String> taken = new ArrayList<>(words.<List<String>>getValue());
+            do {
+                taken.add(rest.pop());
+            } while (!rest.isEmpty()
+                    && !command.optionsMap().containsKey(rest.peek().split("=", 2)[0]));
+            words.setValue(taken);
+        }
+    }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         try {
-            return join(token());
+            JoinToken token = token();
+            MembersClient members = new JoinDaemonStart(weave, token).connect();
+            return new JoinProcedure(weave, out(), token, members).run();
         } catch (JoinException e) {
             throw new CommandException(e.getMessage());
         }
-    }
-
-    private int join(JoinToken token) throws IOException, JoinException, InterruptedException {
-        MembersClient client = MemberCommands.connect(weave);
-        MembersClient.Host host = MemberCommands.host(client);
-        PeerName name = PeerName.parse(host.name());
-        IssuerClient issuer = new IssuerClient(token, name, host.nickName(), weave::complain);
-        SigningKey key = SigningKey.generate(new SecureRandom());
-        IssuerClient.Answer preview = issuer.preview(key);
-        JoinOutcome.Accepted accepted =
-                Remedies.accepted(issuer.join(preview, key), preview.given(), name);
-        byte[] identity = accepted.identity().orElseThrow().encode();
-        requireSuccess(client.install(Base64.getEncoder().encodeToString(identity)));
-        MemberCommands.persistFlag(weave, host);
-        return weave.print(weave.client().connect(List.of(preview.given()), false));
     }
 
     private JoinToken token() throws JoinException {
@@ -101,7 +100,9 @@ final class JoinCommand extends Subcommand {
 
     private static boolean isTerminal() {
         try {
-            return Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString().matches("/dev/(pts/|tty|console).*");
+            return Files.readSymbolicLink(Path.of("/proc/self/fd/0"))
+                    .toString()
+                    .matches("/dev/(pts/|tty|console).*");
         } catch (IOException _) {
             return false;
         }

@@ -166,6 +166,11 @@ public final class IpamService implements Service {
         return new RangesService(settings, owned::current, owned::hasLeft, loop);
     }
 
+    /** For {@code weave join}. Used on the control loop. */
+    public Ipam ipam() {
+        return ipam;
+    }
+
     /** How they are shared. On the control loop. */
     public IpamStatus status() {
         return ipam.allocator().status();

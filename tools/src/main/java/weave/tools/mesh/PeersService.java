@@ -3,9 +3,13 @@ package weave.tools.mesh;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import weave.gossip.mesh.MeshConfig;
 import weave.gossip.mesh.MeshRouter;
+import weave.gossip.mesh.PeerSyntax;
 import weave.gossip.store.StateStore;
+import weave.tools.daemon.BackgroundValue;
 import weave.tools.daemon.Service;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
@@ -17,13 +21,17 @@ import weave.tools.support.task.Threads;
  * sent. On the control loop only; the disk has a thread of its own.
  */
 public final class PeersService implements Service {
+    private static final String MEMBERS = "member-addresses";
+
     private final MeshRouter mesh;
     private final StartPeers memory;
     private final ExecutorService disk = Threads.serial("weaved-peers", Integer.MAX_VALUE);
 
-    public PeersService(MeshRouter mesh, StateStore store) {
+    public PeersService(MeshRouter mesh, Executor loop, StateStore store) {
         this.mesh = mesh;
         this.memory = new StartPeers(store);
+        byte[] members = store.get(MEMBERS).orElse(new byte[0]);
+        loop.execute(() -> mesh.rememberMembers(members, new BackgroundValue(store, MEMBERS)::set));
     }
 
     @Override
@@ -39,6 +47,27 @@ public final class PeersService implements Service {
     private CompletionStage<Response> connect(Request request) {
         request.expect("peer", "replace");
         return mesh.connect(request.all("peer"), request.flag("replace"))
+                .thenCompose(refusals -> remember().thenApply(_ -> outcome(refusals)));
+    }
+
+    /**
+     * Makes a token's issuer a direct peer, which it stays until it is forgotten.
+     *
+     * @param address as the token has it
+     * @param ownPort is left out, as operators do in {@code weave forget}
+     */
+    public CompletionStage<Response> connectToIssuer(String address, int ownPort) {
+        String peer =
+                PeerSyntax.unresolved(address, MeshConfig.PORT_DEFAULT)
+                        .map(it ->
+                                it.getPort() == ownPort
+                                        ? it.getHostString()
+                                        : address.matches(".*:[0-9]+")
+                                                ? address
+                                                : address + ":" + it.getPort())
+                        .orElse(address);
+        disk.execute(() -> memory.keepIssuer(peer));
+        return mesh.connect(List.of(peer), false)
                 .thenCompose(refusals -> remember().thenApply(_ -> outcome(refusals)));
     }
 

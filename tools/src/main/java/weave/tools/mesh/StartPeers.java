@@ -5,13 +5,15 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 import weave.gossip.store.StateStore;
 
 /**
  * Whom to connect to at the start, and what the next start finds of that. A daemon that is started
  * again as it was, after a crash, a signal or a reboot, goes on with the peers it had, those of
  * {@code weave connect} and {@code weave forget} included; one that was ended by {@code weave
- * stop}, or is started with other peers, begins with those of its command line.
+ * stop}, or is started with other peers, begins with those of its command line and the issuer of
+ * its token.
  */
 public final class StartPeers {
     private static final Logger LOG = System.getLogger("weaved");
@@ -21,6 +23,9 @@ public final class StartPeers {
 
     /** Those of the command line, as long as nobody stopped the daemon for good. */
     private static final String SUPPLIED = "supplied-peers";
+
+    /** The peer through which this host has joined. */
+    private static final String ISSUER = "issuer-peer";
 
     private final StateStore store;
 
@@ -40,7 +45,7 @@ public final class StartPeers {
      */
     public List<String> choose(List<String> supplied, boolean resume) {
         boolean isRestart = store.get(SUPPLIED).isPresent() && read(SUPPLIED).equals(supplied);
-        List<String> chosen = resume || isRestart ? read(DIRECT) : supplied;
+        List<String> chosen = resume || isRestart ? read(DIRECT) : withIssuer(supplied);
         LOG.log(
                 Level.INFO,
                 resume || isRestart
@@ -49,6 +54,18 @@ public final class StartPeers {
         keep(chosen);
         write(SUPPLIED, supplied);
         return chosen;
+    }
+
+    /** An issuer that was forgotten stays so. */
+    private List<String> withIssuer(List<String> supplied) {
+        List<String> last = read(DIRECT);
+        Stream<String> issuer =
+                read(ISSUER).stream().filter(it -> last.contains(it) && !supplied.contains(it));
+        return Stream.concat(supplied.stream(), issuer).toList();
+    }
+
+    void keepIssuer(String peer) {
+        write(ISSUER, List.of(peer));
     }
 
     /** Stores the current peers, at once or when the disk is writable again. */

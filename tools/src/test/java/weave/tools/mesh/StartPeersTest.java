@@ -49,6 +49,15 @@ class StartPeersTest {
     }
 
     @Test
+    void shouldKeepTheIssuerWhenStartedOtherwiseUntilItIsForgotten() {
+        peers.keepIssuer("issuer");
+        peers.keep(List.of("issuer", "b"));
+        assertEquals(List.of("a", "issuer"), peers.choose(List.of("a"), false));
+        peers.keep(List.of("a"));
+        assertEquals(List.of("c"), peers.choose(List.of("c"), false));
+    }
+
+    @Test
     void shouldResumeWhenTold() throws IOException {
         assertEquals(List.of(), peers.choose(List.of(), true));
         peers.keep(List.of("a", "b"));

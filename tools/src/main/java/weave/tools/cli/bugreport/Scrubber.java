@@ -15,11 +15,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import weave.gossip.text.PlainText;
+import weave.tools.membership.join.TokenText;
 import weave.tools.weaved.Installation;
 
 /**
- * Takes the mesh's password out of texts: where a flag, a variable or a field says that there is
- * one, and wherever a password that is known occurs.
+ * Takes tokens and the mesh's password out of texts: where a flag, a variable or a field says that
+ * there is one, and wherever a password that is known occurs.
  */
 final class Scrubber {
     private static final String VARIABLE = "WEAVE_PASSWORD";
@@ -73,7 +74,7 @@ final class Scrubber {
     }
 
     String scrub(String text) {
-        String scrubbed = FLAG.matcher(text).replaceAll("$1$2" + HIDDEN);
+        String scrubbed = FLAG.matcher(TokenText.hide(text)).replaceAll("$1$2" + HIDDEN);
         scrubbed = ASSIGNMENT.matcher(scrubbed).replaceAll("$1$2" + HIDDEN);
         for (String password : known) {
             scrubbed = scrubbed.replace(password, HIDDEN);

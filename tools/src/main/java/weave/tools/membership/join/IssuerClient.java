@@ -1,6 +1,5 @@
 package weave.tools.membership.join;
 
-import java.util.ArrayList;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,6 +12,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -165,7 +165,8 @@ public final class IssuerClient {
             InetAddress[] all = InetAddress.getAllByName(named.getHostString());
             for (int i = 0; i < all.length; i++) {
                 InetSocketAddress address = new InetSocketAddress(all[i], named.getPort());
-                Duration wait = STAGGER.multipliedBy(i).plus(isLocal(all[i]) ? LOCAL_DELAY : Duration.ZERO);
+                Duration wait =
+                        STAGGER.multipliedBy(i).plus(isLocal(all[i]) ? LOCAL_DELAY : Duration.ZERO);
                 Attempt attempt = () -> new Answer(given, address, exchange(address, key, true));
                 threads.add(start(wait, attempt, answers));
             }

@@ -1,9 +1,9 @@
 package weave.tools.membership.join;
 
-import weave.tools.support.TerminalText;
-import weave.gossip.join.JoinOutcome;
 import weave.core.peer.PeerName;
+import weave.gossip.join.JoinOutcome;
 import weave.gossip.membership.Refusal;
+import weave.tools.support.TerminalText;
 
 /** What the operator can do when the issuer refuses a host. */
 public final class Remedies {

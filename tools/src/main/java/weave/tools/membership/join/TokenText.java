@@ -14,10 +14,14 @@ public final class TokenText {
 
     /** A wrapped token's later lines lack the prefix, so long words after it count too. */
     private static final Pattern TOKEN =
-            Pattern.compile("(?i)" + JoinToken.PREFIX + "[\\w-]{12,}+(?:\\s+[\\w-]{20,}+)*+");
+            Pattern.compile("(?i)" + JoinToken.PREFIX + "[\\w-]{20,}+(?:\\s+[\\w-]{20,}+)*+");
+
+    /** Longer than a DNS label; the secret begins after 53 characters. */
+    private static final Pattern WHOLE = Pattern.compile(JoinToken.PREFIX + "[\\w-]{57}");
 
     /** White space, the shell's continuation, quotes of any kind, and the marks of quoted mail. */
-    private static final Pattern DECORATION = Pattern.compile("[\\h\\v\\p{Cf}\\\\'\"`>\\p{Pi}\\p{Pf}]");
+    private static final Pattern DECORATION =
+            Pattern.compile("[\\h\\v\\p{Cf}\\\\'\"`>\\p{Pi}\\p{Pf}]");
 
     private static final Pattern WORD = Pattern.compile("[\\w-]*");
 
@@ -32,7 +36,8 @@ public final class TokenText {
         for (String part : DECORATION.split(text.substring(Math.max(0, start)), -1)) {
             Matcher word = WORD.matcher(part);
             try {
-                return JoinToken.parse(token.append(word.lookingAt() ? word.group() : "").toString());
+                return JoinToken.parse(
+                        token.append(word.lookingAt() ? word.group() : "").toString());
             } catch (MembershipException e) {
                 failure = failure == null ? e : failure;
             }
@@ -41,7 +46,8 @@ public final class TokenText {
             }
         }
         throw new JoinException(
-                failure.getMessage() + (start < 0 ? "; `weave invite` on a member prints one" : ""));
+                failure.getMessage()
+                        + (start < 0 ? "; `weave invite` on a member prints one" : ""));
     }
 
     /** Reads up to the end of the stream. */
@@ -51,6 +57,11 @@ public final class TokenText {
         } catch (IllegalArgumentException _) {
             return parse("");
         }
+    }
+
+    /** Whether a text has a whole token, or most of one. A host may be named like the prefix. */
+    public static boolean isIn(String text) {
+        return text.contains(JoinToken.PREFIX) && WHOLE.matcher(text).find();
     }
 
     /** Replaces everything that looks like a token, or like the start of one. */

@@ -24,6 +24,7 @@ class ScrubberTest {
                 "ExecStart=/usr/bin/weaved --PASSWORD=S3cret",
                 "[\"weaved\", \"--password\", \"S3cret\"]",
                 "[\"weaved\", \"--password=S3cret\"]",
+                "sudo: COMMAND=/usr/bin/weave join weave1-0123456789abcdef-_0123S3cret",
                 "WEAVE_PASSWORD=S3cret",
                 "Environment=WEAVE_PASSWORD=\"S3cret and more\"",
                 "{\"WEAVE_PASSWORD\": \"S3cret\"}",
